@@ -42,7 +42,7 @@ internal sealed class AdditionSearch(GrowingCounter counter, DividedAdditions bo
     private readonly List<Configuration> _path = [];
     private readonly bool[] _isPlaced = new bool[counter.Amounts.Length];
     private int _due;
-    private long _count = counter.Initial;
+    private long _count;
 
     private ModelHistory History => counter.History;
 

@@ -19,8 +19,8 @@ internal sealed class DividedAdditions(GrowingCounter counter)
 
     /// <summary>For each read in order of invocation, the most that unknown additions may have added before it.</summary>
     private readonly List<(long InvokedAt, long Most)> _reads = [];
-    private long _count = counter.Initial;
-    private long _ended = counter.Initial;
+    private long _count;
+    private long _ended;
     private long _unknown;
 
     /// <summary>The least sum of unknown additions that must have happened when each certain operation completes.</summary>

@@ -2,11 +2,11 @@ using RaftTorture.Checking.Solvers.Generic;
 
 namespace RaftTorture.Checking.Solvers.Additions;
 
-/// <summary>The operations of a counter to which only positive amounts are added, as numbers.</summary>
+/// <summary>The operations of a counter that starts at 0 and to which only positive amounts are added, as numbers.</summary>
 /// <param name="History">The operations, whose order the other members have too.</param>
 /// <param name="Amounts">What each operation adds; 0 for reads.</param>
 /// <param name="Seen">The value that each read returned.</param>
-internal sealed record GrowingCounter(ModelHistory History, long[] Amounts, long[] Seen, long Initial)
+internal sealed record GrowingCounter(ModelHistory History, long[] Amounts, long[] Seen)
 {
     public int CertainCount => History.CertainCount;
 

@@ -9,8 +9,18 @@ namespace RaftTorture.Checking.Tests.Solvers.Additions;
 internal sealed class AdditionSearchTests
 {
     [Test]
-    public void A_counter_that_only_grows_or_only_falls_agrees_with_brute_force([Values(1, -1)] int sign) =>
-        PolynomialTrial.Compare<CounterModel, long>(PolynomialTrials.Counter(dice => sign * dice.Below(5)), seed: 75, mostUndecidedPercent: 0);
+    public void A_counter_that_only_grows_or_only_falls_agrees_with_brute_force([Values(1, -1)] int sign, [Values(0, 7, -7)] int initial)
+    {
+        var trial = PolynomialTrials.Counter(dice => sign * dice.Below(5)) with { Initial = Value.Of(initial) };
+        PolynomialTrial.Compare<CounterModel, long>(trial, seed: 75, mostUndecidedPercent: 0, trial.Initial);
+    }
+
+    [Test]
+    public void Additions_whose_sum_has_more_than_64_bits_are_left_to_the_general_search()
+    {
+        var history = Story.Of($"1 invoke add k {long.MaxValue}\n1 ok\n1 invoke add k 2\n1 ok\n1 invoke read k\n1 ok {long.MaxValue - 8}");
+        Assert.That(PolynomialTrial.Decide<CounterModel, long>(history, Value.Of(-10)), Is.Null);
+    }
 
     [Test]
     public void It_finds_an_order_of_a_long_history_with_many_unknown_additions([Values(5, 20, 50)] int clients, [Values(0, 1, 5)] int unknownPercent)

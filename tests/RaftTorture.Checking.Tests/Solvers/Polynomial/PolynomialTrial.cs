@@ -17,7 +17,8 @@ internal static class PolynomialTrial
     private static readonly int Histories = Fuzz.Histories(always: 4_000, onDemand: 200_000);
 
     /// <param name="mostUndecidedPercent">Of so many histories at most it may say nothing.</param>
-    public static void Compare<TModel, TState>(ModelTrial trial, ulong seed, int mostUndecidedPercent)
+    /// <param name="given">The initial state, if that of the trial is not the model's default.</param>
+    public static void Compare<TModel, TState>(ModelTrial trial, ulong seed, int mostUndecidedPercent, Value? given = null)
         where TModel : struct, IModel<TState>
         where TState : notnull, IEquatable<TState>
     {
@@ -28,7 +29,7 @@ internal static class PolynomialTrial
             var events = trial.Generate(dice, 2 + dice.Below(7));
             for (var lies = dice.Below(12); lies > 0; lies--)
                 Tampering.Nudge(events, dice, trial.Answers);
-            if (Decide<TModel, TState>(events) is not { } result)
+            if (Decide<TModel, TState>(events, given) is not { } result)
                 continue;
             seen[result.GetType()]++;
             var isLinearizable = BruteForce.IsLinearizable(events, trial.Initial, trial.Specification);

@@ -43,6 +43,6 @@ internal static class PolynomialTrials
         (string F, Value Argument) Ask(Dice dice) => dice.Percent(50) ? ("add", Value.Of(amount(dice))) : ("read", Null);
 
         static IReadOnlyList<Value> Answers(HistoryEvent asked) =>
-            asked.F == "add" ? [asked.Value] : [.. Enumerable.Range(-25, 51).Select(sum => Value.Of(sum))];
+            asked.F == "add" ? [asked.Value] : [.. Enumerable.Range(-35, 71).Select(sum => Value.Of(sum))];
     }
 }

@@ -39,7 +39,7 @@ internal static class CounterDecision
         return Array.TrueForAll(steps, step => Math.Sign(step) == sign) ? OfOneSign(history, amounts, initial, sign, budget) : null;
     }
 
-    /// <summary>A counter that only falls is the mirror image of one that only grows.</summary>
+    /// <summary>The distance from the initial value only grows, whether the counter grows or falls.</summary>
     private static SearchResult? OfOneSign(ModelHistory history, long[] amounts, long initial, int sign, SearchBudget budget)
     {
         var (seen, added) = (new long[amounts.Length], new long[amounts.Length]);
@@ -47,10 +47,10 @@ internal static class CounterDecision
         {
             budget.Deadline.Tick();
             added[i] = sign * amounts[i];
-            seen[i] = history.IsReadOnly[i] ? sign * ((Value.Number)history.Calls[i].Result).Content : 0;
+            seen[i] = history.IsReadOnly[i] ? sign * (((Value.Number)history.Calls[i].Result).Content - initial) : 0;
         }
 
-        var counter = new GrowingCounter(history, added, seen, sign * initial);
+        var counter = new GrowingCounter(history, added, seen);
         var bounds = new DividedAdditions(counter);
         if (!bounds.TryBound(budget.Deadline))
             return new SearchResult.Impossible();
@@ -94,7 +94,7 @@ internal sealed class CounterBounds
         _endedBefore = new (Int128, Int128)[history.CertainCount];
         foreach (var (operation, isEnd) in history.Events(deadline))
             IsBroken |= history.IsReadOnly[operation] ? IsOutside(operation, isEnd, initial) : Count(operation, isEnd);
-        MayWrapAround = initial + _invoked.Up > long.MaxValue || Math.Min(initial, 0) + _invoked.Down <= long.MinValue;
+        MayWrapAround = Math.Max(initial, 0) + _invoked.Up > long.MaxValue || Math.Min(initial, 0) + _invoked.Down <= long.MinValue;
     }
 
     /// <summary>Whether a read is outside its bounds.</summary>
