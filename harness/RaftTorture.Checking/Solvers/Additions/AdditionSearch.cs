@@ -30,7 +30,7 @@ internal sealed class AdditionSearch(GrowingCounter counter, DividedAdditions bo
     private const int DeadEnds = 1000;
 
     private readonly ReadValues _values = new(counter, budget.Deadline);
-    private readonly UnknownAdditions _unknown = new(counter, deadline);
+    private readonly UnknownAdditions _unknown = new(counter, budget, deadline);
     private readonly double _largest = counter.Amounts.Max();
     private readonly PriorityQueue<Configuration, double> _queue = new();
     private readonly VisitedConfigurations _visited = new(budget);
@@ -55,17 +55,15 @@ internal sealed class AdditionSearch(GrowingCounter counter, DividedAdditions bo
     private sealed record Configuration(Configuration? Before, int Number, int[] Steps, int Due, long Count, long Unknown, IEnumerator<int[]> Moves);
 
     /// <returns>Null if the search ended without a proof.</returns>
-    /// <exception cref="DeadlineException">The time limit was reached, or too many sets were tried.</exception>
-    public SearchResult? Run(long steps)
+    /// <exception cref="DeadlineException">The time limit was reached, or there were too many sets to try or to keep.</exception>
+    public SearchResult? Run()
     {
         History.MakeReady(budget.Deadline);
         Reach(null, []);
-        for (; _due < counter.CertainCount; steps--)
+        while (_due < counter.CertainCount)
         {
-            if (steps == 0)
-                return null;
             if (!budget.TrySpendStep())
-                return new SearchResult.Undecided(budget.Reached!.Value);
+                return null;
             if (Next() is not { } from)
                 return isExact || !counter.HasUnknown ? new SearchResult.Impossible() : null;
             GoTo(from);
@@ -122,7 +120,7 @@ internal sealed class AdditionSearch(GrowingCounter counter, DividedAdditions bo
     {
         var way = new Stack<Configuration>();
         var common = configuration;
-        for (; common.Number >= _path.Count || _path[common.Number] != common; common = common.Before!)
+        for (; common.Number >= _path.Count || !ReferenceEquals(_path[common.Number], common); common = common.Before!)
             way.Push(common);
         foreach (var left in CollectionsMarshal.AsSpan(_path)[(common.Number + 1)..])
             Mark(left.Steps, isPlaced: false);
@@ -179,7 +177,8 @@ internal sealed class AdditionSearch(GrowingCounter counter, DividedAdditions bo
             yield return [due];
         if (invokedAt > now && !(History.IsReadOnly[due] && counter.Seen[due] == value))
             yield break;
-        var (needed, sets) = (value - _count, new AdditionSets(deadline));
+        var needed = value - _count;
+        using var sets = new AdditionSets(budget, deadline);
         foreach (var operation in History.Open.CertainAt(due))
         {
             if (!_isPlaced[operation] && counter.Amounts[operation] != counter.Amounts[due] && counter.Amounts[operation] != 0)

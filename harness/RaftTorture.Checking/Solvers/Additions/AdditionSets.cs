@@ -1,16 +1,26 @@
 using System.Numerics;
+using RaftTorture.Checking.Solvers.Registers.Search;
 
 namespace RaftTorture.Checking.Solvers.Additions;
 
-/// <summary>Finds sets of additions by their sum. Of equal amounts the first ones are used.</summary>
-internal sealed class AdditionSets(Deadline deadline)
+/// <summary>Finds sets of additions by their sum. Of equal amounts the first ones are used. Disposing it releases the memory.</summary>
+/// <remarks>At the limit of memory it throws <see cref="DeadlineException"/>, as at that of time: a list of sets that is not complete proves nothing.</remarks>
+internal sealed class AdditionSets(SearchBudget budget, Deadline deadline) : IDisposable
 {
+    // Approximate sizes with the entries in tables, in bytes.
+    private const int BytesPerAmount = 150;
+    private const int BytesPerAddition = 8;
+    private const int BytesPerSum = 80;
+
     private readonly OrderedDictionary<long, List<int>> _byAmount = [];
+    private long _bytes;
 
     public void Add(int operation, long amount)
     {
+        deadline.Tick();
         if (!_byAmount.TryGetValue(amount, out var equal))
             _byAmount.Add(amount, equal = []);
+        Take(equal.Count == 0 ? BytesPerAmount : BytesPerAddition);
         equal.Add(operation);
     }
 
@@ -25,47 +35,90 @@ internal sealed class AdditionSets(Deadline deadline)
             {
                 deadline.Tick();
                 for (var count = 1; count <= equal.Count && count <= (most - sum) / amount; count++)
-                    sums.Add(sum + (count * amount));
+                {
+                    if (sums.Add(sum + (count * amount)))
+                        Take(BytesPerSum);
+                }
             }
         }
 
         return sums;
     }
 
+    /// <summary>Searches depth first, but not by recursion: there may be more amounts than a stack has room for.</summary>
     public IEnumerable<int[]> WithSum(long sum)
     {
-        // What the amounts from each place on have in common: their sum, and their greatest common divisor.
-        var (totals, divisors) = (new Int128[_byAmount.Count + 1], new long[_byAmount.Count + 1]);
+        var remaining = RemainingAmounts();
+        var hopeless = new HashSet<(int Place, long Sum)>();
+
+        // How many are used of each of the first amounts, and how many sets had been found when the search came to it.
+        var used = new List<(int Count, long FoundBefore)>();
+        var (rest, found) = (sum, 0L);
+        do
+        {
+            while (TryNextAmount())
+                deadline.Tick();
+            if (rest != 0)
+                continue;
+            found++;
+            yield return [.. used.SelectMany((choice, place) => _byAmount.GetAt(place).Value.Take(choice.Count))];
+        }
+        while (TryOneLess());
+
+        bool TryNextAmount()
+        {
+            var (total, divisor) = remaining[used.Count];
+            if (rest == 0 || rest > total || rest % divisor != 0 || hopeless.Contains((used.Count, rest)))
+                return false;
+            var (amount, equal) = _byAmount.GetAt(used.Count);
+            var count = (int)Math.Min(equal.Count, rest / amount);
+            used.Add((count, found));
+            rest -= count * amount;
+            return true;
+        }
+
+        bool TryOneLess()
+        {
+            deadline.Tick();
+            while (used is [.., (0, var foundBefore)])
+            {
+                used.RemoveAt(used.Count - 1);
+                if (foundBefore == found && hopeless.Add((used.Count, rest)))
+                    Take(BytesPerSum);
+            }
+
+            if (used.Count == 0)
+                return false;
+            used[^1] = (used[^1].Count - 1, used[^1].FoundBefore);
+            rest += _byAmount.GetAt(used.Count - 1).Key;
+            return true;
+        }
+    }
+
+    public void Dispose()
+    {
+        budget.GiveBack(_bytes);
+        _bytes = 0;
+    }
+
+    /// <summary>The sum and the greatest common divisor of the additions from each amount on.</summary>
+    private (long Total, long Divisor)[] RemainingAmounts()
+    {
+        var remaining = new (long Total, long Divisor)[_byAmount.Count + 1];
         for (var place = _byAmount.Count - 1; place >= 0; place--)
         {
             var (amount, equal) = _byAmount.GetAt(place);
-            totals[place] = totals[place + 1] + ((Int128)amount * equal.Count);
-            divisors[place] = (long)BigInteger.GreatestCommonDivisor(divisors[place + 1], amount);
+            var (total, divisor) = remaining[place + 1];
+            remaining[place] = (total + (amount * equal.Count), (long)BigInteger.GreatestCommonDivisor(divisor, amount));
         }
 
-        var hopeless = new HashSet<(int Place, long Sum)>();
-        return From(0, sum);
+        return remaining;
+    }
 
-        IEnumerable<int[]> From(int place, long rest)
-        {
-            deadline.Tick();
-            if (rest == 0)
-                yield return [];
-            if (rest == 0 || rest > totals[place] || rest % divisors[place] != 0 || hopeless.Contains((place, rest)))
-                yield break;
-            var (amount, equal) = _byAmount.GetAt(place);
-            var isHopeless = true;
-            for (var count = (int)Math.Min(equal.Count, rest / amount); count >= 0; count--)
-            {
-                foreach (var others in From(place + 1, rest - (count * amount)))
-                {
-                    isHopeless = false;
-                    yield return [.. equal[..count], .. others];
-                }
-            }
-
-            if (isHopeless)
-                hopeless.Add((place, rest));
-        }
+    private void Take(int bytes)
+    {
+        if (!budget.TryTake(bytes))
+            throw new DeadlineException();
+        _bytes += bytes;
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using RaftTorture.Checking.Solvers.Registers.Search;
 
 namespace RaftTorture.Checking.Solvers.Additions;
 
@@ -6,13 +7,14 @@ namespace RaftTorture.Checking.Solvers.Additions;
 internal sealed class UnknownAdditions
 {
     private readonly GrowingCounter _counter;
+    private readonly SearchBudget _budget;
     private readonly Deadline _deadline;
     private readonly SortedList<long, List<int>> _byAmount;
     private readonly int[] _happened;
 
-    public UnknownAdditions(GrowingCounter counter, Deadline deadline)
+    public UnknownAdditions(GrowingCounter counter, SearchBudget budget, Deadline deadline)
     {
-        (_counter, _deadline) = (counter, deadline);
+        (_counter, _budget, _deadline) = (counter, budget, deadline);
         var byAmount = new Dictionary<long, List<int>>();
         for (var addition = counter.CertainCount; addition < counter.Amounts.Length; addition++)
         {
@@ -42,7 +44,7 @@ internal sealed class UnknownAdditions
     /// <param name="end">The first addition that was invoked too late.</param>
     public IEnumerable<int[]> WithSum(long sum, int end)
     {
-        var sets = new AdditionSets(_deadline);
+        using var sets = new AdditionSets(_budget, _deadline);
         for (var kind = 0; kind < _happened.Length && _byAmount.Keys[kind] <= sum; kind++)
         {
             var (amount, equal, first) = (_byAmount.Keys[kind], _byAmount.Values[kind], _happened[kind]);
@@ -50,6 +52,7 @@ internal sealed class UnknownAdditions
                 sets.Add(equal[i], amount);
         }
 
-        return sets.WithSum(sum);
+        foreach (var set in sets.WithSum(sum))
+            yield return set;
     }
 }

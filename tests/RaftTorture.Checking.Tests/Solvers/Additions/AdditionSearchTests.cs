@@ -50,6 +50,26 @@ internal sealed class AdditionSearchTests
         Assert.That(PolynomialTrial.Decide<CounterModel, long>(history), Is.Null);
     }
 
+    [Test]
+    public void A_set_may_have_more_amounts_than_a_stack_has_frames()
+    {
+        const int Amounts = 60_000;
+        var additions = Enumerable.Range(1, Amounts).Select(i => $"{i} invoke add k {i}\n{i} info\n");
+        var history = Story.Of(string.Concat(additions) + $"0 invoke read k\n0 ok {Amounts * (Amounts + 1L) / 2}");
+        Assert.That(PolynomialTrial.Decide<CounterModel, long>(history), Is.TypeOf<SearchResult.Found>());
+    }
+
+    /// <summary>The additions have 2^14 sums.</summary>
+    [TestCase(10_000_000, ExpectedResult = typeof(SearchResult.Found))]
+    [TestCase(100_000, ExpectedResult = null)]
+    public Type? Sums_that_exceed_the_memory_limit_leave_the_history_to_the_general_search(long maxBytes)
+    {
+        var additions = Enumerable.Range(0, 14).Select(i => $"{i} invoke add k {2 << i}\n");
+        var ends = Enumerable.Range(0, 14).Select(i => $"{i} ok\n");
+        var history = Story.Of($"98 invoke add k 1\n98 info\n{string.Concat(additions)}99 invoke read k\n99 ok 32767\n{string.Concat(ends)}");
+        return PolynomialTrial.Decide<CounterModel, long>(history, maxBytes: maxBytes)?.GetType();
+    }
+
     [TestCase(long.MaxValue, ExpectedResult = true)]
     [TestCase(-long.MaxValue, ExpectedResult = true)]
     [TestCase(long.MinValue, ExpectedResult = false)]

@@ -62,7 +62,7 @@ internal static class PolynomialMutations
         new("counter, different amounts", "AdditionSearch", "Take(isExact ? int.MaxValue : 1)", "Take(1)"),
         new("counter, different amounts", "AdditionSearch", "words[^(i + 1)] = (ulong)_unknown.Happened[i];", "_ = i;"),
         new("counter, different amounts", "AdditionSearch", " && !(History.IsReadOnly[due] && counter.Seen[due] == value)", ""),
-        new("counter, different amounts", "AdditionSets", "count >= 0; count--", "count > 0; count--"),
+        new("counter, different amounts", "AdditionSets", "(0, var foundBefore)", "(0 or 1, var foundBefore)"),
         new("counter, different amounts", "UnknownAdditions", " && equal[i] < end", ""),
 
         new("bank", "TransferOrder", "balances[history.From[next]] < history.Amounts[next]", "next < 0"),

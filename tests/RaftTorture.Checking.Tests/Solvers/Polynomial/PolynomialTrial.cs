@@ -42,14 +42,14 @@ internal static class PolynomialTrial
     }
 
     /// <summary>What the polynomial way says, or null; an order that it claims is replayed.</summary>
-    public static SearchResult? Decide<TModel, TState>(IReadOnlyList<HistoryEvent> events, Value? given = null)
+    public static SearchResult? Decide<TModel, TState>(IReadOnlyList<HistoryEvent> events, Value? given = null, long maxBytes = long.MaxValue)
         where TModel : struct, IModel<TState>
         where TState : notnull, IEquatable<TState>
     {
         var calls = Pairing.Pair(events);
         var initial = TModel.Initial(given);
         var history = new ModelHistory(calls, TModel.IsReadOnly, TModel.LooksAtProcess, Deadline.None);
-        using var budget = new SearchBudget(() => false, new MemoryBudget(long.MaxValue), long.MaxValue);
+        using var budget = new SearchBudget(() => false, new MemoryBudget(maxBytes), long.MaxValue);
         var result = TModel.Decide(history, initial, budget);
         if (result is SearchResult.Found found)
         {

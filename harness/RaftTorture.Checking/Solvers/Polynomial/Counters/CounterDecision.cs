@@ -58,10 +58,11 @@ internal static class CounterDecision
 
         SearchResult? Search(bool isExact)
         {
+            using var attempt = budget.ForAttempt(FirstSteps + (StepsPerOperation * (long)amounts.Length));
             try
             {
                 var deadline = budget.Deadline.Within(FirstLooks + (amounts.Length / OperationsALook));
-                return new AdditionSearch(counter, bounds, isExact, budget, deadline).Run(FirstSteps + (StepsPerOperation * (long)amounts.Length));
+                return new AdditionSearch(counter, bounds, isExact, attempt, deadline).Run();
             }
             catch (DeadlineException) when (!budget.Deadline.IsExpired)
             {

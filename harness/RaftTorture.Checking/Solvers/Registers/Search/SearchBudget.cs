@@ -24,6 +24,9 @@ internal sealed class SearchBudget(Func<bool> isExpired, MemoryBudget memory, lo
     /// <summary>Configurations explored so far.</summary>
     public long Steps { get; private set; }
 
+    /// <summary>A budget for a solver that may give up. What it reaches does not end this one, and its memory is free again for the next solver.</summary>
+    public SearchBudget ForAttempt(long steps) => new(isExpired, memory, Math.Min(steps, maxSteps));
+
     public bool TrySpendStep()
     {
         if (Reached is not null)
