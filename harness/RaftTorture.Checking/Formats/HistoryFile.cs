@@ -61,7 +61,7 @@ public sealed record HistoryFile(HistoryFormat Format, bool IsPacked, IReadOnlyL
         return format switch
         {
             HistoryFormat.JsonLines => IndependentKeys.Split(JsonLinesFormat.Read(new LineReader(text), forEach)),
-            HistoryFormat.Edn => EdnFormat.Read(text),
+            HistoryFormat.Edn => EdnFormat.Read(text, forEach),
             HistoryFormat.JepsenLog => JepsenLogFormat.Read(new LineReader(text)),
 
             // Read the rest anyway: a compressed file may be truncated, or content may follow a lot of white space.

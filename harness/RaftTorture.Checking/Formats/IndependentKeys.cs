@@ -11,15 +11,6 @@ namespace RaftTorture.Checking.Formats;
 /// </summary>
 internal static class IndependentKeys
 {
-    /// <returns>The same operations with keys; null if they do not have this format.</returns>
-    public static IReadOnlyList<EdnOperation>? Split(IReadOnlyList<EdnOperation> operations)
-    {
-        var invocations = operations.Where(each => each.Type == EventType.Invoke && !each.Process.IsNemesis);
-        return invocations.Any() && invocations.All(each => !each.NamesKey && PairOf(each) is { } pair && (each.F != "cas" || pair[1] is EdnForm.Sequence { Items.Length: 2 }))
-            ? [.. operations.Select(each => PairOf(each) is { } pair ? each with { Key = each.Key ?? EdnValues.Name(pair[0]), Value = pair[1] } : each)]
-            : null;
-    }
-
     /// <returns>The same history with keys, if it has this format.</returns>
     public static HistoryFile Split(HistoryFile file)
     {
@@ -47,9 +38,13 @@ internal static class IndependentKeys
             && clients.Any(e => e.Type == EventType.Invoke);
     }
 
-    /// <returns>Null if there is no pair: for the nemesis, and for completions such as <c>:value :timed-out</c>.</returns>
-    private static ImmutableArray<EdnForm>? PairOf(EdnOperation operation) =>
-        !operation.Process.IsNemesis && operation.Value is EdnForm.Sequence { Items: [EdnForm.Number or EdnForm.Text or EdnForm.Keyword or EdnForm.Word, _] pair } ? pair : null;
+    /// <returns>Null if there is no pair: for the nemesis, for completions such as <c>:value :timed-out</c>, and for invocations of another format.</returns>
+    public static (EdnForm Key, EdnForm Value)? PairOf(FileEvent read, EdnForm value) =>
+        !read.Event.Process.IsNemesis
+        && value is { First: EdnKind.Number or EdnKind.Text or EdnKind.Keyword or EdnKind.Word, Pair: { } pair }
+        && (read.Event.Type != EventType.Invoke || (!read.NamesKey && (read.Event.F != "cas" || pair.Second.Pair is not null)))
+            ? pair
+            : null;
 
     private static ImmutableArray<Value>? PairOf(HistoryEvent e) =>
         !e.Process.IsNemesis && e.Value is Value.Items { Content: [Value.Number or Value.Text, _] pair } ? pair : null;

@@ -1,5 +1,4 @@
 using RaftTorture.Checking.Formats.Edn;
-using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats;
 
@@ -11,8 +10,8 @@ internal static class JepsenLogFormat
 {
     public static HistoryFile Read(LineReader lines)
     {
-        var operations = new List<EdnOperation>();
-        var atoms = new RecentAtoms();
+        var history = new EdnHistoryBuilder(HistoryFormat.JepsenLog);
+        var recent = new RecentForms();
         var skipped = 0;
         var isTruncated = false;
         while (lines.TryRead(out var line))
@@ -21,12 +20,12 @@ internal static class JepsenLogFormat
             if (!lines.HasNewline)
                 isTruncated = true;
             else if (Find(line) is { IsEmpty: false } found)
-                operations.Add(Parse(found, lines.LineNumber, atoms));
+                history.Add(Parse(found, lines.LineNumber, recent));
             else
                 skipped += line.Trim(" \t\r"u8).IsEmpty ? 0 : 1;
         }
 
-        var file = EdnHistoryBuilder.Of(HistoryFormat.JepsenLog, operations, isTruncated);
+        var file = history.Build(isTruncated);
         return skipped == 0 ? file : file with { Assumptions = [.. file.Assumptions, $"{skipped} lines without an operation were skipped"] };
     }
 
@@ -47,18 +46,9 @@ internal static class JepsenLogFormat
         return IsOperation(text) ? text : [];
     }
 
-    private static EdnOperation Parse(ReadOnlySpan<byte> text, int line, RecentAtoms atoms)
+    private static EdnEvent Parse(ReadOnlySpan<byte> text, int line, RecentForms recent)
     {
-        var parser = new EdnParser(text, line, atoms);
-        var process = EdnOperation.ProcessOf(parser.ReadForm(), line);
-        var type = EdnOperation.TypeOf(parser.ReadForm(), line);
-        var f = parser.MoveToForm() ? EdnOperation.FunctionOf(parser.ReadForm(), process, line) : EdnOperation.FunctionOf(null, process, line);
-
-        // The log of a nemesis event may not be valid EDN, and its value is not checked.
-        if (process.IsNemesis || !parser.MoveToForm())
-            return new EdnOperation(line, process, type, f);
-        var value = parser.ReadForm();
-        var error = EdnStringDecoder.Decode(parser.Rest.Trim(" \t\r:"u8), line);
-        return new EdnOperation(line, process, type, f) { Value = value, Error = error.Length == 0 ? null : error };
+        var parser = new EdnParser(text, line, recent);
+        return EdnOperation.ReadLogged(ref parser);
     }
 }

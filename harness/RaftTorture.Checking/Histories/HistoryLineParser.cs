@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
@@ -12,6 +13,8 @@ internal ref struct HistoryLineParser
 {
     /// <summary>More unknown names help nobody.</summary>
     private const int MostUnknown = 10;
+
+    private static readonly SearchValues<byte> OfNumbers = SearchValues.Create("[0123456789,-"u8);
 
     private readonly int _lineNumber;
     private readonly RecentValues? _recent;
@@ -239,7 +242,7 @@ internal ref struct HistoryLineParser
         if (_recent is null)
             return ReadUnsharedItems();
         var text = (int)_json.TokenStartIndex;
-        if (_recent.Lists.Grown(_utf8[text..], _recent) is { } grown)
+        if (_recent.Lists.Grown(_utf8[text..], (byte)',', _recent) is { } grown)
         {
             _json.Skip();
             return grown;
@@ -248,7 +251,8 @@ internal ref struct HistoryLineParser
         var start = _recent.Lists.Begin();
         while (_json.Read() && _json.TokenType != JsonTokenType.EndArray)
             _recent.Lists.Add(ReadValue());
-        return _recent.Lists.End(start, _utf8[text..(int)_json.TokenStartIndex]);
+        var json = _utf8[text..(int)_json.TokenStartIndex];
+        return _recent.Lists.End(start, _isInexact || json.ContainsAnyExcept(OfNumbers) ? [] : json);
     }
 
     private Value.Items ReadUnsharedItems()

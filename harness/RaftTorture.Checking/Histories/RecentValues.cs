@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
@@ -46,6 +45,14 @@ internal sealed class RecentValues
         return slot;
     }
 
+    public string Text(ReadOnlySpan<char> text)
+    {
+        ref var slot = ref _texts[Slot(Hash(text))];
+        if (slot is null || !text.SequenceEqual(slot))
+            slot = text.ToString();
+        return slot;
+    }
+
     /// <summary>A number as text, for numeric keys.</summary>
     public string Numeral(long number)
     {
@@ -76,7 +83,7 @@ internal sealed class RecentValues
         return hash;
     }
 
-    private static ulong Hash(string text)
+    private static ulong Hash(ReadOnlySpan<char> text)
     {
         var hash = 0UL;
         foreach (var each in text)
@@ -96,8 +103,6 @@ internal sealed class RecentLists
     /// <summary>Longer lists are compared with the last one of the same object.</summary>
     private const int MostShort = 4;
 
-    private static readonly SearchValues<byte> OfNumbers = SearchValues.Create("[0123456789,-"u8);
-
     private readonly List<Value> _open = [];
     private readonly Value.Items?[] _short = new Value.Items?[1 << SlotBits];
     private readonly Growing?[] _growing = new Growing?[1 << SlotBits];
@@ -111,7 +116,7 @@ internal sealed class RecentLists
 
         public int Count { get; set; }
 
-        /// <summary>Its JSON without the last bracket, if it has only numbers.</summary>
+        /// <summary>Its text without the last bracket, if it has only numbers.</summary>
         public byte[] Text { get; set; } = [];
 
         public int TextLength { get; set; }
@@ -127,7 +132,7 @@ internal sealed class RecentLists
     public void RemoveKey() => _open.RemoveAt(_open.Count - 1);
 
     /// <param name="start">What <see cref="Begin"/> returned.</param>
-    /// <param name="text">Its JSON without the last bracket.</param>
+    /// <param name="text">Its text without the last bracket, if that has only numbers with one separator between them; otherwise empty.</param>
     public Value End(int start, ReadOnlySpan<byte> text)
     {
         var items = CollectionsMarshal.AsSpan(_open)[start..];
@@ -137,10 +142,11 @@ internal sealed class RecentLists
     }
 
     /// <summary>Reads a list of numbers that begins like the last one of the same object, or is the beginning of that.</summary>
-    /// <param name="text">JSON from its first bracket on.</param>
+    /// <param name="text">The text from its first bracket on.</param>
+    /// <param name="separator">What the format has between two numbers.</param>
     /// <param name="recent">Numbers to share.</param>
     /// <returns>Null if it is another list.</returns>
-    public Value.Items? Grown(ReadOnlySpan<byte> text, RecentValues recent)
+    public Value.Items? Grown(ReadOnlySpan<byte> text, byte separator, RecentValues recent)
     {
         if (_open.Count == 0 || _growing[SlotOf(_open[^1])] is not { TextLength: > 0 } last || !ReferenceEquals(last.Key, _open[^1]) || text.IndexOf((byte)']') is not (> 0 and var end))
             return null;
@@ -148,20 +154,20 @@ internal sealed class RecentLists
         var known = last.Text.AsSpan(0, last.TextLength);
         if (text.Length <= known.Length)
         {
-            var count = text.Count((byte)',') + 1;
-            return count > MostShort && known.StartsWith(text) && (text.Length == known.Length || known[text.Length] == ',') ? new Value.Items(last.Items, count) : null;
+            var count = text.Count(separator) + 1;
+            return count > MostShort && known.StartsWith(text) && (text.Length == known.Length || known[text.Length] == separator) ? new Value.Items(last.Items, count) : null;
         }
 
-        return text.StartsWith(known) && text[known.Length] == ',' && Extend(last, text, recent) ? new Value.Items(last.Items, last.Count) : null;
+        return text.StartsWith(known) && text[known.Length] == separator && Extend(last, text, separator, recent) ? new Value.Items(last.Items, last.Count) : null;
     }
 
-    private static bool Extend(Growing last, ReadOnlySpan<byte> text, RecentValues recent)
+    private static bool Extend(Growing last, ReadOnlySpan<byte> text, byte separator, RecentValues recent)
     {
         var (items, count) = (last.Items, last.Count);
         for (var at = last.TextLength; at < text.Length;)
         {
             at++;
-            if (!Utf8Parser.TryParse(text[at..], out long number, out var length) || (at + length < text.Length && text[at + length] != ','))
+            if (!Utf8Parser.TryParse(text[at..], out long number, out var length) || (at + length < text.Length && text[at + length] != separator))
                 return false;
             if (count == items.Length)
                 Array.Resize(ref items, count * 2);
@@ -182,7 +188,8 @@ internal sealed class RecentLists
         last.TextLength = text.Length;
     }
 
-    private Value.Items Short(ReadOnlySpan<Value> items)
+    /// <summary>A list of a few items, which is shared with a recent one of the same objects.</summary>
+    public Value.Items Short(ReadOnlySpan<Value> items)
     {
         var hash = 17UL;
         foreach (var item in items)
@@ -210,9 +217,7 @@ internal sealed class RecentLists
         {
             items[known..].CopyTo(last.Items.AsSpan(known));
             last.Count = items.Length;
-            last.TextLength = 0;
-            if (!text.ContainsAnyExcept(OfNumbers))
-                Keep(last, text);
+            Keep(last, text);
         }
 
         return new Value.Items(last.Items, items.Length);

@@ -5,6 +5,7 @@ using RaftTorture.Benchmarks.Judge;
 using RaftTorture.Benchmarks.Machine;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats;
+using RaftTorture.Checking.Formats.Edn;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
 using RaftTorture.Running.TestData;
@@ -27,12 +28,13 @@ internal static class TransactionsCommand
     {
         var count = new Option<int>("--count") { Description = "Transactions in each history.", DefaultValueFactory = _ => 1_000_000 };
         var directory = new Option<string?>("--directory") { Description = "Where the histories go." };
-        var command = new Command("transactions", "Time and memory of reading and checking transactions over many keys.") { count, directory };
-        command.SetAction(parsed => Run(parsed.GetValue(count), parsed.GetValue(directory)));
+        var edn = new Option<bool>("--edn") { Description = "Write the histories in Jepsen's EDN instead of JSON lines." };
+        var command = new Command("transactions", "Time and memory of reading and checking transactions over many keys.") { count, directory, edn };
+        command.SetAction(parsed => Run(parsed.GetValue(count), parsed.GetValue(directory), parsed.GetValue(edn)));
         return command;
     }
 
-    private static int Run(int count, string? directory)
+    private static int Run(int count, string? directory, bool isEdn)
     {
         LoadAverage.Print("transactions");
         using var work = new WorkDirectory(directory);
@@ -40,10 +42,12 @@ internal static class TransactionsCommand
         var table = new Table().Title($"{count:N0} transactions of {Processes} processes").AddColumn("workload").AddColumn("read s").AddColumn("checked s").AddColumn("CPU s").AddColumn("MB at the peak").AddColumn("verdict");
         foreach (var workload in new[] { TransactionWorkload.Append, TransactionWorkload.Register })
         {
-            var path = work.Child($"{workload}.jsonl");
+            var path = work.Child(workload);
             var plan = new Plan { Seed = 1, Workload = workload };
             var played = WorkloadCatalog.Create(plan, new ReadableTestData(plan.Seed));
             Write(path, played.Load, count);
+            if (isEdn)
+                RewriteAsEdn(path);
             var (reading, checking, cpu, verdict) = (TimeSpan.Zero, TimeSpan.Zero, Environment.CpuUsage.TotalTime, (Verdict?)null);
             var bytes = PeakMemory.Of(() =>
             {
@@ -62,6 +66,12 @@ internal static class TransactionsCommand
 
         AnsiConsole.Write(table);
         return Goal.Judge(goals);
+    }
+
+    private static void RewriteAsEdn(string path)
+    {
+        using var json = new MemoryStream(File.ReadAllBytes(path));
+        File.WriteAllLines(path, HistoryEdn.Lines(HistoryFile.Read(json, AllCores.ForEach).Events));
     }
 
     /// <summary>Each transaction takes effect at a random moment between its invocation and its completion.</summary>

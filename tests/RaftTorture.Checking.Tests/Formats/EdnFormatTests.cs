@@ -21,6 +21,16 @@ internal sealed class EdnFormatTests
             """));
     }
 
+    [Test]
+    public void Transactions_without_process_and_function_are_those_of_one_process()
+    {
+        var file = Reading.Of("{:type :invoke, :value [[:r 1 nil]]}\n{:type :ok, :value [[:r 1 [2]]]}\n");
+        Assert.That(file.Events.Select(e => (e.Process.Number, e.F)), Is.EqualTo([(0, "txn"), (0, "txn")]));
+        Assert.That(file.Assumptions, Has.One.Contains("transactions of one process"));
+    }
+
+    [TestCase("{:type :invoke, :value [[:r 1 nil]]}\n{:process 0, :type :ok, :f :txn, :value []}", "line 1: it has no :process, although")]
+    [TestCase("{:process 0, :type :invoke, :f :txn, :value []}\n{:type :ok, :value [[:r 1 nil]]}", "line 2: it has no :process, although")]
     [TestCase("{:process 1, :type :invoke, :f :write, :Value 3}", ":Value is unknown: write :value")]
     [TestCase("{:process 1, :type :invoke, :f :write, :vale 3}", "it has no :value")]
     [TestCase("{:process 1, :type :invoke, :f :read} {:process 1, :type :ok, :f :read}", "it has no :value")]

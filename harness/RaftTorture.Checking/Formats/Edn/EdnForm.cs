@@ -1,4 +1,5 @@
-using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats.Edn;
@@ -6,53 +7,103 @@ namespace RaftTorture.Checking.Formats.Edn;
 /// <summary>
 /// A value in EDN (github.com/edn-format/edn), as far as histories need it. Tags are dropped and the tagged value is kept.
 /// </summary>
-internal abstract record EdnForm
+/// <param name="Value">The same in a history. Keywords keep their colon, so <c>:a</c> and <c>"a"</c> are different values.</param>
+/// <param name="First">The kind of the first item of a sequence.</param>
+/// <param name="Second">The kind of its second item.</param>
+internal readonly record struct EdnForm(EdnKind Kind, Value Value, EdnKind First = EdnKind.Missing, EdnKind Second = EdnKind.Missing)
 {
-    private EdnForm()
-    {
-    }
+    public bool IsMissing => Kind == EdnKind.Missing;
 
-    public sealed record Nil : EdnForm;
+    /// <summary>The keyword with its colon; null if it is something else.</summary>
+    public string? Keyword => Kind == EdnKind.Keyword ? ((Value.Text)Value).Content : null;
+
+    /// <summary>The items of a sequence of two; null if it is something else.</summary>
+    public (EdnForm First, EdnForm Second)? Pair =>
+        Kind == EdnKind.Sequence && Value is Value.Items { Span: [var first, var second] } ? (new(First, first), new(Second, second)) : null;
+}
+
+internal enum EdnKind : byte
+{
+    /// <summary>No form, as of a field that a map lacks.</summary>
+    Missing,
+    Nil,
 
     /// <summary>A 64-bit integer.</summary>
-    public sealed record Number(long Content) : EdnForm
-    {
-        /// <summary>The same number in a history. It exists once, however often the form is used.</summary>
-        public Value Shared { get; } = Value.Of(Content);
-    }
+    Number,
 
     /// <summary>Any other number, as text: <c>3.5</c>, <c>1e999</c>, <c>1/2</c>, <c>##NaN</c>.</summary>
-    public sealed record OtherNumber(string Content) : EdnForm;
-
-    public sealed record Text(string Content) : EdnForm;
-
-    /// <summary>A keyword without its colon.</summary>
-    public sealed record Keyword(string Name) : EdnForm
-    {
-        /// <summary>The same keyword in a history, with its colon.</summary>
-        public Value Shared { get; } = Value.Of($":{Name}");
-    }
+    OtherNumber,
+    Text,
+    Keyword,
 
     /// <summary>A symbol, boolean or character, as text.</summary>
-    public sealed record Word(string Content) : EdnForm;
+    Word,
 
     /// <summary>A vector or a list: <c>[1 2]</c> and <c>(1 2)</c> are equal in Clojure.</summary>
-    public sealed record Sequence(ImmutableArray<EdnForm> Items) : EdnForm;
+    Sequence,
+    Set,
 
-    public sealed record Set(ImmutableArray<EdnForm> Items) : EdnForm;
+    /// <summary>Its value is a list of pairs.</summary>
+    Map,
+}
 
-    public sealed record Map(ImmutableArray<KeyValuePair<EdnForm, EdnForm>> Entries) : EdnForm
+/// <summary>A cache of recently read keywords and words, to share them, and of the values of all other forms. A history has few keywords.</summary>
+/// <remarks>It has a fixed size, and new atoms replace old ones in the same slot.</remarks>
+internal sealed class RecentForms
+{
+    private const int SlotBits = 12;
+
+    /// <summary>Longer tokens are rarely repeated.</summary>
+    private const int MaxSharedBytes = 32;
+
+    private readonly (string Token, EdnForm Atom)[] _slots = new (string, EdnForm)[1 << SlotBits];
+
+    public RecentValues Values { get; } = new();
+
+    /// <exception cref="HistoryFormatException">The token is not valid UTF-8.</exception>
+    public EdnForm Atom(ReadOnlySpan<byte> token, int line)
     {
-        /// <returns>The value of a keyword, or null.</returns>
-        public EdnForm? Find(string keyword)
+        if (token.Length > MaxSharedBytes)
+            return AtomOf(EdnStringDecoder.Decode(token, line));
+        ref var slot = ref _slots[SlotOf(token)];
+        if (slot.Token is null || !Ascii.Equals(token, slot.Token))
         {
-            foreach (var (key, value) in Entries)
-            {
-                if (key is Keyword { Name: var name } && name == keyword)
-                    return value;
-            }
-
-            return null;
+            var text = EdnStringDecoder.Decode(token, line);
+            slot = (text, AtomOf(text));
         }
+
+        return slot.Atom;
+    }
+
+    /// <summary>For keys and names: 7 and "7" are the same key, and so are <c>:a</c> and "a".</summary>
+    /// <returns>Null if the form is missing or nil.</returns>
+    public string? Name(EdnForm form) => form.Kind switch
+    {
+        EdnKind.Missing or EdnKind.Nil => null,
+        EdnKind.Keyword => Values.Text(form.Keyword.AsSpan(1)),
+        EdnKind.Number => Values.Numeral(((Value.Number)form.Value).Content),
+        _ => form.Value.ToString(),
+    };
+
+    private static EdnForm AtomOf(string token)
+    {
+        if (token == "nil")
+            return new EdnForm(EdnKind.Nil, Value.Absent);
+        if (!IsNumeric(token))
+            return new EdnForm(token.StartsWith(':') ? EdnKind.Keyword : EdnKind.Word, Value.Of(token));
+        return long.TryParse(token.TrimEnd('N'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? new EdnForm(EdnKind.Number, Value.Of(number))
+            : new EdnForm(EdnKind.OtherNumber, Value.Of(token));
+    }
+
+    private static bool IsNumeric(string token) => char.IsAsciiDigit(token[0]) || (token.Length > 1 && token[0] is '-' or '+' && char.IsAsciiDigit(token[1]));
+
+    /// <summary>FNV-1a, spread by a multiplication.</summary>
+    private static int SlotOf(ReadOnlySpan<byte> token)
+    {
+        var hash = 0xCBF29CE484222325;
+        foreach (var next in token)
+            hash = (hash ^ next) * 0x100000001B3;
+        return (int)((hash * 0x9E3779B97F4A7C15) >> (64 - SlotBits));
     }
 }

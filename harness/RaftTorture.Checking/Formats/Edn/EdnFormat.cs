@@ -3,84 +3,137 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>Reads histories in EDN: consecutive maps, or a vector or list of maps.</summary>
+/// <remarks>
+/// Only a parser that has read all text before knows where an operation begins: a bracket may be in a string or in another map. To use all cores, the
+/// beginning of each part of the text is guessed. A part counts only if the one before it ended exactly there.
+/// </remarks>
 internal static class EdnFormat
 {
-    /// <summary>EDN cannot be read line by line, so the whole text is held in memory.</summary>
-    private const int MaxBytes = 1 << 30;
+    /// <summary>Parts of the file that are read at the same time.</summary>
+    private const int MostParts = 4;
 
-    public static HistoryFile Read(Stream text)
+    /// <param name="forEach">Runs actions in parallel, as <see cref="Checkers.CheckLimits.ForEach"/> does; null for one after the other.</param>
+    /// <param name="partBytes">The size of a part. It has no influence on the history.</param>
+    public static HistoryFile Read(Stream text, Action<int, Action<int>>? forEach, int partBytes = 1 << 20)
     {
-        var utf8 = ReadAll(text);
-        var parser = new EdnParser(utf8, firstLine: 1, new RecentAtoms());
-        var operations = new List<EdnOperation>();
-        var isTruncated = false;
-        parser.MoveToForm();
-        if (parser.Rest is [(byte)'[' or (byte)'(', ..])
-            ReadList(ref parser, operations);
-        else
-            isTruncated = ReadLoose(ref parser, operations);
-        return EdnHistoryBuilder.Of(HistoryFormat.Edn, operations, isTruncated);
-    }
-
-    private static void ReadList(ref EdnParser parser, List<EdnOperation> operations)
-    {
-        var opened = parser.Line;
-        var end = parser.TryTake('[') ? ']' : parser.TryTake('(') ? ')' : ' ';
-        while (parser.MoveToForm())
+        var window = new EdnWindow(text, forEach is null ? partBytes : MostParts * partBytes);
+        var history = new EdnHistoryBuilder(HistoryFormat.Edn);
+        var closing = TakeOpening(window);
+        var opened = window.Line;
+        var parts = new PartParser[MostParts];
+        while (window.MoveToForm() && window.Text[0] != closing)
         {
-            if (!parser.TryTake(end))
+            var bounds = GuessBounds(window.Text, forEach is null ? 1 : Math.Clamp((window.Text.Length + partBytes - 1) / partBytes, 1, MostParts));
+            if (bounds.Count > 2)
+                forEach!(bounds.Count - 1, Parse);
+            else
+                Parse(0);
+            var end = 0;
+            for (var i = 0; i < bounds.Count - 1 && bounds[i] == end; i++)
             {
-                Add(ref parser, operations);
-                continue;
+                parts[i].AddTo(history);
+                if (parts[i].IsTruncated)
+                    return history.Build(isTruncated: true);
+                end = parts[i].End;
             }
 
-            if (parser.MoveToForm())
-                throw parser.Bad($"something follows the '{end}' that closes the history");
-            return;
+            window.Skip(end);
+
+            void Parse(int part) => (parts[part] ??= new PartParser(window, closing)).Parse(bounds[part], bounds[part + 1]);
         }
 
-        throw new HistoryFormatException(opened, $"a bracket is opened here that no '{end}' closes");
+        if (closing is { } bracket)
+            TakeClosing(window, bracket, opened);
+        return history.Build(isTruncated: false);
     }
 
-    /// <returns>Whether the last map is incomplete and on the last line, which has no newline.</returns>
-    private static bool ReadLoose(ref EdnParser parser, List<EdnOperation> operations)
+    /// <returns>The bracket that closes the history; null if its maps are in no list.</returns>
+    private static char? TakeOpening(EdnWindow window)
     {
-        while (parser.MoveToForm())
+        if (!window.MoveToForm() || window.Text[0] is not (((byte)'[' or (byte)'(') and var opening))
+            return null;
+        window.Skip(1);
+        return opening == '[' ? ']' : ')';
+    }
+
+    private static void TakeClosing(EdnWindow window, char closing, int opened)
+    {
+        if (window.Text.IsEmpty)
+            throw new HistoryFormatException(opened, $"a bracket is opened here that no '{closing}' closes");
+        window.Skip(1);
+        if (window.MoveToForm())
+            throw new HistoryFormatException(window.Line, $"something follows the '{closing}' that closes the history");
+    }
+
+    /// <returns>The beginnings of at most so many parts, and the end of the text. An operation probably begins where a map or a tag follows a map.</returns>
+    private static List<int> GuessBounds(ReadOnlySpan<byte> text, int parts)
+    {
+        var bounds = new List<int> { 0 };
+        for (var rest = text[(text.Length / parts)..]; bounds.Count < parts && rest.IndexOf((byte)'}') is >= 0 and var at;)
         {
-            var rest = parser.Rest;
+            rest = rest[(at + 1)..].TrimStart(" \t\r\n,"u8);
+            if (rest is not [(byte)'{' or (byte)'#', ..])
+                continue;
+            bounds.Add(text.Length - rest.Length);
+            rest = rest[Math.Min(rest.Length, text.Length / parts)..];
+        }
+
+        bounds.Add(text.Length);
+        return bounds;
+    }
+
+    /// <summary>Parses many operations, and keeps their events until those before them are added.</summary>
+    private sealed class PartParser(EdnWindow window, char? closing)
+    {
+        private readonly RecentForms _recent = new();
+        private readonly List<EdnEvent> _events = [];
+        private HistoryFormatException? _problem;
+
+        /// <summary>Where in the window the text begins that was not used.</summary>
+        public int End { get; private set; }
+
+        /// <summary>Whether the last map of the file is incomplete and on the last line, which has no newline.</summary>
+        public bool IsTruncated { get; private set; }
+
+        /// <summary>Parses the operations that begin between two offsets and end in the window, up to the first problem.</summary>
+        public void Parse(int from, int to)
+        {
+            _events.Clear();
+            (_problem, IsTruncated, End) = (null, false, from);
+            var text = window.Text;
+            var parser = new EdnParser(text[from..], window.LineAt(from), _recent);
             try
             {
-                Add(ref parser, operations);
+                while (parser.MoveToForm())
+                {
+                    End = text.Length - parser.Rest.Length;
+                    if (End >= to || text[End] == closing)
+                        return;
+                    _events.Add(EdnOperation.Read(ref parser));
+                    End = text.Length - parser.Rest.Length;
+                }
             }
-            catch (HistoryFormatException) when (parser.IsCutOff && rest[0] is (byte)'{' or (byte)'#' && !rest.Contains((byte)'\n'))
+            catch (HistoryFormatException) when (parser.IsCutOff && !window.IsLast)
             {
-                return true;
+                // The next window has the rest.
+            }
+            catch (HistoryFormatException problem)
+            {
+                IsTruncated = parser.IsCutOff && closing is null && IsMapOnLastLine(text[End..]);
+                _problem = IsTruncated ? null : problem;
             }
         }
 
-        return false;
-    }
-
-    private static void Add(ref EdnParser parser, List<EdnOperation> operations)
-    {
-        var line = parser.Line;
-        operations.Add(EdnOperation.Of(parser.ReadForm(), line));
-    }
-
-    /// <exception cref="HistoryFormatException">The text is too long, or its compression is damaged.</exception>
-    private static byte[] ReadAll(Stream text)
-    {
-        var buffer = new byte[64 << 10];
-        var length = 0;
-        while (Gzip.Read(text, buffer.AsSpan(length), 1 + buffer.AsSpan(0, length).Count((byte)'\n')) is > 0 and var count)
+        /// <exception cref="HistoryFormatException">A form is no operation, or does not fit the earlier ones.</exception>
+        public void AddTo(EdnHistoryBuilder history)
         {
-            length += count;
-            if (length > MaxBytes)
-                throw new HistoryFormatException(1, $"the file is longer than {MaxBytes:N0} bytes");
-            if (length == buffer.Length)
-                Array.Resize(ref buffer, buffer.Length * 2);
+            foreach (var e in _events)
+                history.Add(e);
+            if (_problem is not null)
+                throw _problem;
         }
 
-        return buffer[..length];
+        private static bool IsMapOnLastLine(ReadOnlySpan<byte> rest) =>
+            rest[0] is (byte)'{' or (byte)'#' && !rest.StartsWith("#_"u8) && !rest.Contains((byte)'\n');
     }
 }

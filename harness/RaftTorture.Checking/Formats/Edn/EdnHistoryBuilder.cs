@@ -3,46 +3,65 @@ using RaftTorture.Checking.Histories;
 namespace RaftTorture.Checking.Formats.Edn;
 
 /// <summary>Builds a history from operations in Jepsen's format, read from <c>history.edn</c> or from a log.</summary>
-internal static class EdnHistoryBuilder
+internal sealed class EdnHistoryBuilder(HistoryFormat format)
 {
-    /// <exception cref="HistoryFormatException">An operation does not fit the earlier ones, or cannot be checked.</exception>
-    public static HistoryFile Of(HistoryFormat format, IReadOnlyList<EdnOperation> operations, bool isTruncated)
-    {
-        var withKeys = IndependentKeys.Split(operations);
-        var history = new HistoryBuilder(":value");
-        foreach (var operation in withKeys ?? operations)
-        {
-            var e = EventOf(operation, history.Count);
-            history.Add(new FileEvent(e, operation.Index is not null, operation.Value is not null, operation.NamesKey), operation.Line);
-        }
+    private readonly HistoryBuilder _history = new(":value");
 
-        var file = history.Build(format, isTruncated);
-        return withKeys is null ? file : IndependentKeys.Marked(file);
+    /// <summary>The events so far, as long as they may have <see cref="IndependentKeys"/>. Only the end of the file proves that.</summary>
+    private Queue<EdnEvent>? _waiting = [];
+    private EdnEvent? _firstOfClients;
+
+    /// <exception cref="HistoryFormatException">An operation does not fit the earlier ones.</exception>
+    public void Add(in EdnEvent e)
+    {
+        if (!e.Read.Event.Process.IsNemesis && (_firstOfClients ??= e).IsAnonymous != e.IsAnonymous)
+            throw new HistoryFormatException(e.IsAnonymous ? e.Line : _firstOfClients.Value.Line, "it has no :process, although other operations have one");
+        if (e is { IsRequest: true, PairKey: null })
+            AddWaiting(withKeys: false);
+        if (_waiting is null)
+            Add(e.Read, e.Line);
+        else
+            _waiting.Enqueue(e);
     }
 
-    private static HistoryEvent EventOf(EdnOperation operation, int position)
+    /// <inheritdoc cref="Add(in EdnEvent)"/>
+    public HistoryFile Build(bool isTruncated)
     {
-        var isReason = operation is { Type: EventType.Fail or EventType.Info, Error: null, Value: EdnForm.Keyword };
-        return new HistoryEvent
-        {
-            Index = operation.Index ?? position,
-            TimeNs = operation.TimeNs,
-            Process = operation.Process,
-            Type = operation.Type,
-            F = operation.F,
-            Key = operation.Key,
-            Value = isReason ? Value.Absent : ValueOf(operation),
-            Node = operation.Node,
-            Error = isReason ? EdnValues.Name(operation.Value!) : operation.Error,
-            Observed = operation.Observed is { } seen ? EdnValues.Judged(seen, operation.Line) : null,
-        };
+        var withKeys = _waiting is not null && _waiting.Any(e => e.IsRequest);
+        AddWaiting(withKeys);
+        var file = _history.Build(format, isTruncated);
+        if (_firstOfClients is { IsAnonymous: true })
+            return file with { Assumptions = [.. file.Assumptions, "no operation has a :process or an :f, so they were read as transactions of one process"] };
+        return withKeys ? IndependentKeys.Marked(file) : file;
     }
 
-    /// <summary>The value of a nemesis event, or of a failed or unknown operation, is not checked.</summary>
-    private static Value ValueOf(EdnOperation operation) => operation switch
+    private void AddWaiting(bool withKeys)
     {
-        { Value: null } => Value.Absent,
-        { Process.IsNemesis: true } or { Type: EventType.Fail or EventType.Info } => EdnValues.Shown(operation.Value),
-        _ => EdnValues.Judged(operation.Value, operation.Line),
+        while (_waiting is not null && _waiting.TryDequeue(out var e))
+            Add(withKeys ? e.WithKey() : e.Read, e.Line);
+        _waiting = null;
+    }
+
+    private void Add(FileEvent read, int line) =>
+        _history.Add(read.HasIndex || read.Event.Index == _history.Count ? read : read with { Event = read.Event with { Index = _history.Count } }, line);
+}
+
+/// <summary>An event, and what is needed of it to tell how the whole file is meant.</summary>
+/// <param name="IsAnonymous">Whether it is a transaction with neither <c>:process</c> nor <c>:f</c>, as in the example of Elle's paper.</param>
+/// <param name="PairKey">The key, if the value may be a pair of key and value.</param>
+/// <param name="PairReason">Why it did not succeed, if such a pair has that instead of a value.</param>
+internal readonly record struct EdnEvent(FileEvent Read, int Line, bool IsAnonymous, string? PairKey, string? PairReason)
+{
+    public bool IsRequest => Read.Event is { Type: EventType.Invoke, Process.IsNemesis: false };
+
+    /// <summary>The event in a history with <see cref="IndependentKeys"/>.</summary>
+    public FileEvent WithKey() => PairKey is null ? Read : Read with
+    {
+        Event = Read.Event with
+        {
+            Key = Read.Event.Key ?? PairKey,
+            Value = PairReason is null ? ((Value.Items)Read.Event.Value).Span[1] : Value.Absent,
+            Error = PairReason ?? Read.Event.Error,
+        },
     };
 }

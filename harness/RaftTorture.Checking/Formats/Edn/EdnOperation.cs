@@ -2,86 +2,154 @@ using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats.Edn;
 
-/// <summary>One operation in Jepsen's format, before its value is interpreted.</summary>
-/// <param name="Line">Its line number.</param>
-/// <param name="Type">Its <c>:type</c>.</param>
-/// <param name="F">Its <c>:f</c>.</param>
-internal sealed record EdnOperation(int Line, ProcessId Process, EventType Type, string F)
+/// <summary>The fields of one operation in Jepsen's format, before they are interpreted.</summary>
+/// <param name="line">Its line number.</param>
+internal struct EdnOperation(int line)
 {
-    /// <summary>Its <c>:value</c>; null if it has none.</summary>
-    public EdnForm? Value { get; init; }
+    // Older histories have no index. Porcupine's key-value logs have a key beside the value. What a failed cas observed is a RaftTorture extension.
+    private long? _index, _timeNs;
+    private EdnForm _process, _type, _f, _value, _key, _node, _error, _observed;
 
-    /// <summary>Its <c>:key</c>, if it has one beside the value, as in Porcupine's key-value logs.</summary>
-    public string? Key { get; init; }
+    // The first number that a history cannot hold exactly.
+    private Value? _inexactInValue, _inexactInObserved;
+    private string? _misspelling;
 
-    /// <summary>Whether <c>:key</c> is present, even if nil. The value is then not a pair of key and value.</summary>
-    public bool NamesKey { get; init; }
-
-    /// <summary>Its <c>:index</c>, which older histories lack.</summary>
-    public long? Index { get; init; }
-
-    public long TimeNs { get; init; }
-
-    public string? Node { get; init; }
-
-    public string? Error { get; init; }
-
-    /// <summary>The value that a failed cas saw. This is a RaftTorture extension, see <see cref="HistoryEvent.Observed"/>.</summary>
-    public EdnForm? Observed { get; init; }
-
-    /// <exception cref="HistoryFormatException">The form is not an operation.</exception>
-    public static EdnOperation Of(EdnForm form, int line)
+    /// <summary>Reads a map.</summary>
+    /// <exception cref="HistoryFormatException">The form is not an operation, or its value cannot be checked.</exception>
+    public static EdnEvent Read(ref EdnParser parser)
     {
-        if (form is not EdnForm.Map map)
-            throw new HistoryFormatException(line, "an operation is a map, such as {:process 0, :type :invoke, :f :read, :value nil}");
-        foreach (var (key, _) in map.Entries)
-            DemandSpelling(key, line);
-        var process = ProcessOf(map.Find("process"), line);
-        return new EdnOperation(line, process, TypeOf(map.Find("type"), line), FunctionOf(map.Find("f"), process, line))
-        {
-            Value = map.Find("value"),
-            Key = TextOf(map.Find("key")),
-            NamesKey = map.Find("key") is not null,
-            Index = (map.Find("index") as EdnForm.Number)?.Content,
-            TimeNs = (map.Find("time") as EdnForm.Number)?.Content ?? 0,
-            Node = TextOf(map.Find("node")),
-            Error = TextOf(map.Find("error")),
-            Observed = map.Find("observed"),
-        };
+        var line = parser.Line;
+        var operation = new EdnOperation(line);
+        if (!parser.TryOpenMap())
+            throw operation.Bad("an operation is a map, such as {:process 0, :type :invoke, :f :read, :value nil}");
+        while (parser.TryReadKey(line, out var key))
+            operation.ReadField(ref parser, key.Keyword);
+        return operation.ToEvent(parser.Recent);
     }
 
-    public static ProcessId ProcessOf(EdnForm? form, int line) => form switch
+    /// <summary>Reads what a log has: process, type, function, value, and the rest of the text as the error.</summary>
+    /// <inheritdoc cref="Read"/>
+    public static EdnEvent ReadLogged(ref EdnParser parser)
     {
-        EdnForm.Number { Content: >= 0 and <= int.MaxValue and var number } => new ProcessId((int)number),
-        EdnForm.Keyword { Name: "nemesis" } => ProcessId.Nemesis,
-        null => throw new HistoryFormatException(line, "it has no :process"),
-        _ => throw new HistoryFormatException(line, ":process must be a number from 0, or :nemesis"),
+        var operation = new EdnOperation(parser.Line) { _process = parser.ReadForm(), _type = parser.ReadForm() };
+        if (parser.MoveToForm())
+            operation._f = parser.ReadForm();
+
+        // The log of a nemesis event may not be valid EDN, and its value is not checked.
+        if (operation.Process().IsNemesis || !parser.MoveToForm())
+            return operation.ToEvent(parser.Recent);
+        operation.ReadField(ref parser, ":value");
+        if (parser.Rest.Trim(" \t\r:"u8) is { IsEmpty: false } error)
+            operation._error = new EdnForm(EdnKind.Text, Value.Of(EdnStringDecoder.Decode(error, parser.Line)));
+        return operation.ToEvent(parser.Recent);
+    }
+
+    /// <summary>Of two fields with the same name the first counts.</summary>
+    private void ReadField(ref EdnParser parser, string? name)
+    {
+        switch (name)
+        {
+            case ":index" when _index is null:
+                _index = parser.ReadNumber();
+                break;
+            case ":time" when _timeNs is null:
+                _timeNs = parser.ReadNumber();
+                break;
+            case ":process" when _process.IsMissing:
+                _process = parser.ReadForm();
+                break;
+            case ":type" when _type.IsMissing:
+                _type = parser.ReadForm();
+                break;
+            case ":f" when _f.IsMissing:
+                _f = parser.ReadForm();
+                break;
+            case ":key" when _key.IsMissing:
+                _key = parser.ReadForm();
+                break;
+            case ":node" when _node.IsMissing:
+                _node = parser.ReadForm();
+                break;
+            case ":error" when _error.IsMissing:
+                _error = parser.ReadForm();
+                break;
+            case ":value" when _value.IsMissing:
+                (_value, _inexactInValue) = parser.ReadValueOf(_key);
+                break;
+            case ":observed" when _observed.IsMissing:
+                (_observed, _inexactInObserved) = parser.ReadValueOf(_key);
+                break;
+            default:
+                // A known field in other letters was meant: without its key or value the history would be another one.
+                if (name is not null && HistoryJson.MeantBy(name[1..]) is { } meant)
+                    _misspelling ??= $"{name} is unknown: write :{meant}";
+                parser.SkipForm();
+                break;
+        }
+    }
+
+    private readonly EdnEvent ToEvent(RecentForms recent)
+    {
+        if (_misspelling is not null)
+            throw Bad(_misspelling);
+        var isAnonymous = _process.IsMissing && _f.IsMissing && _value is { Kind: EdnKind.Sequence, First: EdnKind.Sequence or EdnKind.Missing };
+        var (process, type) = (isAnonymous ? new ProcessId(0) : Process(), Type(recent));
+        var reason = ReasonIn(_value, type, recent);
+        var e = new HistoryEvent
+        {
+            Index = _index ?? line - 1,
+            TimeNs = _timeNs ?? 0,
+            Process = process,
+            Type = type,
+            F = isAnonymous ? "txn" : Function(process, recent),
+            Key = recent.Name(_key),
+            Value = _value.IsMissing || reason is not null ? Value.Absent : _value.Value,
+            Node = recent.Name(_node),
+            Error = reason ?? recent.Name(_error),
+            Observed = _observed.IsMissing ? null : _observed.Value,
+        };
+        DemandExactNumbers(e);
+        var read = new FileEvent(e, _index is not null, !_value.IsMissing, !_key.IsMissing);
+        var (key, value) = IndependentKeys.PairOf(read, _value) ?? default;
+        return new EdnEvent(read, line, isAnonymous, recent.Name(key), ReasonIn(value, type, recent));
+    }
+
+    private readonly ProcessId Process() => _process switch
+    {
+        { Value: Value.Number { Content: >= 0 and <= int.MaxValue and var number } } => new ProcessId((int)number),
+        { Keyword: ":nemesis" } => ProcessId.Nemesis,
+        { IsMissing: true } => throw Bad("it has no :process"),
+        _ => throw Bad(":process must be a number from 0, or :nemesis"),
     };
 
-    public static EventType TypeOf(EdnForm? form, int line) => (form is null ? null : EdnValues.Name(form)) switch
+    private readonly EventType Type(RecentForms recent) => recent.Name(_type) switch
     {
         "invoke" => EventType.Invoke,
         "ok" => EventType.Ok,
         "fail" => EventType.Fail,
         "info" => EventType.Info,
-        null => throw new HistoryFormatException(line, "it has no :type"),
-        _ => throw new HistoryFormatException(line, ":type must be :invoke, :ok, :fail or :info"),
+        _ => throw Bad(_type.IsMissing ? "it has no :type" : ":type must be :invoke, :ok, :fail or :info"),
     };
 
     /// <summary>Nemesis events are only displayed and need no name.</summary>
-    public static string FunctionOf(EdnForm? form, ProcessId process, int line) => form switch
+    private readonly string Function(ProcessId process, RecentForms recent) => _f.Kind switch
     {
-        EdnForm.Keyword or EdnForm.Text => EdnValues.Name(form),
+        EdnKind.Keyword or EdnKind.Text => recent.Name(_f)!,
         _ when process.IsNemesis => "",
-        _ => throw new HistoryFormatException(line, ":f must be a keyword, such as :read"),
+        _ => throw Bad(":f must be a keyword, such as :read"),
     };
 
-    /// <summary>A known field in other letters was meant: without its key or value the history would be another one.</summary>
-    private static void DemandSpelling(EdnForm key, int line)
+    /// <summary>Some tests write <c>:value :timed-out</c> instead of an error.</summary>
+    private readonly string? ReasonIn(EdnForm value, EventType type, RecentForms recent) =>
+        type is EventType.Fail or EventType.Info && _error.Kind is EdnKind.Missing or EdnKind.Nil && value.Kind == EdnKind.Keyword ? recent.Name(value) : null;
+
+    /// <summary>The value of a nemesis event, or of a failed or unknown operation, is not checked.</summary>
+    private readonly void DemandExactNumbers(HistoryEvent e)
     {
-        if (key is EdnForm.Keyword { Name: var name } && HistoryJson.MeantBy(name) is { } meant)
-            throw new HistoryFormatException(line, $":{name} is unknown: write :{meant}");
+        var inValue = e is { Process.IsNemesis: true } or { Type: EventType.Fail or EventType.Info } ? null : _inexactInValue;
+        if ((inValue ?? _inexactInObserved) is { } number)
+            throw Bad($"{number} is not a whole number of at most 64 bits");
     }
 
-    private static string? TextOf(EdnForm? form) => form is null or EdnForm.Nil ? null : EdnValues.Name(form);
+    private readonly HistoryFormatException Bad(string reason) => new(line, reason);
 }

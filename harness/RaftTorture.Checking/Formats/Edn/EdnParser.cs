@@ -1,8 +1,4 @@
 using System.Buffers;
-using System.Collections.Immutable;
-using System.Globalization;
-using System.Runtime.InteropServices;
-using System.Text;
 using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats.Edn;
@@ -13,23 +9,29 @@ internal ref struct EdnParser
     /// <summary>More than any history needs. The parser is recursive, and the limit protects the stack from malicious files.</summary>
     private const int MaxDepth = 64;
 
+    /// <summary>So many always fit into 64 bits.</summary>
+    private const int MaxDigits = 18;
+
     private static readonly SearchValues<byte> Delimiters = SearchValues.Create(" \t\r\n,()[]{}\";"u8);
+    private static readonly SearchValues<byte> OfNumbers = SearchValues.Create("[0123456789 -"u8);
 
     private readonly ReadOnlySpan<byte> _utf8;
-    private readonly RecentAtoms _atoms;
-
-    /// <summary>The items of all brackets that are open.</summary>
-    private readonly List<EdnForm> _items = [];
     private int _at;
     private int _depth;
+    private Value? _inexact;
 
-    /// <param name="atoms">Shared by the parsers of one file.</param>
-    public EdnParser(ReadOnlySpan<byte> utf8, int firstLine, RecentAtoms atoms)
+    /// <summary>Whether nobody needs the value of the current form, such as that of an exception with its stack trace.</summary>
+    private bool _isSkipping;
+
+    public EdnParser(ReadOnlySpan<byte> utf8, int firstLine, RecentForms recent)
     {
         _utf8 = utf8;
-        _atoms = atoms;
+        Recent = recent;
         Line = firstLine;
     }
+
+    /// <summary>Shared by parsers that run one after the other.</summary>
+    public RecentForms Recent { get; }
 
     /// <summary>The current line, from 1.</summary>
     public int Line { get; private set; }
@@ -48,100 +50,187 @@ internal ref struct EdnParser
         return _at < _utf8.Length;
     }
 
-    /// <summary>Consumes a character if it is next.</summary>
-    public bool TryTake(char symbol)
-    {
-        if (_at == _utf8.Length || _utf8[_at] != symbol)
-            return false;
-        _at++;
-        return true;
-    }
-
     /// <exception cref="HistoryFormatException">The text here is not valid EDN.</exception>
     public EdnForm ReadForm()
     {
-        if (++_depth > MaxDepth)
-            throw Bad($"brackets nest deeper than {MaxDepth}");
-        if (!MoveToForm())
-            throw CutOff(Line, "a value is missing at the end");
+        var depth = _depth;
+        Enter();
         var form = ReadFormHere();
-        _depth--;
+        _depth = depth;
+        if (form.Kind == EdnKind.OtherNumber && !_isSkipping)
+            _inexact ??= form.Value;
         return form;
+    }
+
+    /// <summary>Reads a form. If it is a list that has grown, it shares its memory with the last one of this key.</summary>
+    /// <returns>The form, and the first number in it that a history cannot hold exactly.</returns>
+    public (EdnForm Form, Value? Inexact) ReadValueOf(EdnForm key)
+    {
+        _inexact = null;
+        Recent.Values.Lists.Add(key.IsMissing ? Value.Absent : key.Value);
+        var form = ReadForm();
+        Recent.Values.Lists.RemoveKey();
+        return (form, _inexact);
+    }
+
+    /// <summary>Reads a number that is not worth sharing, such as a time.</summary>
+    /// <returns>Null if the form is something else.</returns>
+    public long? ReadNumber() => TryReadDigits(out var number) ? number : (ReadForm().Value as Value.Number)?.Content;
+
+    public void SkipForm()
+    {
+        var wasSkipping = _isSkipping;
+        _isSkipping = true;
+        ReadForm();
+        _isSkipping = wasSkipping;
+    }
+
+    /// <summary>Begins to read an outermost map, key by key. Any other form is skipped.</summary>
+    public bool TryOpenMap()
+    {
+        Enter();
+        if (TryTake('{'))
+            return true;
+        ReadFormHere();
+        _depth = 0;
+        return false;
+    }
+
+    /// <summary>Reads the next key of an outermost map, and moves to its value.</summary>
+    /// <param name="opened">The line in which the map begins.</param>
+    /// <returns>False at the end of the map.</returns>
+    public bool TryReadKey(int opened, out EdnForm key)
+    {
+        if (!MoveToItem('}', opened))
+        {
+            (key, _depth) = (default, 0);
+            return false;
+        }
+
+        key = ReadForm();
+        return MoveToItem('}', opened) ? true : throw KeyWithoutValue(opened);
+    }
+
+    /// <summary>Moves to the next form, past its tags.</summary>
+    private void Enter()
+    {
+        while (true)
+        {
+            if (++_depth > MaxDepth)
+                throw Bad($"brackets nest deeper than {MaxDepth}");
+            if (!MoveToForm())
+                throw CutOff(Line, "a value is missing at the end");
+            if (_utf8[_at] != '#' || Rest is [_, (byte)'{' or (byte)'#', ..])
+                return;
+            _at++;
+            if (TakeToken().IsEmpty)
+                throw Bad("a '#' tags nothing");
+        }
     }
 
     private EdnForm ReadFormHere()
     {
+        if (TryReadDigits(out var number))
+            return new EdnForm(EdnKind.Number, Recent.Values.Number(number));
         switch (Take())
         {
             case (byte)'[':
-                return new EdnForm.Sequence(ReadUntil(']'));
+                return ReadGrown() ?? ReadSequence(']');
             case (byte)'(':
-                return new EdnForm.Sequence(ReadUntil(')'));
+                return ReadSequence(')');
             case (byte)'{':
-                return ReadMap();
+                return ReadUnordered(EdnKind.Map);
             case (byte)'#':
-                return ReadDispatch();
+                return Take() == '{' ? ReadUnordered(EdnKind.Set) : new EdnForm(EdnKind.OtherNumber, Value.Of($"##{ReadToken()}"));
             case (byte)'"':
-                return new EdnForm.Text(EdnStringDecoder.Read(ref this));
+                return new EdnForm(EdnKind.Text, Recent.Values.TextValue(EdnStringDecoder.Read(ref this)));
             case (byte)'\\':
                 return ReadCharacter();
             case (byte)']' or (byte)')' or (byte)'}':
                 throw Bad($"a '{(char)_utf8[_at - 1]}' closes nothing");
             default:
                 _at--;
-                return _atoms.Of(TakeToken(), Line);
+                return Recent.Atom(TakeToken(), Line);
         }
     }
 
+    /// <summary>Most of a history is plain numbers, which are read without making a text of them.</summary>
+    /// <returns>False if the token is something else, or may go on after the text.</returns>
+    private bool TryReadDigits(out long number)
+    {
+        var rest = Rest;
+        var length = 0;
+        for (number = 0; length < rest.Length && length < MaxDigits && char.IsAsciiDigit((char)rest[length]); length++)
+            number = (number * 10) + (rest[length] - '0');
+        if (length == 0 || length == rest.Length || !Delimiters.Contains(rest[length]))
+            return false;
+        _at += length;
+        return true;
+    }
+
     /// <summary>The character may be a bracket: <c>\(</c>.</summary>
-    private EdnForm.Word ReadCharacter()
+    private EdnForm ReadCharacter()
     {
         var start = _at - 1;
         Take();
         TakeToken();
-        return new EdnForm.Word(EdnStringDecoder.Decode(_utf8[start.._at], Line));
+        return new EdnForm(EdnKind.Word, Value.Of(EdnStringDecoder.Decode(_utf8[start.._at], Line)));
     }
 
-    private EdnForm ReadDispatch()
+    /// <summary>See <see cref="RecentLists.Grown"/>.</summary>
+    private EdnForm? ReadGrown()
     {
-        if (TryTake('{'))
-            return new EdnForm.Set(ReadUntil('}'));
-        if (TryTake('#'))
-            return new EdnForm.OtherNumber($"##{ReadToken()}");
-        if (ReadToken().Length == 0)
-            throw Bad("a '#' tags nothing");
-        return ReadForm();
+        if (Rest is not [>= (byte)'0' and <= (byte)'9', ..] || Recent.Values.Lists.Grown(_utf8[(_at - 1)..], (byte)' ', Recent.Values) is not { } grown)
+            return null;
+        _at += Rest.IndexOf((byte)']') + 1;
+        return new EdnForm(EdnKind.Sequence, grown, EdnKind.Number, EdnKind.Number);
     }
 
-    private ImmutableArray<EdnForm> ReadUntil(char end)
+    private EdnForm ReadSequence(char end)
     {
-        var (opened, first) = (Line, _items.Count);
-        while (MoveToForm())
+        var lists = Recent.Values.Lists;
+        var (opened, from, start) = (Line, _at - 1, lists.Begin());
+        var (first, second, count) = (EdnKind.Missing, EdnKind.Missing, 0);
+        var areNumbers = true;
+        for (; MoveToItem(end, opened); count++)
         {
-            if (!TryTake(end))
-            {
-                _items.Add(ReadForm());
-                continue;
-            }
-
-            var items = ImmutableArray.Create(CollectionsMarshal.AsSpan(_items)[first..]);
-            _items.RemoveRange(first, items.Length);
-            return items;
+            var item = ReadForm();
+            lists.Add(item.Value);
+            (first, second) = (count == 0 ? item.Kind : first, count == 1 ? item.Kind : second);
+            areNumbers &= item.Kind == EdnKind.Number;
         }
 
-        throw CutOff(opened, $"a bracket is opened here that no '{end}' closes");
+        var text = _utf8[from..(_at - 1)];
+        var isPlain = areNumbers && !text.ContainsAnyExcept(OfNumbers) && text.Count((byte)' ') == count - 1;
+        return new EdnForm(EdnKind.Sequence, lists.End(start, isPlain ? text : []), first, second);
     }
 
-    private EdnForm.Map ReadMap()
+    /// <summary>Sets and maps can be written in any order. Sorting makes equal ones equal values.</summary>
+    private EdnForm ReadUnordered(EdnKind kind)
     {
-        var opened = Line;
-        var items = ReadUntil('}');
-        if (items.Length % 2 != 0)
-            throw new HistoryFormatException(opened, "a map has a key without a value");
-        var entries = new KeyValuePair<EdnForm, EdnForm>[items.Length / 2];
-        for (var i = 0; i < entries.Length; i++)
-            entries[i] = new KeyValuePair<EdnForm, EdnForm>(items[2 * i], items[(2 * i) + 1]);
-        return new EdnForm.Map(ImmutableCollectionsMarshal.AsImmutableArray(entries));
+        var (opened, items) = (Line, new List<Value>());
+        while (MoveToItem('}', opened))
+            items.Add(ReadForm().Value);
+        if (kind == EdnKind.Map && items.Count % 2 != 0)
+            throw KeyWithoutValue(opened);
+        if (_isSkipping)
+            return new EdnForm(kind, Value.Absent);
+        var sorted = (kind == EdnKind.Map ? items.Chunk(2).Select(Value.Of) : items)
+            .OrderBy(item => item is Value.Number number ? number.Content : long.MaxValue)
+            .ThenBy(item => item is Value.Number { Content: < long.MaxValue } ? "" : item.ToString(), StringComparer.Ordinal);
+        return new EdnForm(kind, Value.Of(sorted));
+    }
+
+    /// <returns>False if the closing bracket was next, which is consumed.</returns>
+    private bool MoveToItem(char end, int opened) => MoveToForm() ? !TryTake(end) : throw CutOff(opened, $"a bracket is opened here that no '{end}' closes");
+
+    /// <summary>Consumes a character if it is next.</summary>
+    private bool TryTake(char symbol)
+    {
+        if (_at == _utf8.Length || _utf8[_at] != symbol)
+            return false;
+        _at++;
+        return true;
     }
 
     private string ReadToken() => EdnStringDecoder.Decode(TakeToken(), Line);
@@ -166,8 +255,8 @@ internal ref struct EdnParser
                 Take();
             else if (next is (byte)';')
                 SkipComment();
-            else if (_utf8[_at..].StartsWith("#_"u8))
-                SkipForm();
+            else if (next is (byte)'#' && Rest.StartsWith("#_"u8))
+                Discard();
             else
                 return;
         }
@@ -179,10 +268,10 @@ internal ref struct EdnParser
         _at = length < 0 ? _utf8.Length : _at + length;
     }
 
-    private void SkipForm()
+    private void Discard()
     {
         _at += 2;
-        ReadForm();
+        SkipForm();
     }
 
     /// <summary>Consumes the next byte.</summary>
@@ -198,62 +287,11 @@ internal ref struct EdnParser
 
     internal readonly HistoryFormatException Bad(string reason) => new(Line, reason);
 
+    private static HistoryFormatException KeyWithoutValue(int line) => new(line, "a map has a key without a value");
+
     private HistoryFormatException CutOff(int line, string reason)
     {
         IsCutOff = true;
         return new HistoryFormatException(line, reason);
-    }
-}
-
-/// <summary>
-/// A cache of recently read numbers, keywords and words, to share them. A history has few keywords, and most numbers many times.
-/// </summary>
-/// <remarks>It has a fixed size, and new atoms replace old ones in the same slot.</remarks>
-internal sealed class RecentAtoms
-{
-    private const int SlotBits = 14;
-
-    /// <summary>Longer tokens are rarely repeated.</summary>
-    private const int MaxSharedBytes = 32;
-
-    private readonly (string Token, EdnForm Atom)[] _slots = new (string, EdnForm)[1 << SlotBits];
-
-    /// <exception cref="HistoryFormatException">The token is not valid UTF-8.</exception>
-    public EdnForm Of(ReadOnlySpan<byte> token, int line)
-    {
-        if (token.Length > MaxSharedBytes)
-            return AtomOf(EdnStringDecoder.Decode(token, line));
-        ref var slot = ref _slots[SlotOf(token)];
-        if (slot.Token is null || !Ascii.Equals(token, slot.Token))
-        {
-            var text = EdnStringDecoder.Decode(token, line);
-            slot = (text, AtomOf(text));
-        }
-
-        return slot.Atom;
-    }
-
-    private static EdnForm AtomOf(string token)
-    {
-        if (token == "nil")
-            return new EdnForm.Nil();
-        if (token.StartsWith(':'))
-            return new EdnForm.Keyword(token[1..]);
-        if (!IsNumeric(token))
-            return new EdnForm.Word(token);
-        return long.TryParse(token.TrimEnd('N'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            ? new EdnForm.Number(number)
-            : new EdnForm.OtherNumber(token);
-    }
-
-    private static bool IsNumeric(string token) => char.IsAsciiDigit(token[0]) || (token.Length > 1 && token[0] is '-' or '+' && char.IsAsciiDigit(token[1]));
-
-    /// <summary>FNV-1a, spread by a multiplication.</summary>
-    private static int SlotOf(ReadOnlySpan<byte> token)
-    {
-        var hash = 0xCBF29CE484222325;
-        foreach (var next in token)
-            hash = (hash ^ next) * 0x100000001B3;
-        return (int)((hash * 0x9E3779B97F4A7C15) >> (64 - SlotBits));
     }
 }

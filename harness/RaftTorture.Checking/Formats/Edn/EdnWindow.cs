@@ -1,0 +1,78 @@
+using RaftTorture.Checking.Histories;
+
+namespace RaftTorture.Checking.Formats.Edn;
+
+/// <summary>The part of an EDN text that is in memory. It begins between two forms and may end anywhere.</summary>
+/// <param name="usualBytes">Its size, unless a form needs more.</param>
+internal sealed class EdnWindow(Stream stream, int usualBytes)
+{
+    /// <summary>Longer than any operation.</summary>
+    private const int MaxBytes = 1 << 30;
+
+    private readonly RecentForms _recent = new();
+    private byte[] _buffer = new byte[Math.Min(usualBytes, 64 << 10)];
+    private int _start;
+    private int _end;
+
+    public ReadOnlySpan<byte> Text => _buffer.AsSpan(_start.._end);
+
+    /// <summary>The line in which it begins, from 1.</summary>
+    public int Line { get; private set; } = 1;
+
+    /// <summary>Whether it ends where the file does.</summary>
+    public bool IsLast { get; private set; }
+
+    public int LineAt(int offset) => Line + Text[..offset].Count((byte)'\n');
+
+    public void Skip(int bytes) => (Line, _start) = (LineAt(bytes), _start + bytes);
+
+    /// <summary>Reads more of the file, and moves to the next form or closing bracket.</summary>
+    /// <returns>False at the end of the file.</returns>
+    /// <exception cref="HistoryFormatException">A form is too long, a discarded one is not valid, or the compression is damaged.</exception>
+    public bool MoveToForm()
+    {
+        do
+            Fill();
+        while (!TrySkipBlanks());
+        return !Text.IsEmpty;
+    }
+
+    /// <returns>False if they may go on after the window.</returns>
+    private bool TrySkipBlanks()
+    {
+        var parser = new EdnParser(Text, Line, _recent);
+        try
+        {
+            parser.MoveToForm();
+        }
+        catch (HistoryFormatException) when (parser.IsCutOff && !IsLast)
+        {
+            return false;
+        }
+
+        if (!IsLast && "#_"u8.StartsWith(parser.Rest))
+            return false;
+        Skip(Text.Length - parser.Rest.Length);
+        return true;
+    }
+
+    /// <summary>If nothing was used since the last time, a form is longer than the window, which then doubles.</summary>
+    private void Fill()
+    {
+        if (IsLast)
+            return;
+        var rest = Text;
+        if (rest.Length >= MaxBytes)
+            throw new HistoryFormatException(Line, $"what begins here is longer than {MaxBytes:N0} bytes, which no operation is");
+        if (rest.Length == _buffer.Length || (_end > 0 && _buffer.Length < usualBytes))
+            _buffer = new byte[_buffer.Length * 2];
+        rest.CopyTo(_buffer);
+        (_start, _end) = (0, rest.Length);
+        for (var line = LineAt(_end); _end < _buffer.Length && !IsLast;)
+        {
+            var count = Gzip.Read(stream, _buffer.AsSpan(_end), line);
+            line += _buffer.AsSpan(_end, count).Count((byte)'\n');
+            (_end, IsLast) = (_end + count, count == 0);
+        }
+    }
+}
