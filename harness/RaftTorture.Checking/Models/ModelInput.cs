@@ -67,7 +67,8 @@ public static class ModelInput
             case "bank":
                 return Spell(history, Bank);
             case "multi-register":
-                return Spell(history, MicroOperations.Spell);
+                var lists = new RecentLists();
+                return Spell(history, e => MicroOperations.Spell(e, lists));
             case "set":
                 return Spell(history, Set);
             case "append-list":
@@ -145,6 +146,9 @@ public static class ModelInput
 /// <summary>The operations of a transaction, with Jepsen's spellings: <c>[:r 7 nil]</c> or <c>[:read 7 nil]</c>.</summary>
 internal static class MicroOperations
 {
+    private static readonly Value Read = Value.Of("r");
+    private static readonly Value Write = Value.Of("w");
+
     /// <summary>Whether a value is a list of them. An empty one is a transaction that does nothing.</summary>
     public static bool AreIn(Value value) => value is Value.Items list && list.Content.All(IsOne);
 
@@ -169,22 +173,41 @@ internal static class MicroOperations
     private static bool IsAppend(Value micro) => micro is Value.Items { Content: [Value.Text { Content: "append" or ":append" }, _, _] };
 
     /// <summary>Some workloads call a transaction that only reads or writes <c>read</c> or <c>write</c>.</summary>
-    public static HistoryEvent Spell(HistoryEvent e)
+    public static HistoryEvent Spell(HistoryEvent e, RecentLists lists)
     {
-        var isTransaction = e.Value is Value.Items list && list.Content.All(micro => Of(micro) is not null);
-        if (ModelInput.IsAnswer(e, "txn") || (e.Type == EventType.Ok && e.F is "read" or "write"))
-            ModelInput.Demand(e, isTransaction, "its reads and writes, such as [r, key, value]");
-        return e.F is "txn" or "read" or "write" && isTransaction
-            ? e with { F = "txn", Value = Value.Of(((Value.Items)e.Value).Content.Select(micro => Of(micro)!)) }
-            : e.F is "read" or "write" && e.Type != EventType.Invoke ? e with { F = "txn" } : e;
+        if (e.F is not ("txn" or "read" or "write"))
+            return e;
+        var spelled = e.Value is Value.Items list ? Spell(list, lists) : null;
+        if (e.Type == EventType.Ok)
+            ModelInput.Demand(e, spelled is not null, "its reads and writes, such as [r, key, value]");
+        if (spelled is null)
+            return e.Type == EventType.Invoke ? e : e with { F = "txn" };
+        return e.F == "txn" && ReferenceEquals(spelled, e.Value) ? e : e with { F = "txn", Value = spelled };
     }
 
-    private static Value? Of(Value micro) => micro is not Value.Items { Content: [Value.Text { Content: var op }, var key, ..] and { Length: <= 3 } parts } ? null : op switch
+    /// <returns>The same list if it has the spelling of the model; null if it is no transaction over registers.</returns>
+    private static Value.Items? Spell(Value.Items transaction, RecentLists lists)
     {
-        "r" or ":r" or "read" or ":read" => Value.Of([Value.Of("r"), key, parts is [_, _, var read] ? read : Value.Absent]),
-        "w" or ":w" or "write" or ":write" when parts is [_, _, var written] => Value.Of([Value.Of("w"), key, written]),
-        _ => null,
-    };
+        Value[]? spelled = null;
+        for (var i = 0; i < transaction.Span.Length; i++)
+        {
+            if (Of(transaction.Span[i], lists) is not { } micro)
+                return null;
+            if (!ReferenceEquals(micro, transaction.Span[i]))
+                (spelled ??= [.. transaction.Span])[i] = micro;
+        }
+
+        return spelled is null ? transaction : new Value.Items(spelled, spelled.Length);
+    }
+
+    private static Value? Of(Value micro, RecentLists lists) =>
+        micro is not Value.Items { Span: [Value.Text { Content: var op }, var key, ..] and { Length: <= 3 } parts } ? null : op switch
+        {
+            "r" or "w" when parts.Length == 3 => micro,
+            "r" or ":r" or "read" or ":read" => lists.Short([Read, key, parts is [_, _, var read] ? read : Value.Absent]),
+            ":w" or "write" or ":write" when parts is [_, _, var written] => lists.Short([Write, key, written]),
+            _ => null,
+        };
 }
 
 /// <summary>

@@ -64,7 +64,7 @@ internal sealed class OrderSolver(TransactionTable table, ConsistencyLevel level
             var cyclic = Cycles();
             if (joins < 0 && cyclic.Exists(cycle => cycle.Count > MostAtOnce))
             {
-                Contradiction = SolveShortCycles(maxBytes);
+                Contradiction = FindStaleRead(maxBytes) ?? SolveShortCycles(maxBytes);
                 if (Contradiction.Count > 0)
                     return OrderAnswer.Impossible;
                 cyclic = Cycles();
@@ -91,6 +91,14 @@ internal sealed class OrderSolver(TransactionTable table, ConsistencyLevel level
             Versions = place(orders.Writes, Versions);
         }
     }
+
+    /// <returns>A few transactions that allow no order together because one read an old value; null if there are none, or the level allows it.</returns>
+    private List<int>? FindStaleRead(long maxBytes) =>
+        table.Objects == TransactionObjects.Registers
+        && StaleReads.Find(table, deadline) is { } stale
+        && new ExactOrderSolver(table, level, orders.Known, Versions, stale, maxBytes, deadline).Solve().Answer == OrderAnswer.Impossible
+            ? stale
+            : null;
 
     /// <summary>
     /// Corrects the order a few short cycles at a time. Only the transactions of those are solved exactly, and more are added while cycles remain. This

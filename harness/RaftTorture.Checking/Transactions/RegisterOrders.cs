@@ -97,7 +97,7 @@ internal sealed class SerialOrderHeuristic
     /// <summary>For each write when the last of its readers began. Under the number of writes plus the key: the same for the initial value.</summary>
     private readonly int[] _neededAt;
 
-    /// <summary>For each key its writes in order of invocation, and how many of the first ones are done.</summary>
+    /// <summary>For each key its committed writes in order of invocation, and how many of the first ones are done. Others may never be done.</summary>
     private readonly List<int>[] _writes;
     private readonly int[] _done;
     private int _now;
@@ -118,7 +118,7 @@ internal sealed class SerialOrderHeuristic
         for (var read = 0; read < table.First[^1]; read++)
         {
             deadline.Tick();
-            if (table.IsWrite[read])
+            if (table.IsWrite[read] && table.CommittedAt[table.TransactionOf[read]] != Call.Never)
                 _writes[table.Key[read]].Add(read);
             if (table.Read[read] is null)
                 continue;

@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Solvers;
 
@@ -7,9 +8,12 @@ namespace RaftTorture.Checking.Transactions;
 internal sealed class TransactionAnalysis
 {
     /// <summary>
-    /// Work for levels that nobody asked for, beside as much as the verdict took: less than a second. See <see cref="Deadline.Looks"/>.
+    /// Work for levels that nobody asked for, beside as much as the verdict took: about a second. See <see cref="Deadline.Looks"/>.
     /// </summary>
-    private const int LooksForOtherLevels = 50_000;
+    private const int LooksForOtherLevels = 5_000;
+
+    /// <summary>Memory to solve such levels exactly, which is enough for a few thousand transactions at once. More would use up the work for all levels.</summary>
+    private const long BytesForOtherLevels = 4 << 20;
 
     /// <summary>To name a cycle among a few transactions takes milliseconds, so it is done even if the time is over.</summary>
     private const int LooksToExplain = 16;
@@ -126,15 +130,32 @@ internal sealed class TransactionAnalysis
     /// <summary>Finds lost updates, and which weaker levels are impossible too: the weakest tell most.</summary>
     private void FindWeaker(List<Anomaly> impossible, ProbableOrders orders, Deadline deadline)
     {
+        FindWeakerInCore(impossible, deadline);
         var place = PlaceRegisters(deadline);
         new LocalAnomalies(_table, place(orders.Writes, null), _anomalies).FindLostUpdates(deadline);
         foreach (var weaker in ConsistencyLevel.All.Where(level => level != _level && _level.Implies(level)).Reverse())
         {
             // A level is possible if a stronger one is.
-            if (!IsPossible(weaker) && Solve(weaker, orders, place(orders.Writes, null), place, deadline).Anomaly is { } worse)
-                impossible.Add(worse);
+            if (IsPossible(weaker) || IsRuledOut(weaker, impossible) || Solve(weaker, orders, place(orders.Writes, null), place, deadline).Anomaly is not { } worse)
+                continue;
+            impossible.Add(worse);
+            FindWeakerInCore(impossible, deadline);
         }
     }
+
+    /// <summary>The few transactions of the last anomaly often rule out weaker levels too, which all transactions may be too many to show.</summary>
+    private void FindWeakerInCore(List<Anomaly> impossible, Deadline deadline)
+    {
+        var (last, subsets) = (impossible[^1], new TransactionSubsets(_table, _maxBytes, deadline));
+        Call[] core = [.. subsets.CallsOf(last.Context)];
+        foreach (var weaker in ConsistencyLevel.All.Where(last.RulesOut.Implies))
+        {
+            if (!IsRuledOut(weaker, impossible) && subsets.Contradict(core, weaker) == true)
+                impossible.Add(Explain(weaker, last.Context, deadline));
+        }
+    }
+
+    private static bool IsRuledOut(ConsistencyLevel level, List<Anomaly> impossible) => impossible.Exists(anomaly => level.Implies(anomaly.RulesOut));
 
     /// <summary>Finds out whether a level is possible. If not, describes a cycle that it excludes.</summary>
     private (OrderAnswer Answer, Anomaly? Anomaly) Solve(ConsistencyLevel level, ProbableOrders orders, VersionOrders first, Func<int[][], VersionOrders, VersionOrders> place, Deadline deadline)
@@ -146,7 +167,7 @@ internal sealed class TransactionAnalysis
         }
 
         var solver = new OrderSolver(_table, level, orders with { Writes = [.. orders.Writes.Select(writes => writes.ToArray())] }, first, place, deadline);
-        var answer = solver.Solve(_maxBytes);
+        var answer = solver.Solve(level == _level ? _maxBytes : Math.Min(_maxBytes, BytesForOtherLevels));
         if (answer == OrderAnswer.Possible)
             _possible.Add(level);
         _tried = solver.Versions;

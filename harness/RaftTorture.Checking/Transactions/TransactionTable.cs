@@ -145,7 +145,10 @@ internal sealed class TransactionTable
     /// <summary>The elements of a list that was read.</summary>
     public ReadOnlySpan<Value> ListOf(int read) => Read[read] is Value.Items list ? list.Span : [];
 
-    private static long Pair(int key, int value) => ((long)key << 32) | (uint)value;
+    /// <summary>
+    /// The factor is greater than any value. It is not 2^32, because the hash of a long is the XOR of its halves, and many keys have the same values.
+    /// </summary>
+    private static long Pair(int key, int value) => (key * 0x9E3779B1L) + value;
 
     private static ReadOnlySpan<Value> OperationsOf(Call call) =>
         (call.IsOk ? call.Result : call.Argument) is Value.Items operations ? operations.Span

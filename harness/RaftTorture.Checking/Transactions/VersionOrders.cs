@@ -72,7 +72,8 @@ internal sealed class VersionOrders
     public void Saw(int write)
     {
         var transaction = _table.TransactionOf[write];
-        _hasHappened[transaction] |= _table.Calls[transaction].Outcome != EventType.Fail;
+        if (!_hasHappened[transaction])
+            _hasHappened[transaction] = _table.Calls[transaction].Outcome != EventType.Fail;
     }
 
     /// <summary>Whether an operation is the first write of its transaction in the order of its key.</summary>

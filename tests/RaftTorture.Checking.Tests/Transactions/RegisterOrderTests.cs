@@ -1,7 +1,9 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
+using RaftTorture.Checking.Solvers;
 using RaftTorture.Checking.Tests.Formats;
+using RaftTorture.Checking.Tests.Oracle;
 using RaftTorture.Checking.Transactions;
 
 namespace RaftTorture.Checking.Tests.Transactions;
@@ -42,6 +44,32 @@ internal sealed class RegisterOrderTests
         var writes = Enumerable.Range(1, 3_000).SelectMany(value => InTurn(value % 5, "w", value));
         var history = Reading.Of(string.Concat([.. writes, .. InTurn(7, "r", 1)])).Events;
         Assert.That(Judge(history, level, looks: 2_000), Is.EqualTo(expected));
+    }
+
+    /// <summary>The memory is not enough to solve all transactions since the old value at once.</summary>
+    [Test]
+    public void A_stale_read_after_many_transactions_that_overlap_is_a_G_single()
+    {
+        var history = new SimulatedStore(new Dice(3), TransactionObjects.Registers).Run(30_000, keys: 10, faults: 0, duration: 90);
+        var parts = history.Where(e => e.Type == EventType.Ok).SelectMany(e => ((Value.Items)e.Value).Content);
+        var old = parts.First(part => part is Value.Items { Content: [Value.Text { Content: "r" }, _, Value.Number] });
+        foreach (var type in new[] { EventType.Invoke, EventType.Ok })
+            history.Add(new HistoryEvent { Index = history.Count, TimeNs = history[^1].TimeNs, Process = new ProcessId(1_000_000), Type = type, F = "txn", Value = Value.Of([old]) });
+        var verdict = new TransactionChecker(TransactionObjects.Registers, ConsistencyLevel.StrictSerializable).Check(history, new CheckLimits(50_000_000, () => false));
+        Assert.That(verdict.Violations().Select(violation => violation.Class), Is.EqualTo([ViolationClass.GSingleRealtime]));
+    }
+
+    [TestCase("0 1", "wx1", "rx")]
+    [TestCase("0 1 2", "wx1", "wx2", "rx1")]
+    [TestCase("0 1 2 3", "0 info wx1", "rx1", "wx2", "rx1")]
+    [TestCase("", "0 info wx1", "wx2", "rx1")]
+    [TestCase("", "wx1", "0 fail wx2", "1 info wx3", "wy4", "rx1")]
+    [TestCase("", "wx1", "0 info rx")]
+    public void A_read_is_stale_if_its_value_was_certainly_overwritten_before(string shownBy, params string[] transactions)
+    {
+        var calls = Pairing.Pair(TransactionStory.InTurn(TransactionObjects.Registers, transactions));
+        var table = new TransactionTable(calls, TransactionObjects.Registers, Value.Absent, Deadline.None);
+        Assert.That(string.Join(" ", StaleReads.Find(table, Deadline.None) ?? []), Is.EqualTo(shownBy));
     }
 
     private static string[] InTurn(int process, string f, int value) =>
