@@ -22,6 +22,10 @@ internal sealed class EdnFormatTests
     }
 
     [Test]
+    public void A_comment_also_ends_at_a_carriage_return() =>
+        Assert.That(Reading.Of("; a run\r{:process 1, :type :invoke, :f :read}\r").Events, Has.Count.EqualTo(1));
+
+    [Test]
     public void Transactions_without_process_and_function_are_those_of_one_process()
     {
         var file = Reading.Of("{:type :invoke, :value [[:r 1 nil]]}\n{:type :ok, :value [[:r 1 [2]]]}\n");

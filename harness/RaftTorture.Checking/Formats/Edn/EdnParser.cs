@@ -264,7 +264,7 @@ internal ref struct EdnParser
 
     private void SkipComment()
     {
-        var length = _utf8[_at..].IndexOf((byte)'\n');
+        var length = _utf8[_at..].IndexOfAny("\r\n"u8);
         _at = length < 0 ? _utf8.Length : _at + length;
     }
 
