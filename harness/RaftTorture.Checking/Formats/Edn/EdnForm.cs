@@ -47,14 +47,14 @@ internal enum EdnKind : byte
     Map,
 }
 
-/// <summary>A cache of recently read keywords and words, to share them, and of the values of all other forms. A history has few keywords.</summary>
+/// <summary>A cache of recently read keywords, words and strings, to share them, and of the values of all other forms.</summary>
 /// <remarks>It has a fixed size, and new atoms replace old ones in the same slot.</remarks>
 internal sealed class RecentForms
 {
-    private const int SlotBits = 12;
+    private const int SlotBits = 14;
 
     /// <summary>Longer tokens are rarely repeated.</summary>
-    private const int MaxSharedBytes = 32;
+    private const int MaxSharedBytes = 64;
 
     private readonly (string Token, EdnForm Atom)[] _slots = new (string, EdnForm)[1 << SlotBits];
 
@@ -89,6 +89,8 @@ internal sealed class RecentForms
     {
         if (token == "nil")
             return new EdnForm(EdnKind.Nil, Value.Absent);
+        if (token.StartsWith('"'))
+            return new EdnForm(EdnKind.Text, Value.Of(token[1..^1]));
         if (!IsNumeric(token))
             return new EdnForm(token.StartsWith(':') ? EdnKind.Keyword : EdnKind.Word, Value.Of(token));
         return long.TryParse(token.TrimEnd('N'), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)

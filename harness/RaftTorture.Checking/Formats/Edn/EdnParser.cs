@@ -143,7 +143,7 @@ internal ref struct EdnParser
             case (byte)'#':
                 return Take() == '{' ? ReadUnordered(EdnKind.Set) : new EdnForm(EdnKind.OtherNumber, Value.Of($"##{ReadToken()}"));
             case (byte)'"':
-                return new EdnForm(EdnKind.Text, Recent.Values.TextValue(EdnStringDecoder.Read(ref this)));
+                return ReadText();
             case (byte)'\\':
                 return ReadCharacter();
             case (byte)']' or (byte)')' or (byte)'}':
@@ -166,6 +166,17 @@ internal ref struct EdnParser
             return false;
         _at += length;
         return true;
+    }
+
+    /// <summary>A string without escapes and line breaks is shared like a keyword.</summary>
+    private EdnForm ReadText()
+    {
+        var length = Rest.IndexOfAny("\"\\\n"u8);
+        if (length < 0 || Rest[length] != '"')
+            return new EdnForm(EdnKind.Text, Value.Of(EdnStringDecoder.Read(ref this)));
+        var quoted = _utf8.Slice(_at - 1, length + 2);
+        _at += length + 1;
+        return Recent.Atom(quoted, Line);
     }
 
     /// <summary>The character may be a bracket: <c>\(</c>.</summary>
