@@ -138,17 +138,21 @@ internal sealed class KvReasons
     /// <summary>Whether the result consists of an initial text followed by appended texts, each any number of times.</summary>
     private bool CanBeMadeOf(IReadOnlyList<Call> calls)
     {
-        var appended = calls.Where(call => call.F == "append").Select(call => KvState.TextOf(call.Argument)).Where(text => text.Length > 0).Distinct().ToArray();
-        var reached = new bool[_seen.Length + 1];
-        foreach (var beginning in calls.Where(call => call.F is "put").Select(BeginningOf).Append(_initial))
+        var (appended, reached) = (new HashSet<string>(calls.Count), new bool[_seen.Length + 1]);
+        Begin(_initial);
+        foreach (var call in calls)
         {
-            if (_seen.StartsWith(beginning, StringComparison.Ordinal))
-                reached[beginning.Length] = true;
+            if (call.F == "append")
+                appended.Add(KvState.TextOf(call.Argument));
+            else if (call.F == "put")
+                Begin(BeginningOf(call));
         }
 
         for (var at = 0; at < _seen.Length; at++)
         {
-            foreach (var text in reached[at] ? appended : [])
+            if (!reached[at])
+                continue;
+            foreach (var text in appended)
             {
                 if (_seen.AsSpan(at).StartsWith(text, StringComparison.Ordinal))
                     reached[at + text.Length] = true;
@@ -156,5 +160,11 @@ internal sealed class KvReasons
         }
 
         return reached[^1];
+
+        void Begin(string beginning)
+        {
+            if (_seen.StartsWith(beginning, StringComparison.Ordinal))
+                reached[beginning.Length] = true;
+        }
     }
 }

@@ -6,13 +6,16 @@ namespace RaftTorture.Checking.Solvers.Generic;
 /// <summary>Groups operations with equal requests and equal results, so that the model is called only once for each group.</summary>
 internal sealed class OperationClasses
 {
+    /// <summary>The table of a short history need not grow, and a long history may have few classes.</summary>
+    private const int FirstClasses = 256;
+
     private readonly int[] _classOf;
     private readonly int[] _previousTwin;
 
     public OperationClasses(IReadOnlyList<Call> calls, bool looksAtProcess)
     {
         // Only for lookup: classes are numbered in order of appearance.
-        var numbers = new Dictionary<Likeness, int>();
+        var numbers = new Dictionary<Likeness, int>(Math.Min(calls.Count, FirstClasses));
         var latestUnknown = new List<int>();
         _classOf = new int[calls.Count];
         _previousTwin = new int[calls.Count];
@@ -54,5 +57,8 @@ internal sealed class OperationClasses
             Result: call.IsUnknown ? null : call.Result,
             Observed: call.IsUnknown ? null : call.Completion!.Observed,
             looksAtProcess ? call.Process : null);
+
+        /// <summary>The other members seldom tell calls apart.</summary>
+        public override int GetHashCode() => (Key, Argument, Result, Process).GetHashCode();
     }
 }

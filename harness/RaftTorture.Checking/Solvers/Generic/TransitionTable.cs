@@ -18,6 +18,9 @@ internal sealed class TransitionTable<TModel, TState>
     private const long BytesPerState = 100;
     private const long BytesPerTransition = 48;
 
+    /// <summary>The table begins with room for the transitions of a short history, so that it need not grow for them.</summary>
+    private const int MostAtFirst = 256;
+
     private readonly ModelHistory _history;
     private readonly SearchBudget _budget;
     private readonly Predicate<TState>? _canBeSeen;
@@ -25,13 +28,14 @@ internal sealed class TransitionTable<TModel, TState>
 
     // Only for lookup, never enumerated.
     private readonly Dictionary<TState, int> _numbers = [];
-    private readonly Dictionary<(int State, int Class), int> _next = [];
+    private readonly Dictionary<(int State, int Class), int> _next;
     private int _unseen = Impossible;
 
     public TransitionTable(ModelHistory history, TState initial, SearchBudget budget)
     {
         _history = history;
         _budget = budget;
+        _next = new Dictionary<(int State, int Class), int>(Math.Min(2 * history.Calls.Length, MostAtFirst));
         _canBeSeen = TModel.CanBeSeen(budget.Deadline.Watch(history.Calls));
         InitialState = NumberOf(initial);
     }
@@ -60,7 +64,7 @@ internal sealed class TransitionTable<TModel, TState>
         var call = _history.Calls[operation];
         if (!TModel.Step(_states[state], call, out var after))
             return Impossible;
-        var next = NumberOf(after);
+        var next = after.Equals(_states[state]) ? state : NumberOf(after);
         if (next != state && next != Impossible && _history.IsReadOnly[operation])
             throw new InvalidOperationException($"the model {TModel.Name} says that {call.F} is read-only, but it changed the state");
         return next;

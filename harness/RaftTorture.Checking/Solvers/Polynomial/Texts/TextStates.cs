@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Models;
 using RaftTorture.Checking.Solvers.Generic;
@@ -17,19 +16,16 @@ internal sealed class TextStates
     private readonly WordSplitter _code;
 
     /// <summary>The operation that wrote each word.</summary>
-    private readonly int[] _writers;
+    private readonly List<int> _writers;
     private readonly int[] _found;
     private readonly int[] _left;
-
-    // Only for lookup, never enumerated. Many results are equal.
-    private readonly Dictionary<string, int?> _answers = [];
-
     private readonly Deadline _deadline;
 
-    /// <summary>The last result and its state. Most results continue the previous one, so only the rest has to be parsed.</summary>
-    private (string Text, int State) _last = ("", RegisterHistory.InitialState);
+    /// <summary>Where each word of the last result ends, and the state there. Most results begin like the previous one, so only the rest is parsed.</summary>
+    private readonly Stack<(int End, int State)> _lastWords = new(16);
+    private string _last = "";
 
-    private TextStates(ModelHistory history, WordSplitter code, int[] writers, Deadline deadline)
+    private TextStates(ModelHistory history, WordSplitter code, List<int> writers, Deadline deadline)
     {
         (_history, _code, _writers, _deadline) = (history, code, writers, deadline);
         (_found, _left) = (new int[history.Calls.Length], new int[history.Calls.Length]);
@@ -46,7 +42,7 @@ internal sealed class TextStates
     /// </returns>
     public static TextStates? Of(ModelHistory history, Deadline deadline)
     {
-        var (writers, words) = (new List<int>(), new List<string>());
+        var (writers, words) = (new List<int>(history.Calls.Length), new List<string>(history.Calls.Length));
         for (var i = 0; i < history.Calls.Length; i++)
         {
             deadline.Tick();
@@ -58,18 +54,19 @@ internal sealed class TextStates
             words.Add(word.Content);
         }
 
-        return WordSplitter.Of([.. words], deadline) is { } code ? new TextStates(history, code, [.. writers], deadline) : null;
+        return WordSplitter.Of(words, deadline) is { } code ? new TextStates(history, code, writers, deadline) : null;
     }
 
     /// <summary>Parses a result.</summary>
     /// <returns>The state that it shows; null if no order of operations leads to it.</returns>
     public int? See(string text)
     {
-        ref var answer = ref CollectionsMarshal.GetValueRefOrAddDefault(_answers, text, out var isKnown);
-        if (isKnown)
-            return answer;
-        var (begun, state) = text.StartsWith(_last.Text, StringComparison.Ordinal) ? _last : ("", RegisterHistory.InitialState);
-        for (var rest = text.AsSpan(begun.Length); !rest.IsEmpty;)
+        var common = text.AsSpan().CommonPrefixLength(_last);
+        while (_lastWords.TryPeek(out var last) && last.End > common)
+            _lastWords.Pop();
+        _last = text;
+        var (begun, state) = _lastWords.TryPeek(out var known) ? known : (0, RegisterHistory.InitialState);
+        for (var rest = text.AsSpan(begun); !rest.IsEmpty;)
         {
             _deadline.Tick();
             var isFirst = rest.Length == text.Length;
@@ -77,10 +74,10 @@ internal sealed class TextStates
                 return null;
             state = next;
             rest = rest[length..];
+            _lastWords.Push((text.Length - rest.Length, state));
         }
 
-        _last = (text, state);
-        return answer = state;
+        return state;
     }
 
     /// <summary>
@@ -109,38 +106,33 @@ internal sealed class WordSplitter
 {
     // Only for lookup, never enumerated.
     private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> _numbers;
-    private readonly int[] _lengths;
 
-    private WordSplitter(string[] words)
-    {
-        var numbers = new Dictionary<string, int>(words.Length);
-        for (var i = 0; i < words.Length; i++)
-            numbers.Add(words[i], i);
-        _numbers = numbers.GetAlternateLookup<ReadOnlySpan<char>>();
-        var lengths = new List<int>();
-        foreach (var word in words)
-        {
-            if (lengths.BinarySearch(word.Length) is < 0 and var at)
-                lengths.Insert(~at, word.Length);
-        }
+    /// <summary>The lengths of the words, the shortest first.</summary>
+    private readonly List<int> _lengths = [];
 
-        _lengths = [.. lengths];
-    }
+    private WordSplitter(int words) => _numbers = new Dictionary<string, int>(words).GetAlternateLookup<ReadOnlySpan<char>>();
 
     /// <returns>Null if a word is empty or a prefix of another.</returns>
-    public static WordSplitter? Of(string[] words, Deadline deadline)
+    public static WordSplitter? Of(List<string> words, Deadline deadline)
     {
-        // Sorted this way, a word is directly followed by those that start with it.
-        string[] sorted = [.. words];
-        Array.Sort(sorted, StringComparer.Ordinal);
-        for (var i = 1; i < sorted.Length; i++)
+        var splitter = new WordSplitter(words.Count);
+        for (var i = 0; i < words.Count; i++)
         {
             deadline.Tick();
-            if (sorted[i].StartsWith(sorted[i - 1], StringComparison.Ordinal))
+            if (words[i].Length == 0 || !splitter._numbers.Dictionary.TryAdd(words[i], i))
+                return null;
+            if (splitter._lengths.BinarySearch(words[i].Length) is < 0 and var at)
+                splitter._lengths.Insert(~at, words[i].Length);
+        }
+
+        foreach (var word in words)
+        {
+            deadline.Tick();
+            if (splitter.FirstOf(word.AsSpan(..^1), out _) is not null)
                 return null;
         }
 
-        return sorted is ["", ..] ? null : new WordSplitter(words);
+        return splitter;
     }
 
     /// <summary>The number of the word at the start of a text, or null.</summary>
