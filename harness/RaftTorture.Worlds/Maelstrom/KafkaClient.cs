@@ -16,7 +16,12 @@ internal sealed class KafkaRpcs : IRpcs
 
     public IClient ClientOf(RpcClient client) => new KafkaClient(client);
 
-    public Rpc Of(Operation operation) => throw new ArgumentException("clients of this workload send several requests for an operation");
+    public Rpc Of(Operation operation) => operation == Probe
+        ? new Rpc(CommittedOffsetsOf([]), _ => operation.Value)
+        : throw new ArgumentException("clients of this workload send several requests for an operation");
+
+    public static JsonObject CommittedOffsetsOf(string[] keys) =>
+        Rpc.RequestOf("list_committed_offsets", "keys", new JsonArray([.. keys.Select(key => JsonValue.Create(key))]));
 }
 
 /// <summary>Polls the assigned logs from where it stopped, and tells the node how far it came.</summary>
@@ -51,7 +56,7 @@ internal sealed class KafkaClient(RpcClient client) : IClient
         }
 
         var keys = ((Value.Items)operation.Value).Content.Select(key => key.ToString()!).ToArray();
-        var request = Rpc.RequestOf("list_committed_offsets", "keys", new JsonArray([.. keys.Select(key => JsonValue.Create(key))]));
+        var request = KafkaRpcs.CommittedOffsetsOf(keys);
         var committed = new JsonObject();
         var done = await client.AskAsync(operation, new Rpc(request, reply => (committed = reply["offsets"] as JsonObject) is null ? null : operation.Value), deadline);
         if (done is not Completion.Ok)

@@ -34,6 +34,15 @@ public sealed class WorkloadMessagesTests
         Assert.That(((Completion.Ok)ReplyInterpreter.CompletionOf(operation, rpc, (JsonObject)JsonNode.Parse(reply)!)!).Value!.ToString(), Is.EqualTo($"[[r 5 {read}] [{write} 6 3]]"));
     }
 
+    [TestCase("kafka", ExpectedResult = "list_committed_offsets_ok")]
+    [TestCase("txn-append", ExpectedResult = "txn_ok")]
+    [TestCase("broadcast", ExpectedResult = "read_ok")]
+    public string The_probe_of_a_node_needs_no_client(string workload)
+    {
+        var rpcs = RpcCatalog.Of(workload);
+        return rpcs.Of(rpcs.Probe).ReplyType;
+    }
+
     [TestCaseSource(nameof(Exchanges))]
     public void Requests_and_replies_have_maelstroms_fields(string workload, string f, Value argument, string request, string reply, Value result)
     {
