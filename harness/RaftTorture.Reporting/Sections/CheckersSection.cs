@@ -47,7 +47,7 @@ public static class CheckersSection
         const int manyValid = 8;
         var valid = verdict.Parts.Where(part => part.Validity == Validity.Valid).ToList();
         var others = verdict.Parts.Where(part => part.Validity != Validity.Valid).OrderByDescending(part => part.Validity).ToList();
-        return valid.Count < manyValid
+        return isWhole || valid.Count < manyValid
             ? Html.Of($"{others.Select(Child)}{valid.Select(Child)}")
             : Html.Of($"{others.Select(Child)}{Folded(valid)}");
 

@@ -49,7 +49,7 @@ public sealed class PacedRun
     /// <summary>How often the nodes should be asked who leads, at the moment.</summary>
     public long PollNs => _scene.PollNs;
 
-    /// <summary>Whether a healthy majority served whenever that was required; null if the faults of the run rule that out.</summary>
+    /// <summary>Whether a healthy majority served whenever that was required; null if that was never required during a fault.</summary>
     public Verdict? Progress => _scene.Progress;
 
     /// <summary>How long the keys of one replica are read at most: a thirtieth of the fault phase, as each is read twice.</summary>

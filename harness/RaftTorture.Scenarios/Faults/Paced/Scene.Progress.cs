@@ -29,7 +29,8 @@ internal sealed partial class Scene
     /// </summary>
     private long _backoffEndNs, _recoveryEndNs;
 
-    private int _serviceChecks;
+    /// <summary>How often a healthy majority served, and how often the other nodes were down or cut off at that time.</summary>
+    private int _serviceChecks, _checksDuringFaults;
     private long _slowestNs;
 
     /// <summary>The longest time from the loss of a leader to service by its successor; 0 before the first.</summary>
@@ -47,16 +48,17 @@ internal sealed partial class Scene
     /// <summary>Whether a healthy majority has failed to serve.</summary>
     public bool HasOutage => _outage is not null;
 
-    /// <summary>Whether clients were served whenever that was required; null if the faults of the run rule that out.</summary>
+    /// <summary>Whether clients were served whenever that was required; null if that was never required during a fault.</summary>
     public Verdict? Progress => (_outage, _serviceChecks) switch
     {
         _ when Has(FaultKind.Corruption) => null,
         ({ } outage, _) => new(PacedRun.ProgressName, Validity.Invalid, outage),
         (_, 0) => new(PacedRun.ProgressName, Validity.Unknown, "no healthy majority was seen to serve: increase the time limit"),
+        _ when _checksDuringFaults == 0 => null,
         _ => new(
             PacedRun.ProgressName,
             Validity.Valid,
-            $"a healthy majority was asked for service {_serviceChecks} times, and gave it within {Seconds(_slowestNs)}")
+            $"a healthy majority served within {Seconds(_slowestNs)} in {_serviceChecks} checks, {_checksDuringFaults} of them in faults")
         {
             Facts = _electionsNs.Count == 0 ? [] : [new("election", $"{ElectionNs / MillisecondNs} ms"), new("bound", Seconds(BoundNs))],
         },
@@ -108,9 +110,14 @@ internal sealed partial class Scene
         yield return new Move.Wait(() => load.WasServed(majority, sinceNs) || load.WhyRefused(majority, dueNs) is not null, limitNs);
         IsAwaitingService = false;
         if (load.WasServed(majority, sinceNs))
+        {
             (_serviceChecks, _slowestNs) = (_serviceChecks + 1, Math.Max(_slowestNs, NowNs - sinceNs));
+            _checksDuringFaults += majority.Length < plan.Nodes.Length ? 1 : 0;
+        }
         else if (load.WhyRefused(majority, dueNs) is { } error)
+        {
             _outage = Outage(majority, sinceNs, error);
+        }
     }
 
     private string Outage(ImmutableArray<string> majority, long sinceNs, string error)
