@@ -32,6 +32,7 @@ internal ref struct HistoryLineParser
     private string? _node;
     private string? _error;
     private Value? _observed;
+    private bool _isFinal;
     private bool _isInexact;
     private bool _isInexactValue;
 
@@ -117,6 +118,9 @@ internal ref struct HistoryLineParser
             case (8, (byte)'o') when IsField("observed"u8):
                 _observed = ReadAny() is (var seen, false) ? seen : throw Inexact("observed");
                 break;
+            case (6, (byte)'f') when IsField("final?"u8):
+                _isFinal = ReadAny().Value is Value.Text { Content: "true" };
+                break;
             default:
                 SkipUnknown();
                 break;
@@ -150,6 +154,7 @@ internal ref struct HistoryLineParser
         Node = _node,
         Error = _error,
         Observed = _observed,
+        IsFinal = _isFinal,
     };
 
     private readonly long ReadNumber(string field) =>

@@ -55,4 +55,7 @@ public sealed record HistoryEvent
 
     /// <summary>The value that a failed cas saw; null if it reports none. If the key was absent, this is <see cref="Value.Nil"/>.</summary>
     public Value? Observed { get; init; }
+
+    /// <summary>Whether another tool marked the event as part of its final reads, as Maelstrom does with <c>:final? true</c>.</summary>
+    public bool IsFinal { get; init; }
 }

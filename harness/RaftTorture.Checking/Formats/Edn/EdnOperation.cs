@@ -13,6 +13,7 @@ internal struct EdnOperation(int line)
     // The first number that a history cannot hold exactly.
     private Value? _inexactInValue, _inexactInObserved;
     private string? _misspelling;
+    private bool _isFinal;
 
     /// <summary>Reads a map.</summary>
     /// <exception cref="HistoryFormatException">The form is not an operation, or its value cannot be checked.</exception>
@@ -73,6 +74,9 @@ internal struct EdnOperation(int line)
             case ":error" when _error.IsMissing:
                 _error = parser.ReadForm();
                 break;
+            case ":final?":
+                _isFinal = parser.ReadForm().Value is Value.Text { Content: "true" };
+                break;
             case ":value" when _value.IsMissing:
                 (_value, _inexactInValue) = parser.ReadValueOf(_key);
                 break;
@@ -107,6 +111,7 @@ internal struct EdnOperation(int line)
             Node = recent.Name(_node),
             Error = reason ?? recent.Name(_error),
             Observed = _observed.IsMissing ? null : _observed.Value,
+            IsFinal = _isFinal,
         };
         DemandExactNumbers(e);
         var read = new FileEvent(e, _index is not null, !_value.IsMissing, !_key.IsMissing);
