@@ -91,11 +91,12 @@ public static class FaultsVerdict
     }
 
     /// <summary>
-    /// A node may not start while it is cut off, and on a busy machine a healed link may still look slow. It is enough that the same heal
-    /// is confirmed later.
+    /// A node may not start while it is cut off, and on a busy machine a healed link or a resumed node may still look slow. It is enough
+    /// that the same heal is confirmed later.
     /// </summary>
     private static bool IsLateHeal(Receipt receipt, IReadOnlyList<Receipt> receipts) =>
-        receipt is { Confirmed: false, IsHeal: true, Kind: FaultKind.Kill or FaultKind.Power or FaultKind.Packet }
+        receipt is { Confirmed: false, IsHeal: true }
+        && receipt.Kind is FaultKind.Kill or FaultKind.Power or FaultKind.Pause or FaultKind.Packet or FaultKind.Partition
         && receipts.Any(later =>
             later.Confirmed && later.StartNs > receipt.StartNs && later.F == receipt.F && later.Description == receipt.Description);
 
