@@ -28,6 +28,16 @@ public sealed class FaultsVerdictTests
     }
 
     [Test]
+    public void A_heal_may_be_confirmed_only_when_it_is_repeated([Values(FaultKind.Partition, FaultKind.Pause)] FaultKind kind)
+    {
+        var (fault, heal) = (Killed with { Kind = kind }, Started with { Kind = kind });
+
+        var verdict = FaultsVerdict.Of([kind], [fault, heal with { Confirmed = false }, heal with { StartNs = 5, EndNs = 6 }]);
+
+        Assert.That((verdict.Validity, verdict.Summary[^25..]), Is.EqualTo((Validity.Valid, "1 heal had to be repeated")));
+    }
+
+    [Test]
     public void An_unconfirmed_heal_is_unknown_and_named()
     {
         var verdict = FaultsVerdict.Of([FaultKind.Kill], [Killed, Started with { Confirmed = false, Evidence = "no answer" }]);

@@ -2,7 +2,10 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
+using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Tests.Fakes;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Tests.Faults;
 
@@ -77,5 +80,24 @@ public sealed class PacedPlanTests
 
         Assert.That(CampaignCase.Of(plan).Select(each => each.NodesIn(plan)), Is.EqualTo(new int?[] { 5, null, 3, null, 4, null }));
         Assert.That(CampaignCase.Of(plan)[0].NodesIn(plan with { RunFlags = ["--node-count=3"] }), Is.Null);
+    }
+
+    /// <summary>Every operation times out. The schedule is asked as often as usual, or only twice a second.</summary>
+    [TestCase(10, Validity.Invalid)]
+    [TestCase(500, Validity.Unknown)]
+    public void An_outage_is_a_finding_unless_the_harness_itself_stood_still(int stepMs, Validity validity)
+    {
+        var paced = new PacedRun(Default, WorkloadCatalog.Create(Default, new PlainData()), new(ReportsLeader: true));
+        var faults = paced.Faults();
+        for (var step = 1; paced.Progress?.Summary.Contains("no client was served") != true && step * stepMs < 100_000; step++)
+        {
+            var context = new Context(step * stepMs * 1_000_000L, step, [0]);
+            if (paced.Load.Next(context) is Step<Operation>.Emit sent)
+                paced.Load.Observe(new(sent.Worker, sent.Item, new Completion.Unknown("timeout")));
+            faults.Next(context);
+        }
+
+        Assert.That(paced.Progress!.Summary, Does.Contain("no client was served"));
+        Assert.That(paced.Progress.Validity, Is.EqualTo(validity));
     }
 }

@@ -85,6 +85,11 @@ public sealed class BlackBoxRunTests
         Assert.That(Run(Default with { TimeLimitSeconds = 0 }).Verdict.Summary, Does.StartWith("no healthy majority was seen to serve"));
 
     [Test]
+    public void Progress_is_not_claimed_if_no_node_was_ever_away() => Assert.That(
+        Run(Default with { Nemesis = ["paced", "packet"], TimeLimitSeconds = 3 }).Verdict.Parts.Select(part => part.Checker),
+        Is.EquivalentTo(new[] { "linearizable", "liveness" }));
+
+    [Test]
     public void Every_replica_answers_reads_after_the_last_write()
     {
         var history = Run(Default with { TimeLimitSeconds = 1 }).History;

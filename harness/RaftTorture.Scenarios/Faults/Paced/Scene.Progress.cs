@@ -19,6 +19,11 @@ internal sealed partial class Scene
     /// <summary>Added to the bound, for what does not depend on the system: TCP's retransmissions, and a busy machine.</summary>
     private const long BoundMarginNs = 5 * SecondNs;
 
+    /// <summary>
+    /// A waiting schedule is asked every few milliseconds. After a gap as long as this, the nodes may not have run either.
+    /// </summary>
+    private const long StallNs = 100 * MillisecondNs;
+
     private readonly List<(Fault Fault, long SinceNs)> _applied = [];
 
     /// <summary>When each node was last started again.</summary>
@@ -37,6 +42,10 @@ internal sealed partial class Scene
     private long _failoverNs;
     private string? _outage;
 
+    /// <summary>For how long the schedule itself did not get to run, and whether that was a tenth of an outage or more.</summary>
+    private long _stalledNs;
+    private bool _wasStarved;
+
     /// <summary>
     /// Whether service is awaited. The time limit of the run does not end that wait, or a cluster that stops late would pass.
     /// </summary>
@@ -52,6 +61,7 @@ internal sealed partial class Scene
     public Verdict? Progress => (_outage, _serviceChecks) switch
     {
         _ when Has(FaultKind.Corruption) => null,
+        ({ } outage, _) when _wasStarved => new(PacedRun.ProgressName, Validity.Unknown, $"the machine was overloaded, and {outage}"),
         ({ } outage, _) => new(PacedRun.ProgressName, Validity.Invalid, outage),
         (_, 0) => new(PacedRun.ProgressName, Validity.Unknown, "no healthy majority was seen to serve: increase the time limit"),
         _ when _checksDuringFaults == 0 => null,
@@ -104,7 +114,7 @@ internal sealed partial class Scene
         }
 
         // Only an operation that began after the bound proves an outage. Without one, the harness itself may have been too slow.
-        IsAwaitingService = true;
+        (IsAwaitingService, _stalledNs) = (true, 0);
         var dueNs = Math.Max(Math.Max(sinceNs, _backoffEndNs) + BoundNs, _recoveryEndNs);
         var limitNs = dueNs - sinceNs + BoundNs + (plan.OperationTimeoutMs * MillisecondNs);
         yield return new Move.Wait(() => load.WasServed(majority, sinceNs) || load.WhyRefused(majority, dueNs) is not null, limitNs);
@@ -116,7 +126,7 @@ internal sealed partial class Scene
         }
         else if (load.WhyRefused(majority, dueNs) is { } error)
         {
-            _outage = Outage(majority, sinceNs, error);
+            (_outage, _wasStarved) = (Outage(majority, sinceNs, error), _stalledNs * 10 >= NowNs - sinceNs);
         }
     }
 

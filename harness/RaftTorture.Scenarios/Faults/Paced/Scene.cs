@@ -70,6 +70,7 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
     public void Update(Context context)
     {
+        _stalledNs += context.NowNs - NowNs > StallNs ? context.NowNs - NowNs : 0;
         (NowNs, View) = (context.NowNs, context.Cluster);
 
         // A busy machine may take seconds to apply a fault, but the probes after it take a fixed time.
