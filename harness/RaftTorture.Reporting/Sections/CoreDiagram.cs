@@ -95,8 +95,7 @@ public static class CoreDiagram
         return (place < 0 ? ~place : place + 1) * Width / (events.Length + 1);
     }
 
-    private static string Times(CoreRow row) =>
-        $"{ViolationFacts.Relative(row.BeganNs)} to {(row.EndedNs is { } endedNs ? ViolationFacts.Relative(endedNs) : "open")}";
+    private static string Times(CoreRow row) => $"{row.Start} to {row.End}";
 }
 
 /// <summary>Places each operation of a linearization at the earliest moment that its order allows.</summary>

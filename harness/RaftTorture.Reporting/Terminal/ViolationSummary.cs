@@ -71,8 +71,8 @@ internal static class ViolationSummary
             table.AddRow(
                 new Text(row.Operation, style),
                 new Text(row.Process),
-                new Text(ViolationFacts.Relative(row.BeganNs)),
-                new Text(row.EndedNs is { } endedNs ? ViolationFacts.Relative(endedNs) : "open"),
+                new Text(row.Start),
+                new Text(row.End),
                 new Text(row.Role, style));
         }
 

@@ -41,6 +41,13 @@ public sealed record CoreRow(string Operation, string Process, long BeganNs, lon
     /// <summary>The node that answered, or, without an answer, the one that was asked; null if it is not known.</summary>
     public string? Node => (Completion ?? Invocation).Node;
 
+    /// <summary>Whether the history has times. Without, the numbers of the events stand for them.</summary>
+    public bool HasTimes { get; private init; } = true;
+
+    public string Start => HasTimes ? ViolationFacts.Relative(BeganNs) : $"event {Invocation.Index}";
+
+    public string End => EndedNs is not { } ns ? "open" : HasTimes ? ViolationFacts.Relative(ns) : $"event {Completion!.Index}";
+
     public string Role => Part switch
     {
         OperationRole.Impossible => "impossible",
@@ -63,7 +70,10 @@ public sealed record CoreRow(string Operation, string Process, long BeganNs, lon
             operation.Completion is { Type: not EventType.Info } completion ? completion.TimeNs - zeroNs : null,
             operationRole,
             operation.Invocation,
-            operation.Completion);
+            operation.Completion)
+        {
+            HasTimes = zeroNs != 0,
+        };
     }
 
     private static string ProcessOf(HistoryEvent invocation, string sentence) =>

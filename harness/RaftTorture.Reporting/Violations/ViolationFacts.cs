@@ -26,7 +26,8 @@ public static class ViolationFacts
         if (violation.Core.Count > CoreRow.MostShown)
             core += $", of which {CoreRow.MostShown} are shown: the impossible one, and the last ones before it";
         yield return ("core", violation.CoreCount == 1 ? "1 operation, which is impossible whatever the others did" : violation.IsMinimal ? $"{core}, all necessary for the contradiction" : $"{core}, perhaps more than necessary: a limit was reached");
-        yield return ("first impossible", $"event {violation.FirstImpossible.Index}, at {Duration.Moment(violation.FirstImpossible.TimeNs)}");
+        var first = violation.FirstImpossible;
+        yield return ("first impossible", $"event {first.Index}{(first.TimeNs == 0 ? "" : $", at {Duration.Moment(first.TimeNs)}")}");
         if (violation.LeastK is { } k)
             yield return ("k-atomicity", $"at least {k}: at best, reads return one of the last {k} values");
         if (violation.StaleMs is { } staleMs)
