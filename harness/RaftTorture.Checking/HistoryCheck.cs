@@ -22,14 +22,24 @@ public static class HistoryCheck
     /// <exception cref="HistoryFormatException">The content is not a history, or has operations that the model does not have.</exception>
     /// <exception cref="HistoryCheckOptionException">An option is missing or does not fit the model.</exception>
     /// <exception cref="IOException">Reading the stream failed.</exception>
-    public static HistoryCheckResult Run(Stream bytes, HistoryCheckOptions options) =>
-        Run(HistoryFile.Read(bytes, options.Limits.ForEach), options);
+    public static HistoryCheckResult Run(Stream bytes, HistoryCheckOptions options)
+    {
+        try
+        {
+            return Run(HistoryFile.ReadWithin(bytes, options.Limits), options);
+        }
+        catch (TimeoutException) when (options.Limits.IsExpired())
+        {
+            var verdict = new Verdict("history", Validity.Unknown, "not decided, the time limit was reached while the file was read");
+            return new HistoryCheckResult { Verdict = verdict, Model = options.Model ?? options.Checker?.Name ?? "" };
+        }
+    }
 
     /// <param name="events">All events, in real-time order.</param>
     /// <exception cref="HistoryFormatException">The events are inconsistent, or the model does not have one of the operations.</exception>
     /// <exception cref="HistoryCheckOptionException">An option is missing or does not fit the model.</exception>
     public static HistoryCheckResult Run(IReadOnlyList<HistoryEvent> events, HistoryCheckOptions options) =>
-        Check(events, options, hasIndependentKeys: false);
+        Check(events, options, file: null);
 
     /// <param name="file">A file that was already read.</param>
     /// <exception cref="HistoryFormatException">The model does not have one of the operations. The message names its line.</exception>
@@ -38,7 +48,7 @@ public static class HistoryCheck
     {
         try
         {
-            var result = Check(file.Events, options, file.HasIndependentKeys);
+            var result = Check(file.Events, options, file);
             string[] omitted = file.IsTruncated ? ["the last line is incomplete and was ignored"] : [];
             string[] notices = [.. omitted, .. file.Assumptions, .. result.Notices];
             return result with { Format = file.Format, IsPacked = file.IsPacked, Notices = notices };
@@ -49,7 +59,7 @@ public static class HistoryCheck
         }
     }
 
-    private static HistoryCheckResult Check(IReadOnlyList<HistoryEvent> recorded, HistoryCheckOptions options, bool hasIndependentKeys)
+    private static HistoryCheckResult Check(IReadOnlyList<HistoryEvent> recorded, HistoryCheckOptions options, HistoryFile? file)
     {
         var events = options.Meaning.Apply(recorded);
         var model = ChooseModel(options, events);
@@ -57,9 +67,17 @@ public static class HistoryCheck
         var initial = options.Initial ?? inferred;
         var checker = CreateChecker(model, initial, options);
         var spelled = model.Prepare(Spellings.RenameFinalReads(events), initial);
-        var verdict = hasIndependentKeys && model.SpansKeys
+        var verdict = file is { HasIndependentKeys: true } && model.SpansKeys
             ? CheckByKey(checker, spelled, options.Limits)
             : checker.Check(spelled, options.Limits);
+        if (file is { LacksInvocations: true })
+            verdict = WithoutRealTime(verdict, options.Consistency ?? ConsistencyLevel.StrictSerializable);
+        string?[] notices =
+        [
+            inferred is null ? null : "an absent key was read as the empty text, which nobody wrote",
+            verdict.Validity != Validity.Invalid || options.Checker is not null || model.Weaker is null ? null
+                : $"the model {model.Name} requires linearizability; {model.Weaker} requires less, as Jepsen's checker does",
+        ];
         var invocations = Spellings.Invocations(events);
         return new HistoryCheckResult
         {
@@ -71,9 +89,17 @@ public static class HistoryCheck
             Events = events,
             Operations = invocations.Count(),
             Keys = invocations.Select(e => e.Key).Distinct().Count(),
-            Notices = inferred is null ? [] : ["an absent key was read as the empty text, which nobody wrote"],
+            Notices = [.. notices.OfType<string>()],
         };
     }
+
+    /// <summary>A violation stands, because the invocations were assumed as early as possible.</summary>
+    private static Verdict WithoutRealTime(Verdict verdict, ConsistencyLevel level) =>
+        verdict.Validity != Validity.Valid || level.Order != TransactionOrder.RealTime ? verdict : verdict with
+        {
+            Validity = Validity.Unknown,
+            Summary = $"{level} depends on real time, which a history without invocations lacks: choose a level such as serializable",
+        };
 
     private static ModelDescriptor ChooseModel(HistoryCheckOptions options, IReadOnlyList<HistoryEvent> events)
     {
@@ -88,15 +114,23 @@ public static class HistoryCheck
 
     private static IChecker CreateChecker(ModelDescriptor model, Value? initial, HistoryCheckOptions options)
     {
-        if (options.Consistency is not null && model.AtLevel is null)
+        if (options.Consistency is not null && model.Objects is null)
         {
             throw new HistoryCheckOptionException(
                 nameof(options.Consistency), $"a consistency level is for transactions, and the model is {model.Name}");
         }
 
+        if (options.Consistency is { NeedsLists: true } ofLists && model.Objects == TransactionObjects.Registers)
+            throw new HistoryCheckOptionException(nameof(options.Consistency),
+                $"{ofLists} is decided only for lists, not for {model.Name}");
         try
         {
-            return options.Consistency is { } level ? model.AtLevel!(level, initial) : options.Checker ?? model.CreateChecker(initial);
+            return options.Consistency switch
+            {
+                null => options.Checker ?? model.CreateChecker(initial),
+                { } level when level == ConsistencyLevel.StrictSerializable => model.CreateChecker(initial),
+                { } level => new TransactionChecker(model.Objects!.Value, level, initial),
+            };
         }
         catch (ArgumentException unfit)
         {
@@ -125,7 +159,8 @@ public static class HistoryCheck
     {
         // A read of null succeeded, even if its result says nothing.
         var counted = (options.Meaning with { NullRead = NullRead.Absent }).Apply(recorded);
-        return Verdict.Compose("history", [verdict.UnknownIfUntested(), new StatsChecker().Check(counted, options.Limits)]);
+        var stats = new StatsChecker { MinOkPercent = options.MinOkPercent }.Check(counted, options.Limits);
+        return Verdict.Compose("history", [verdict.UnknownIfUntested(), stats]);
     }
 }
 
@@ -155,6 +190,9 @@ public sealed record HistoryCheckOptions
     /// Default: true. With false, the verdict says only whether the history is possible, as an empty one is.
     /// </summary>
     public bool RequireEvidence { get; init; } = true;
+
+    /// <inheritdoc cref="StatsChecker.MinOkPercent"/>
+    public double MinOkPercent { get; init; } = StatsChecker.DefaultMinOkPercent;
 }
 
 /// <summary>The verdict of <see cref="HistoryCheck"/>, and how the history was understood.</summary>

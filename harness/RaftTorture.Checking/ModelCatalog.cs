@@ -1,12 +1,16 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Objects.Banks;
+using RaftTorture.Checking.Objects.Counters;
+using RaftTorture.Checking.Objects.KeyValues;
 using RaftTorture.Checking.Objects.Queues;
 using RaftTorture.Checking.Objects.Registers;
+using RaftTorture.Checking.Objects.Sets;
 using RaftTorture.Checking.Transactions;
 
 namespace RaftTorture.Checking.Models;
 
-/// <summary>All models by name. Each has one descriptor here, and no other code depends on the name of a model.</summary>
+/// <summary>All models by name. Each has one descriptor here.</summary>
 public static class ModelCatalog
 {
     private static readonly ModelDescriptor CasRegister = Register("cas-register") with { Recognises = RegisterHistory.IsIn };
@@ -24,40 +28,56 @@ public static class ModelCatalog
         {
             Aliases = ["kv-append"],
             FastPath = (search, initial) => new RegisterReduction(search, initial ?? Value.Absent, KvModel.ToRegister),
-            Prepare = (history, initial) => Spellings.ValidateShapes(history, initial, ["put", "append"], "get"),
+            Prepare = KvModel.Prepare,
             InferInitial = history => Spellings.EmptyTextIfAbsent(history, "get"),
         },
         Searched<SetModel, ValueBag>(SetModel.Spell) with
         {
-            FastPath = (search, initial) => GrowOnlyFirst(
-                initial,
+            FastPath = (search, initial) => !StartsEmpty(initial) ? search : new CheckerWithFallback(
                 new SetChecker { MustReadBack = false },
-                "add",
+                ["add", "read"],
                 new RegisterReduction(search, SetModel.Absent, SetModel.ToRegister)),
+            Weaker = SetFullChecker.ModelName,
         },
-        Searched<CounterModel, long>(CounterModel.Spell),
+        Searched<CounterModel, long>() with { Prepare = CounterModel.Prepare, Weaker = CounterBoundsChecker.ModelName },
         Searched<AppendListModel, Value.Items>(AppendListModel.Spell) with
         {
-            FastPath = (search, initial) => GrowOnlyFirst(initial, new AppendChecker { MustReadBack = false }, "append", search),
+            FastPath = (search, initial) =>
+                StartsEmpty(initial)
+                    ? new CheckerWithFallback(new AppendChecker { MustReadBack = false }, ["append", "read"], search)
+                    : search,
         },
         Searched<MutexModel, int>(),
         Searched<FencedLockModel, FencedLockState>(FencedLockModel.Spell),
-        Searched<QueueModel, Value.Items>() with { Prepare = PrepareQueue },
-        Searched<UnorderedQueueModel, UnorderedQueueState>() with { Prepare = PrepareQueue },
+        Queue(Searched<QueueModel, Value.Items>(), isOrdered: true),
+        Queue(Searched<UnorderedQueueModel, UnorderedQueueState>(), isOrdered: false),
         Searched<MultiRegisterModel, MultiRegisterState>() with
         {
             FastPath = (search, initial) => new CheckerWithFallback(
                 new TransactionChecker(TransactionObjects.Registers, ConsistencyLevel.StrictSerializable, initial), ["txn"], search),
-            AtLevel = (level, initial) => new TransactionChecker(TransactionObjects.Registers, level, initial),
-            Prepare = (history, _) => MicroOperations.Spell(history),
+            Objects = TransactionObjects.Registers,
+            Prepare = (history, initial) => MicroOperations.Spell(MicroOperations.Prepare(history, TransactionObjects.Registers, initial)),
             Recognises = MicroOperations.AreIn,
         },
-        Searched<BankModel, ValueMap>(BankModel.Spell),
+        Searched<BankModel, ValueMap>(BankModel.Spell) with { Weaker = BankTotalChecker.ModelName },
         Transactional(TransactionChecker.Append, TransactionObjects.Lists) with
         {
+            Aliases = ["list-append"],
             Recognises = history => MicroOperations.AreIn(history) && MicroOperations.AreOnLists(history),
         },
-        Transactional(TransactionChecker.Register, TransactionObjects.Registers),
+        Transactional(TransactionChecker.Register, TransactionObjects.Registers) with { Aliases = ["rw-register"] },
+        Searched<EtcdModel, EtcdState>() with { Recognises = EtcdModel.IsIn },
+        new(TotalQueueChecker.ModelName, initial => new TotalQueueChecker(initial)),
+        new(SetFullChecker.ModelName, initial => new SetFullChecker(initial)),
+        new(CounterBoundsChecker.ModelName, initial => new CounterBoundsChecker(initial)) { Prepare = SpellEach(CounterModel.Spell) },
+        new(BankTotalChecker.ModelName, initial => new BankTotalChecker(initial, allowsOverdrafts: false))
+        {
+            Prepare = SpellEach(BankTotalChecker.Spell),
+        },
+        new(BankTotalChecker.OverdraftName, initial => new BankTotalChecker(initial, allowsOverdrafts: true))
+        {
+            Prepare = SpellEach(BankTotalChecker.Spell),
+        },
     ];
 
     /// <summary>In the order of the documentation.</summary>
@@ -88,8 +108,16 @@ public static class ModelCatalog
         new(TModel.Name, initial => new ModelChecker<TModel, TState>(initial))
         {
             SpansKeys = !TModel.IsPerKey,
-            Prepare = (history, _) => spell is null ? history : Spellings.Rewrite(history, spell),
+            Prepare = spell is null ? (history, _) => history : SpellEach(spell),
         };
+
+    private static PrepareHistory SpellEach(Func<HistoryEvent, HistoryEvent> spell) => (history, _) => Spellings.Rewrite(history, spell);
+
+    private static ModelDescriptor Queue(ModelDescriptor queue, bool isOrdered) => queue with
+    {
+        Prepare = (history, initial) => Drains.Prepare(history, initial, isOrdered),
+        Weaker = TotalQueueChecker.ModelName,
+    };
 
     private static ModelDescriptor Register(string name) => new(name, initial => new LinearizabilityChecker(initial ?? Value.Absent))
     {
@@ -101,24 +129,33 @@ public static class ModelCatalog
         new(name, initial => new TransactionChecker(objects, ConsistencyLevel.StrictSerializable, initial))
         {
             SpansKeys = true,
-            AtLevel = (level, initial) => new TransactionChecker(objects, level, initial),
+            Objects = objects,
+            Prepare = (history, initial) => MicroOperations.Prepare(history, objects, initial),
         };
 
     /// <summary>Refuses the values of a more specific model, which would look like violations of a register.</summary>
-    private static IReadOnlyList<HistoryEvent> PrepareRegister(string name, IReadOnlyList<HistoryEvent> history, Value? initial) =>
-        Recognise(history) is { } other && other != CasRegister
-            ? throw new HistoryFormatException(
+    private static IReadOnlyList<HistoryEvent> PrepareRegister(string name, IReadOnlyList<HistoryEvent> history, Value? initial)
+    {
+        if (Recognise(history) is { } other && other != CasRegister)
+        {
+            throw new HistoryFormatException(
                 Spellings.Invocations(history).First().Index + 1,
-                $"these values are those of a {other.Name}, not of a {name}: choose that model")
-            : Spellings.ValidateShapes(history, initial, ["write", "cas"], "read");
+                $"these values are those of a {other.Name}, not of a {name}: choose that model");
+        }
 
-    private static IReadOnlyList<HistoryEvent> PrepareQueue(IReadOnlyList<HistoryEvent> history, Value? initial) =>
-        Spellings.ValidateShapes(Drains.Expand(history), initial, ["enqueue"], "dequeue");
+        return history.FirstOrDefault(e => e is { Type: EventType.Ok, F: "cas", Value: Value.Text { Content: "false" } }) is { } miss
+            ? throw new HistoryFormatException(miss.Index + 1, "this cas is ok and returned false: one that missed has the type fail")
+            : Spellings.ValidateShapes(history, [initial], ["write", "cas"], "read");
+    }
 
-    /// <summary>The fast checkers support only collections that start empty.</summary>
-    private static IChecker GrowOnlyFirst(Value? initial, IChecker quick, string add, IChecker thorough) =>
-        initial is null or Value.Nil or Value.Items { Content: [] } ? new CheckerWithFallback(quick, [add, "read"], thorough) : thorough;
+    /// <summary>The fast checkers and reductions support only collections that start empty.</summary>
+    private static bool StartsEmpty(Value? initial) => initial is null or Value.Nil or Value.Items { Content: [] };
 }
+
+/// <summary>Gives a history the spelling of a model. It is the one place that validates input, before any solver sees it.</summary>
+/// <param name="initial">Null for the model's default.</param>
+/// <exception cref="HistoryFormatException">The model cannot read an answer.</exception>
+internal delegate IReadOnlyList<HistoryEvent> PrepareHistory(IReadOnlyList<HistoryEvent> history, Value? initial);
 
 /// <summary>All that depends on which model a history is checked against. An initial value of null means the model's default.</summary>
 /// <param name="Name">The name that users give.</param>
@@ -134,14 +171,13 @@ internal sealed record ModelDescriptor(string Name, Func<Value?, IChecker> Check
     /// <summary>Puts a faster checker for some histories in front of <see cref="Checker"/>, given the initial value.</summary>
     public Func<IChecker, Value?, IChecker> FastPath { get; init; } = (checker, _) => checker;
 
-    /// <summary>Creates the checker for a consistency level and an initial value; null if the model has no levels.</summary>
-    public Func<ConsistencyLevel, Value?, IChecker>? AtLevel { get; init; }
+    /// <summary>What the keys of its transactions hold; null if the model has no transactions, and no consistency levels.</summary>
+    public TransactionObjects? Objects { get; init; }
 
-    /// <summary>
-    /// Gives a history the spelling of the model, given the initial value. Throws <see cref="HistoryFormatException"/> for an answer that
-    /// the model cannot read.
-    /// </summary>
-    public Func<IReadOnlyList<HistoryEvent>, Value?, IReadOnlyList<HistoryEvent>> Prepare { get; init; } = (history, _) => history;
+    /// <summary>The model that means what Jepsen's checker of this object does, which allows more; null if there is none.</summary>
+    public string? Weaker { get; init; }
+
+    public PrepareHistory Prepare { get; init; } = (history, _) => history;
 
     /// <summary>Whether the operations of a history show that it is of this model.</summary>
     public Predicate<IReadOnlyList<HistoryEvent>> Recognises { get; init; } = _ => false;

@@ -106,7 +106,12 @@ public static partial class CommandLine
     private static int BadArguments(ParseResult parsed, TextWriter error)
     {
         foreach (var problem in parsed.Errors)
-            Failure.Say(NoNumber().Replace(problem.Message, "$2 $1 is not a number"), error);
+        {
+            // System.CommandLine puts each choice on a line of its own.
+            var oneLine = problem.Message.ReplaceLineEndings("\n").Replace(":\n\t", ": ", StringComparison.Ordinal);
+            Failure.Say(NoNumber().Replace(oneLine.Replace("\n\t", ", ", StringComparison.Ordinal), "$2 $1 is not a number"), error);
+        }
+
         if (parsed.UnmatchedTokens.Select(word => Typing.Meant(word, parsed.CommandResult.Command)).FirstOrDefault(name => name is not null) is { } meant)
             Failure.Say($"did you mean {meant}?", error);
         error.WriteLine($"raft-torture: `{HelpOf(parsed.CommandResult.Command)}` shows all options");

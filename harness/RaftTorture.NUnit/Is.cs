@@ -15,7 +15,7 @@ public abstract class Is : global::NUnit.Framework.Is
     /// <param name="initial">The initial value of each object, see <see cref="ValueOf.Any"/>. Without it the model decides; most objects are then empty.</param>
     /// <exception cref="ArgumentException">There is no such model (the message lists all), or it cannot have this initial value.</exception>
     public static LinearizableConstraint Linearizable(string model, object? initial = null) =>
-        new(ModelCatalog.Create(model, Given(initial)), model);
+        new(ModelCatalog.Create(model, Given(initial)), model) { Prepare = history => ModelInput.For(model, history, Given(initial)) };
 
     /// <summary>Tests a history against your own model.</summary>
     /// <typeparam name="TModel">The behaviour of the object: a readonly struct.</typeparam>

@@ -26,6 +26,9 @@ public sealed class LinearizableConstraint : Constraint
     /// <summary>Whether it follows an operator such as <c>Not</c>, under which an undecided history must not pass either.</summary>
     internal bool FollowsOperator { get; set; }
 
+    /// <summary>Validates the events for a model of the catalog, as for a file.</summary>
+    internal Func<IReadOnlyList<HistoryEvent>, IReadOnlyList<HistoryEvent>> Prepare { get; init; } = history => history;
+
     /// <summary>Sets the time limit of the check. Default: 60 s.</summary>
     public LinearizableConstraint DecidedWithin(TimeSpan patience)
     {
@@ -54,7 +57,7 @@ public sealed class LinearizableConstraint : Constraint
         if (events.Count == 0)
             throw new ArgumentException("the history is empty, so it proves nothing: record some calls", nameof(actual));
         var watch = Stopwatch.StartNew();
-        var verdict = _checker.Check(events, new CheckLimits(_bytes, () => watch.Elapsed > _patience));
+        var verdict = _checker.Check(Prepare(events), new CheckLimits(_bytes, () => watch.Elapsed > _patience));
 
         // These throw, because Is.Not would turn a failed result into a passed test.
         if (verdict.Validity == Validity.Valid && WhyUntested(verdict, events) is { } why)

@@ -30,6 +30,12 @@ internal sealed class HistoryCheckTests
         ["bank"] = ("transfer k [0,1,2]\n1 ok", "read k\n1 ok [3,2]"),
         ["txn-append"] = ("txn k [[append,x,7]]\n1 ok", "txn k [[r,x,null]]\n1 ok [[r,x,[7]]]"),
         ["txn-register"] = ("txn k [[w,x,7]]\n1 ok", "txn k [[r,x,null]]\n1 ok [[r,x,7]]"),
+        ["etcd"] = (null, "txn k [[],[[put,x,7,0]],[]]\n1 ok [2,then,[[0]]]"),
+        ["total-queue"] = (null, "dequeue k\n1 ok"),
+        ["set-full"] = ("add k 7\n1 ok", "read k\n1 ok [7]"),
+        ["counter-bounds"] = ("add k 7\n1 ok", "read k\n1 ok 7"),
+        ["bank-total"] = ("transfer k [0,1,2]\n1 ok", "read k\n1 ok [3,2]"),
+        ["bank-overdraft"] = ("transfer k [0,1,2]\n1 ok", "read k\n1 ok [-2,2]"),
     };
 
     private static IEnumerable<string> Models => ModelCatalog.Names;
@@ -55,7 +61,7 @@ internal sealed class HistoryCheckTests
     [Test]
     public void An_answer_that_the_model_cannot_read_is_reported_with_its_line_in_the_file() => Assert.That(
         () => Run("{:process 0, :type :invoke, :f :read}\n\n\n{:process 0, :type :ok, :f :read, :value \"x\"}\n", "counter"),
-        Throws.TypeOf<HistoryFormatException>().With.Message.EqualTo("history line 4: this read must return a number, not x"));
+        Throws.TypeOf<HistoryFormatException>().With.Message.EqualTo("history line 4: this read must return a number, not \"x\""));
 
     [TestCase(null, false, "Model", "the operations add do not tell the model")]
     [TestCase("stack", false, "Model", "no model is called 'stack'")]

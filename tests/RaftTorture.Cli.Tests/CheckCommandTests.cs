@@ -32,15 +32,56 @@ public class CheckCommandTests
         Assert.That(answer.Output.TrimEnd(), Does.EndWith(lastLine));
     }
 
-    [Test]
-    public async Task A_model_that_needs_an_initial_value_asks_for_it()
+    [TestCase(ExitCode.Invalid, "model bank-total", "--model", "bank")]
+    [TestCase(ExitCode.Invalid, "model bank,", "--model", "bank", "--initial", "{\"0\": 10}")]
+    [TestCase(ExitCode.Valid, "model bank-overdraft", "-m", "bank", "--allow-negative-balances", "--plot-format", "svg")]
+    [TestCase(ExitCode.Invalid, "but the total is 11", "-m", "bank", "-n", "--total-amount", "11")]
+    public async Task A_bank_is_judged_by_its_total_with_the_flags_of_elle_cli(int exitCode, string words, params string[] flags)
+    {
+        File.WriteAllText(History, "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value {0 12, 1 -2}}\n");
+
+        var answer = await Invocation.OfAsync(["check", History, .. flags]);
+
+        Assert.That(answer.ExitCode, Is.EqualTo(exitCode), answer.Error);
+        Assert.That(answer.Output, Does.Contain(words).And.Not.Contain("0 ns"));
+    }
+
+    [TestCase("check has no option --consistancy: did you mean --consistency?", "--consistancy", "serializable")]
+    [TestCase("the consistency level 'prefix' is not supported", "--consistency", "prefix")]
+    [TestCase("none of the levels", "--consistency-models", "serializable,strong-snapshot-isolation")]
+    [TestCase("Must be one of: 'miss', 'never'", "--cas-fail", "drop")]
+    [TestCase("[1 2] is not JSON", "--initial", "[1 2]")]
+    [TestCase("more than 64 bits", "--initial", "18446744073709551616")]
+    [TestCase("--min-ok must be from 0 to 100", "--min-ok", "101")]
+    public async Task A_wrong_flag_is_refused_before_anything_is_judged(string words, params string[] flags)
     {
         File.WriteAllText(History, WriteOne + Read(1));
 
-        var answer = await Invocation.OfAsync("check", History, "--model", "bank");
+        var answer = await Invocation.OfAsync(["check", History, .. flags]);
 
-        Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.BadArguments));
-        Assert.That(answer.Error.TrimEnd(), Does.Contain("a bank needs its first balances").And.EndsWith("such as --initial \"[10,0]\""));
+        Assert.That((answer.ExitCode, answer.Output), Is.EqualTo((ExitCode.BadArguments, "")));
+        Assert.That(answer.Error, Does.Contain(words));
+    }
+
+    [Test]
+    public async Task The_file_of_one_of_etcd_s_clients_stands_for_its_whole_report()
+    {
+        const string put = """{"Type": "txn", "Txn": {"OperationsOnSuccess": [{"Type": "put-operation", "Put": {"Key": "a"} }] } }""";
+        string[] files =
+            [.. Enumerable.Range(1, 2).Select(client => Path.Combine($"{History}.report", $"client-{client}", "operations.json"))];
+        foreach (var (client, file) in files.Index())
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            File.WriteAllText(file, $$"""
+                {"ClientId": {{client}}, "Input": {{put}}, "Call": 1, "Return": 2,
+                 "Output": {"Txn": {"Results": [{}]}, "Revision": {{client + 2}} } }
+                """);
+        }
+
+        var answer = await Invocation.OfAsync(["check", .. files]);
+
+        Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Valid), answer.Error);
+        Assert.That(answer.Output, Does.StartWith("etcd, 2 operations"));
     }
 
     [Test]

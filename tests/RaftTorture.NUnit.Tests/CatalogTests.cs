@@ -5,7 +5,10 @@ namespace RaftTorture.NUnit.Tests;
 /// <summary>Every model that there is by name, each with a history to accept and one to reject.</summary>
 public sealed class CatalogTests
 {
-    [TestCaseSource(typeof(ModelCatalog), nameof(ModelCatalog.Names))]
+    /// <summary>The models from <c>etcd</c> on are for the files of other tools.</summary>
+    private static IEnumerable<string> Models => ModelCatalog.Names.TakeWhile(name => name != "etcd");
+
+    [TestCaseSource(nameof(Models))]
     public void A_model_is_known_by_its_name(string model)
     {
         var initial = model == "bank" ? new[] { 5, 0 } : null;

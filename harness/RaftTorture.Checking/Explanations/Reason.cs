@@ -40,8 +40,14 @@ internal sealed record ImpossibleValue(ViolationClass Nobody, string Did, string
         var possible = writers.FirstOrDefault(call => call.Outcome != EventType.Fail);
         if (writers.Count == 0)
             return Because(Nobody, Nothing(Did, seen, attempted), []);
+        Call[] inTime = [.. writers.Where(call => call.InvokedAt < culprit.CompletedAt)];
         if (possible is null)
-            return Because(ViolationClass.AbortedRead, Failed(writers), writers[0]);
+        {
+            return inTime.Length == 0
+                ? Because(ViolationClass.FutureRead, "nobody had tried to put it there yet", writers[0])
+                : Because(ViolationClass.AbortedRead, Failed(inTime), inTime[0]);
+        }
+
         return writers.All(call => call.Outcome == EventType.Fail || call.InvokedAt > culprit.CompletedAt)
             ? Because(ViolationClass.FutureRead, $"it was {Written} only later", possible)
             : null;
@@ -54,9 +60,10 @@ internal sealed record ImpossibleValue(ViolationClass Nobody, string Did, string
     public static string Nothing(string did, Value seen, IEnumerable<Value> attempted) =>
         $"nobody ever {did} that" + (attempted.FirstOrDefault(seen.LooksLike) is { } other ? $" {seen.Kind()}, only the {other.Kind()} {other.Shown()}" : "");
 
-    private string Failed(IReadOnlyList<Call> writers) => writers is [var only]
+    private string Failed(Call[] writers) => writers is [var only]
         ? $"only {WrongFails.Name(only)} can have {Written} that: it {WrongFails.Ending(only)}, and yet took effect"
-        : $"all {writers.Count} operations that can have {Written} that failed, such as {WrongFails.Name(writers[0])}, which {WrongFails.Ending(writers[0])}";
+        : $"all {writers.Length} operations that can have {Written} that failed, "
+            + $"such as {WrongFails.Name(writers[0])}, which {WrongFails.Ending(writers[0])}";
 }
 
 /// <summary>Formats durations for messages.</summary>
@@ -64,9 +71,20 @@ internal static class Milliseconds
 {
     private const double NanosecondsPerMillisecond = 1e6;
 
-    public static double Between(HistoryEvent earlier, HistoryEvent later) => (later.TimeNs - earlier.TimeNs) / NanosecondsPerMillisecond;
+    /// <returns>Null if the times are equal, as they are in a history without times.</returns>
+    public static double? Between(HistoryEvent earlier, HistoryEvent later) =>
+        later.TimeNs == earlier.TimeNs ? null : (later.TimeNs - earlier.TimeNs) / NanosecondsPerMillisecond;
 
-    /// <summary>One decimal below ten milliseconds, none above, and seconds from a thousand on. The evidence contains the exact times.</summary>
-    public static string Figures(double milliseconds) =>
-        milliseconds < 10 ? $"{milliseconds:0.0} ms" : milliseconds < 1_000 ? $"{milliseconds:0} ms" : $"{milliseconds / 1_000:0.0} s";
+    /// <summary>
+    /// A word with the duration before it, if that is known: one decimal below ten milliseconds, none above, and seconds from a thousand
+    /// on. The evidence contains the exact times.
+    /// </summary>
+    public static string Before(string word, double? milliseconds) => milliseconds switch
+    {
+        null => word,
+        < 0.05 => $"less than 0.1 ms {word}",
+        < 10 => $"{milliseconds:0.0} ms {word}",
+        < 1_000 => $"{milliseconds:0} ms {word}",
+        _ => $"{milliseconds / 1_000:0.0} s {word}",
+    };
 }

@@ -7,7 +7,16 @@ namespace RaftTorture.Checking.Formats;
 /// <param name="HasIndex">Whether the file has an index.</param>
 /// <param name="HasValue">Whether the file has a value, even if null.</param>
 /// <param name="NamesKey">Whether the file has a key, even if null. The value is then not a pair of key and value.</param>
-internal readonly record struct FileEvent(HistoryEvent Event, bool HasIndex, bool HasValue, bool NamesKey);
+internal readonly record struct FileEvent(HistoryEvent Event, bool HasIndex, bool HasValue, bool NamesKey)
+{
+    /// <summary>Whether the file has a time that is not a whole number, and therefore has an unknown unit.</summary>
+    public bool HasOtherTime { get; init; }
+
+    /// <summary>Whether an event without a function is a transaction, as for Elle. One that did not succeed needs no value.</summary>
+    public static bool IsTransaction(Value value, EventType type) =>
+        value is Value.Items { IsUnordered: false, Span: [] or [Value.Items, ..] }
+        || (value is not Value.Items && type is EventType.Fail or EventType.Info);
+}
 
 /// <summary>Collects the events of a history. Checks that they fit together, and records their line numbers.</summary>
 /// <param name="valueField">How the format writes the field with the value, for errors.</param>
@@ -24,7 +33,10 @@ internal sealed class HistoryBuilder(string valueField)
     private bool _isCounted;
     private long _latestNs;
     private int? _backwardsAt;
-    private bool _namesKeys;
+    private bool _namesKeys, _hasOtherTimes, _hasClients;
+
+    /// <summary>The line of the first event of a client, if that completes a transaction. Elle takes histories of completions.</summary>
+    private int? _firstCompletion;
 
     /// <summary>Names of fields that no event has.</summary>
     public SortedSet<string> UnknownFields { get; } = new(StringComparer.Ordinal);
@@ -39,7 +51,8 @@ internal sealed class HistoryBuilder(string valueField)
         var e = InOrder(Numbered(read, lineNumber), lineNumber);
         if (!e.Process.IsNemesis)
         {
-            _open.Accept(e, _events.Count, lineNumber);
+            Pair(e, lineNumber);
+            _hasOtherTimes |= read.HasOtherTime;
             if (!read.HasValue && IsDecidedByValue(e))
                 throw new HistoryFormatException(lineNumber, $"it has no {valueField}{(UnknownFields.Count == 0 ? "" : $" ({UnknownNames} is unknown)")}: write null if there is none");
             _namesKeys |= read.NamesKey && e.Type == EventType.Invoke;
@@ -51,22 +64,68 @@ internal sealed class HistoryBuilder(string valueField)
         _events.Add(e);
     }
 
-    public HistoryFile Build(HistoryFormat format, bool isTruncated) => new(format, IsPacked: false, _events, isTruncated)
+    public HistoryFile Build(HistoryFormat format, bool isTruncated)
     {
-        Lines = _lines,
-        NamesKeys = _namesKeys,
-        Assumptions =
+        if (_firstCompletion is not null)
+            AddInvocations();
+        string?[] assumptions =
         [
-            .. UnknownFields.Count == 0 ? [] : new[] { $"unknown fields were ignored: {UnknownNames}" },
-            .. _backwardsAt is null ? [] : new[] { $"times go backwards, first in line {_backwardsAt}: the order of the lines counts, and durations may be wrong" },
-        ],
-    };
+            UnknownFields.Count == 0 ? null : $"unknown fields were ignored: {UnknownNames}",
+            _hasOtherTimes ? "times were ignored, because some are not whole numbers of nanoseconds"
+                : _backwardsAt is null ? null
+                : $"times go backwards, first in line {_backwardsAt}: the order of the lines counts, and durations may be wrong",
+            _firstCompletion is null ? null
+                : "there are no invocations: a transaction may have begun at any time after the last of its process",
+        ];
+        return new(format, IsPacked: false, _hasOtherTimes ? _events.ConvertAll(e => e with { TimeNs = 0 }) : _events, isTruncated)
+        {
+            Lines = _lines,
+            NamesKeys = _namesKeys,
+            LacksInvocations = _firstCompletion is not null,
+            Assumptions = [.. assumptions.OfType<string>()],
+        };
+    }
+
+    private void Pair(HistoryEvent e, int lineNumber)
+    {
+        if (!_hasClients && e.Type != EventType.Invoke && e.Value is Value.Items && FileEvent.IsTransaction(e.Value, e.Type))
+            _firstCompletion = lineNumber;
+        _hasClients = true;
+        if (_firstCompletion is not { } first)
+            _open.Accept(e, _events.Count, lineNumber);
+        else if (e.Type == EventType.Invoke)
+            throw new HistoryFormatException(first, "it completes a transaction that was not invoked, although others are");
+    }
+
+    /// <summary>Invokes each transaction as early as its process can have, which assumes no order that the file does not show.</summary>
+    private void AddInvocations()
+    {
+        CopyLines();
+        var last = new Dictionary<ProcessId, int>();
+        var placed = new List<(int After, HistoryEvent Event, int Line)>();
+        foreach (var (at, e) in _events.Index())
+        {
+            placed.Add((at, e, _lines![at]));
+            if (e.Process.IsNemesis)
+                continue;
+            var after = last.GetValueOrDefault(e.Process, -1);
+            var value = e.Type == EventType.Fail && e.Value is not Value.Items ? Value.Of([]) : e.Value;
+            var timeNs = _events[Math.Max(0, after)].TimeNs;
+            placed.Add((after, e with { Type = EventType.Invoke, TimeNs = timeNs, Value = value, Error = null }, _lines[at]));
+            last[e.Process] = at;
+        }
+
+        placed = [.. placed.OrderBy(each => each.After)];
+        _events.Clear();
+        _events.AddRange(placed.Select((each, index) => each.Event with { Index = index }));
+        _lines = placed.ConvertAll(each => each.Line);
+    }
 
     /// <summary>Whether an operation means something else with another value: what it writes, or what it returned.</summary>
     private static bool IsDecidedByValue(HistoryEvent e) => e.Type switch
     {
         EventType.Invoke => e.F is "write" or "cas" or "put" or "append" or "add" or "remove" or "contains" or "enqueue" or "transfer" or "txn",
-        EventType.Ok => e.F is "read" or "get" or "contains" or "dequeue" or "txn",
+        EventType.Ok => e.F is "read" or Spellings.FinalRead or "get" or "contains" or "dequeue" or "drain" or "txn",
         _ => false,
     };
 

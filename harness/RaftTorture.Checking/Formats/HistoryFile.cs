@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats.Edn;
 using RaftTorture.Checking.Histories;
 
@@ -24,6 +25,9 @@ public sealed record HistoryFile(HistoryFormat Format, bool IsPacked, IReadOnlyL
     /// <summary>Whether an invocation has a key beside its value, even if null.</summary>
     internal bool NamesKeys { get; init; }
 
+    /// <summary>Whether the file has only completions, so that the reader had to add the invocations.</summary>
+    internal bool LacksInvocations { get; init; }
+
     /// <summary>Reads a whole history.</summary>
     /// <param name="bytes">The file, from its beginning. It need not be seekable and is not closed.</param>
     /// <exception cref="HistoryFormatException">The content is not a history. The message names the line and the reason.</exception>
@@ -32,14 +36,15 @@ public sealed record HistoryFile(HistoryFormat Format, bool IsPacked, IReadOnlyL
 
     /// <summary>Reads a whole history, and parses several parts of it at a time if its format allows that.</summary>
     /// <param name="bytes">The file, from its beginning. It need not be seekable and is not closed.</param>
-    /// <param name="forEach">Runs actions in parallel, as <see cref="Checkers.CheckLimits.ForEach"/> does; null for one after the other.</param>
+    /// <param name="forEach">Runs actions in parallel, as <see cref="CheckLimits.ForEach"/> does; null for one after the other.</param>
     /// <exception cref="HistoryFormatException">The content is not a history. The message names the line and the reason.</exception>
     /// <exception cref="IOException">Reading the stream failed.</exception>
-    public static HistoryFile Read(Stream bytes, Action<int, Action<int>>? forEach)
-    {
-        var text = TextDecoder.Open(bytes, out var isPacked);
-        return ReadText(text, forEach) with { IsPacked = isPacked };
-    }
+    public static HistoryFile Read(Stream bytes, Action<int, Action<int>>? forEach) => Read(bytes, forEach, static () => false);
+
+    /// <summary>Reads a whole history with the time limit and the parallelism of a check.</summary>
+    /// <inheritdoc cref="Read(Stream)"/>
+    /// <exception cref="TimeoutException">The time limit was reached.</exception>
+    public static HistoryFile ReadWithin(Stream bytes, CheckLimits limits) => Read(bytes, limits.ForEach, limits.IsExpired);
 
     /// <summary>Converts the error of a checker, which counts events, to one with the line number in the file.</summary>
     /// <param name="complaint">An error whose line number is the event's index plus one.</param>
@@ -56,12 +61,20 @@ public sealed record HistoryFile(HistoryFormat Format, bool IsPacked, IReadOnlyL
         return complaint;
     }
 
-    private static HistoryFile ReadText(PeekableStream text, Action<int, Action<int>>? forEach)
+    private static HistoryFile Read(Stream bytes, Action<int, Action<int>>? forEach, Func<bool> isExpired)
     {
+        var text = TextDecoder.Open(bytes, out var isPacked);
         var format = FormatDetection.Of(text.Peek(FormatDetection.PeekBytes));
+        return ReadText(new ExpiringStream(text, isExpired), format, forEach) with { IsPacked = isPacked };
+    }
+
+    private static HistoryFile ReadText(Stream text, HistoryFormat format, Action<int, Action<int>>? forEach)
+    {
         return format switch
         {
             HistoryFormat.JsonLines => IndependentKeys.Split(JsonLinesFormat.Read(new LineReader(text), forEach)),
+            HistoryFormat.JsonList => IndependentKeys.Split(JsonListFormat.Read(text)),
+            HistoryFormat.Etcd => EtcdFormat.Read(text),
             HistoryFormat.Edn => EdnFormat.Read(text, forEach),
             HistoryFormat.JepsenLog => JepsenLogFormat.Read(new LineReader(text)),
 

@@ -19,6 +19,12 @@ public enum HistoryFormat
 
     /// <summary>Jepsen's log of its operations (<c>jepsen.log</c>, <c>history.txt</c>) and Porcupine's etcd logs.</summary>
     JepsenLog,
+
+    /// <summary>The objects of <see cref="JsonLines"/> in one JSON list, as elle-cli takes them.</summary>
+    JsonList,
+
+    /// <summary>The <c>operations.json</c> of all clients of one of etcd's robustness tests, one after the other.</summary>
+    Etcd,
 }
 
 /// <summary>The names of the formats.</summary>
@@ -28,6 +34,8 @@ public static class HistoryFormatNames
     {
         HistoryFormat.Empty => "empty",
         HistoryFormat.JsonLines => "jsonl",
+        HistoryFormat.JsonList => "json",
+        HistoryFormat.Etcd => "etcd",
         HistoryFormat.Edn => "edn",
         HistoryFormat.JepsenLog => "jepsen-log",
         _ => throw new UnreachableException(),
@@ -52,9 +60,10 @@ internal static class FormatDetection
         var after = text[1..].TrimStart(" \t\r\n"u8);
         return (char)text[0] switch
         {
+            '{' when after.StartsWith("\"ClientId\""u8) && after.IndexOf("\"Input\""u8) > 0 => HistoryFormat.Etcd,
             '{' when after.IsEmpty || after[0] is (byte)'"' => HistoryFormat.JsonLines,
             '[' when after is [(byte)'{', .. var first] && first.TrimStart(" \t\r\n"u8) is [(byte)'"', ..] =>
-                throw Unknown(start, "it is a JSON list instead of one object per line: `jq -c '.[]' FILE` writes them so"),
+                HistoryFormat.JsonList,
             '{' or '[' or '(' or '#' or ';' => HistoryFormat.Edn,
             _ when IsLog(text) => HistoryFormat.JepsenLog,
             _ => throw Unknown(start, "this begins no history: neither JSON lines, nor EDN, nor a log of Jepsen"),

@@ -33,13 +33,14 @@ internal ref struct HistoryLineParser
     private string? _error;
     private Value? _observed;
     private bool _isFinal;
+    private bool _hasOtherTime;
     private bool _isInexact;
     private bool _isInexactValue;
 
     private HistoryLineParser(ReadOnlySpan<byte> utf8, int lineNumber, RecentValues? recent, ISet<string>? unknown)
     {
         _utf8 = utf8;
-        _json = new Utf8JsonReader(utf8);
+        _json = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = InputLimits.MaxDepth });
         _lineNumber = lineNumber;
         _recent = recent;
         _unknown = unknown;
@@ -54,7 +55,14 @@ internal ref struct HistoryLineParser
         try
         {
             parser.ReadFields();
-            return new FileEvent(parser.Build(), parser._index is not null, parser._value is not null, parser._namesKey);
+            return new FileEvent(parser.Build(), parser._index is not null, parser._value is not null, parser._namesKey)
+            {
+                HasOtherTime = parser._hasOtherTime,
+            };
+        }
+        catch (JsonException) when (parser._json.CurrentDepth >= InputLimits.MaxDepth - 1)
+        {
+            throw new HistoryFormatException(lineNumber, InputLimits.TooDeep);
         }
         catch (JsonException) when (utf8.Trim(" \t\r"u8) is [(byte)'{', .., (byte)',' or (byte)'{' or (byte)'['] or [(byte)'{'])
         {
@@ -89,10 +97,12 @@ internal ref struct HistoryLineParser
         switch (name.Length, name.IsEmpty ? 0 : name[0])
         {
             case (5, (byte)'i') when IsField("index"u8):
-                _index = ReadNumber("index");
+                _index = _json.TokenType == JsonTokenType.Null ? null : ReadNumber("index");
                 break;
             case (4, (byte)'t') when IsField("time"u8):
-                _timeNs = ReadNumber("time");
+                var isWhole = _json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out _timeNs);
+                _hasOtherTime = !isWhole && _json.TokenType != JsonTokenType.Null;
+                _json.Skip();
                 break;
             case (7, (byte)'p') when IsField("process"u8):
                 _process = ReadProcess();
@@ -148,7 +158,9 @@ internal ref struct HistoryLineParser
         TimeNs = _timeNs,
         Process = _process ?? throw Bad("it has no \"process\""),
         Type = _type ?? throw Bad("it has no \"type\""),
-        F = _f ?? (_process.Value.IsNemesis ? "" : throw Bad("it has no \"f\"")),
+        F = _f ?? (_process.Value.IsNemesis ? ""
+            : FileEvent.IsTransaction(_value ?? Value.Absent, _type.Value) ? "txn"
+            : throw Bad("it has no \"f\"")),
         Key = _key,
         Value = _value ?? Value.Absent,
         Node = _node,
@@ -190,7 +202,7 @@ internal ref struct HistoryLineParser
 
     /// <summary>For people only: Jepsen's errors may be lists.</summary>
     private string? ReadShownText(string field) =>
-        _json.TokenType is JsonTokenType.StartArray or JsonTokenType.StartObject ? ReadAny().Value.ToString() : ReadText(field);
+        _json.TokenType is JsonTokenType.Null or JsonTokenType.String ? ReadText(field) : ReadAny().Value.ToString();
 
     /// <remarks>Other tools use numbers as keys. As a key, 7 and "7" are the same.</remarks>
     private string? ReadText(string field) => _json.TokenType switch
@@ -279,7 +291,8 @@ internal ref struct HistoryLineParser
             fields.Add((name, ReadValue()));
         }
 
-        return Value.Of(fields.OrderBy(field => field.Name, StringComparer.Ordinal).Select(field => Value.Of([Value.Of(field.Name), field.Value])));
+        var pairs = fields.Select(field => Value.Of([Value.Of(field.Name), field.Value]));
+        return new Value.Items([.. pairs.Order(ValueOrder.Instance)]) { IsUnordered = true };
     }
 
     private readonly HistoryFormatException Inexact(string field) => Bad($"\"{field}\" must be a whole number of at most 64 bits");

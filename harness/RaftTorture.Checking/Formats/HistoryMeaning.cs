@@ -43,7 +43,8 @@ public sealed record HistoryMeaning(NullRead NullRead, CasFail CasFail)
 
     private HistoryEvent Spell(HistoryEvent e) => e switch
     {
-        { Type: EventType.Ok, F: "read" or "get", Value: Value.Nil or Value.Items { Content: [Value.Nil, Value.Nil] } } when NullRead == NullRead.Unknown => e with { Type = EventType.Info, Error = "null-read" },
+        { Type: EventType.Ok, F: "read" or "get" or Spellings.FinalRead, Value: Value.Nil or Value.Items { Span: [Value.Nil, Value.Nil] } }
+            when NullRead == NullRead.Unknown => e with { Type = EventType.Info, Error = "null-read" },
         { Type: EventType.Fail, F: "cas", Error: null } when CasFail == CasFail.Miss => e with { Error = HistoryEvent.CasMiss },
         _ => e,
     };

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Formats.Edn;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Formats;
 
@@ -14,13 +15,17 @@ internal static class IndependentKeys
     /// <returns>The same history with keys, if it has this format.</returns>
     public static HistoryFile Split(HistoryFile file)
     {
+        var names = new KeyNames();
         var invocations = file.Events.Where(e => e.Type == EventType.Invoke && !e.Process.IsNemesis);
         return !file.NamesKeys && invocations.Any() && invocations.All(e => PairOf(e) is { } pair && (e.F != "cas" || pair[1] is Value.Items { Content.Length: 2 }))
             ? Marked(file) with
             {
-                Events = [.. file.Events.Select(e => PairOf(e) is { } pair ? e with { Key = e.Key ?? pair[0].ToString(), Value = pair[1] } : e)],
+                Events = [.. file.Events.Select(e => PairOf(e) is [var key, var value] ? WithKey(e, key, value) : e)],
             }
             : file;
+
+        HistoryEvent WithKey(HistoryEvent e, Value key, Value value) =>
+            e with { Key = e.Key ?? names.NameOf(key, $"{key}"), Value = value };
     }
 
     /// <summary>Says that the keys come from pairs.</summary>
@@ -48,4 +53,30 @@ internal static class IndependentKeys
 
     private static ImmutableArray<Value>? PairOf(HistoryEvent e) =>
         !e.Process.IsNemesis && e.Value is Value.Items { Content: [Value.Number or Value.Text, _] pair } ? pair : null;
+}
+
+/// <summary>
+/// Names the keys of a file. Different keys that would have the same name, such as <c>:a</c> and "a", get different ones.
+/// </summary>
+internal sealed class KeyNames
+{
+    private readonly Dictionary<Value, string> _names = [];
+    private readonly HashSet<string> _used = [];
+    private (Value? Key, string Name) _last;
+
+    /// <param name="plain">Its name, unless another key has that.</param>
+    public string NameOf(Value key, string plain)
+    {
+        if (ReferenceEquals(key, _last.Key))
+            return _last.Name;
+        if (!_names.TryGetValue(key, out var name))
+        {
+            name = _used.Contains(plain) ? key.Shown() : plain;
+            while (!_used.Add(name))
+                name += "'";
+            _names[key] = name;
+        }
+
+        return (_last = (key, name)).Name;
+    }
 }

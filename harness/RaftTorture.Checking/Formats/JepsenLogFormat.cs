@@ -5,6 +5,7 @@ namespace RaftTorture.Checking.Formats;
 /// <summary>
 /// Reads the operations that Jepsen logs: process, type, function, value and optional error. They are either alone on a line
 /// (<c>history.txt</c>), or after <c>INFO  jepsen.util - </c> as in Porcupine's etcd logs, or after <c>INFO [...] jepsen.util: </c>.
+/// Current versions log them as <c>jepsen.print</c>.
 /// </summary>
 internal static class JepsenLogFormat
 {
@@ -39,8 +40,13 @@ internal static class JepsenLogFormat
     /// <returns>The part of a line that describes an operation; empty if there is none.</returns>
     private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> line)
     {
-        var logger = line.IndexOf("jepsen.util"u8);
-        var text = logger < 0 ? line : line[(logger + "jepsen.util".Length)..].TrimStart(" \t"u8);
+        // The error of an operation may mention a logger too.
+        if (IsOperation(line))
+            return line;
+        var util = line.IndexOf("jepsen.util"u8);
+        var print = line[..(util < 0 ? line.Length : util)].IndexOf("jepsen.print"u8);
+        var end = print >= 0 ? print + "jepsen.print".Length : util >= 0 ? util + "jepsen.util".Length : 0;
+        var text = line[end..].TrimStart(" \t"u8);
         if (text is [(byte)'-' or (byte)':', (byte)' ' or (byte)'\t', ..])
             text = text[1..].TrimStart(" \t"u8);
         return IsOperation(text) ? text : [];

@@ -5,9 +5,6 @@ namespace RaftTorture.Checking.Formats;
 /// <summary>Reads a stream line by line into one buffer, so that memory use depends only on the longest line.</summary>
 internal sealed class LineReader(Stream stream)
 {
-    /// <summary>Longer than any event. Protects the memory from files that are not histories.</summary>
-    public const int MaxLineBytes = 8 << 20;
-
     /// <summary>The size of what <see cref="TakeMany"/> returns.</summary>
     private const int ManyBytes = 1 << 20;
 
@@ -33,7 +30,7 @@ internal sealed class LineReader(Stream stream)
         while ((length = _buffer.AsSpan(_start + searched, _end - _start - searched).IndexOf((byte)'\n')) < 0)
         {
             searched = _end - _start;
-            if (searched > MaxLineBytes || !Fill())
+            if (searched > InputLimits.MaxEventBytes || !Fill())
                 return TryTake(searched, hasNewline: false, out line);
         }
 
@@ -69,8 +66,8 @@ internal sealed class LineReader(Stream stream)
 
     private bool TryTake(int length, bool hasNewline, out ReadOnlySpan<byte> line)
     {
-        if (length > MaxLineBytes)
-            throw new HistoryFormatException(LineNumber + 1, $"it is longer than {MaxLineBytes:N0} bytes, which no event is");
+        if (length > InputLimits.MaxEventBytes)
+            throw InputLimits.TooLong(LineNumber + 1);
         line = _buffer.AsSpan(_start, length);
         if (length == 0 && !hasNewline)
             return false;

@@ -128,6 +128,9 @@ internal sealed class RecentLists
 
     public void Add(Value item) => _open.Add(item);
 
+    /// <summary>Drops the lists that were begun, after a text that ended within them.</summary>
+    public void Abandon() => _open.Clear();
+
     /// <summary>Removes what was added before a list only to tell its object.</summary>
     public void RemoveKey() => _open.RemoveAt(_open.Count - 1);
 

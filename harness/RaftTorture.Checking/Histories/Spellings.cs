@@ -1,3 +1,5 @@
+using RaftTorture.Checking.Results;
+
 namespace RaftTorture.Checking.Histories;
 
 /// <summary>What the models share when they prepare the events of other tools.</summary>
@@ -21,7 +23,21 @@ internal static class Spellings
 
     /// <exception cref="HistoryFormatException">The answer is not readable.</exception>
     public static HistoryEvent Require(HistoryEvent e, bool isReadable, string form) =>
-        isReadable ? e : throw new HistoryFormatException(e.Index + 1, $"this {e.F} must return {form}, not {e.Value}");
+        isReadable ? e : throw new HistoryFormatException(e.Index + 1, $"this {e.F} must return {form}, not {e.Value.Shown()}");
+
+    /// <summary>Refuses a set where the order of the elements would decide the verdict.</summary>
+    /// <exception cref="HistoryFormatException">The list is a set.</exception>
+    public static HistoryEvent RequireOrder(HistoryEvent e, Value list) => list is Value.Items { IsUnordered: true, Span.Length: > 1 }
+        ? throw new HistoryFormatException(e.Index + 1, $"this {e.F} returned a set, which does not show the order of a list")
+        : e;
+
+    /// <summary>Refuses functions that a checker does not have.</summary>
+    /// <exception cref="HistoryFormatException">A client invokes another function.</exception>
+    public static void RequireFunctions(IReadOnlyList<HistoryEvent> history, string model, params string[] functions)
+    {
+        if (Invocations(history).FirstOrDefault(e => !functions.Contains(e.F)) is { } other)
+            throw new HistoryFormatException(other.Index + 1, $"{model} has no operation '{other.F}', only {string.Join(", ", functions)}");
+    }
 
     /// <returns>The value of a field of a map, which is a list of pairs; null if there is none.</returns>
     public static Value? FieldOf(Value map, params string[] names) => map is not Value.Items fields ? null : fields.Content
@@ -44,15 +60,16 @@ internal static class Spellings
     /// Compares the shape of answers with that of the written values. A read of the list [1 2] from an object to which only 1 and 2 were
     /// written is not wrong: the object is a set or a list, and no register.
     /// </summary>
-    /// <param name="initial">The initial state of each object; null for the model's default.</param>
+    /// <param name="initial">The values that each object has at first.</param>
     /// <param name="writers">The functions whose arguments are written.</param>
     /// <param name="reader">The function that returns one of them.</param>
     /// <exception cref="HistoryFormatException">An answer has a shape that nobody wrote.</exception>
     public static IReadOnlyList<HistoryEvent> ValidateShapes(
-        IReadOnlyList<HistoryEvent> history, Value? initial, string[] writers, string reader)
+        IReadOnlyList<HistoryEvent> history, IEnumerable<Value?> initial, string[] writers, string reader)
     {
         var written = new HashSet<int>();
-        Add(initial ?? Value.Absent);
+        foreach (var value in initial)
+            Add(value ?? Value.Absent);
         foreach (var e in history)
         {
             if (e.Type != EventType.Invoke || !writers.Contains(e.F))
@@ -74,8 +91,8 @@ internal static class Spellings
             IsAnswer(e, reader) && !e.Process.IsNemesis && e.Value is not Value.Nil && !written.Contains(DepthOf(e.Value)));
         return odd is null ? history : throw new HistoryFormatException(
             odd.Index + 1,
-            $"this {reader} returned {(odd.Value is Value.Items ? "a list" : "a single value")}, which nobody wrote here ({odd.Value}): "
-            + "choose the model of this object, such as set, append-list or bank");
+            $"this {reader} returned {(odd.Value is Value.Items ? "a list" : "a single value")}, which nobody wrote here "
+            + $"({odd.Value.Shown()}): choose the model of this object, such as set, append-list or bank");
 
         void Add(Value value)
         {

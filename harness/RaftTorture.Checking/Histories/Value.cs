@@ -55,6 +55,9 @@ public abstract record Value
             init => (_items, _count) = (ImmutableCollectionsMarshal.AsArray(value) ?? [], value.IsDefault ? 0 : value.Length);
         }
 
+        /// <summary>Whether a file had a set or a map here, so that the order of the items is only that of the reader.</summary>
+        internal bool IsUnordered { get; init; }
+
         internal ReadOnlySpan<Value> Span => _items.AsSpan(0, _count);
 
         /// <summary>Takes no time for lists that share their array, and little if their elements are the same objects.</summary>

@@ -23,6 +23,13 @@ public sealed class ValueMap : IEquatable<ValueMap>
     /// <summary>Sorted by key.</summary>
     internal IEnumerable<KeyValuePair<Value, Value>> Pairs => _pairs;
 
+    /// <param name="pairs">No two have the same key.</param>
+    internal static ValueMap Of(IEnumerable<KeyValuePair<Value, Value>> pairs)
+    {
+        KeyValuePair<Value, Value>[] sorted = [.. pairs.OrderBy(pair => pair.Key, ValueOrder.Instance)];
+        return new ValueMap(sorted, sorted.Aggregate(0, (sum, pair) => unchecked(sum + HashOf(pair))));
+    }
+
     /// <returns>Null if the key is absent.</returns>
     public Value? Get(Value key) => Find(key) is >= 0 and var at ? _pairs[at].Value : null;
 

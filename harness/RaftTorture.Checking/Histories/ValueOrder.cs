@@ -15,13 +15,13 @@ internal sealed class ValueOrder : IComparer<Value>
 
     private int CompareItems(Value.Items a, Value.Items b)
     {
-        for (var i = 0; i < Math.Min(a.Content.Length, b.Content.Length); i++)
+        for (var i = 0; i < Math.Min(a.Span.Length, b.Span.Length); i++)
         {
-            if (Compare(a.Content[i], b.Content[i]) is not 0 and var difference)
+            if (Compare(a.Span[i], b.Span[i]) is not 0 and var difference)
                 return difference;
         }
 
-        return a.Content.Length.CompareTo(b.Content.Length);
+        return a.Span.Length.CompareTo(b.Span.Length);
     }
 
     private static int Rank(Value? value) => value switch

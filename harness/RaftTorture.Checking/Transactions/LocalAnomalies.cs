@@ -130,11 +130,15 @@ internal sealed class LocalAnomalies(TransactionTable table, VersionOrders versi
     private void FindIntermediate(int read)
     {
         var source = versions.Source[read];
-        if (source == TransactionTable.None || table.TransactionOf[source] == table.TransactionOf[read])
+        if (source == TransactionTable.None)
             return;
+
+        // A transaction sees its own writes before its later ones, but never an append without those before it.
+        var isOwn = table.TransactionOf[source] == table.TransactionOf[read];
         for (var other = table.First[table.TransactionOf[source]]; other < table.First[table.TransactionOf[source] + 1]; other++)
         {
-            if (!table.IsWrite[other] || table.Key[other] != table.Key[source] || !IsMissed(read, source, other))
+            if (!table.IsWrite[other] || table.Key[other] != table.Key[source] || (isOwn && other >= source)
+                || !IsMissed(read, source, other))
                 continue;
             ReportIntermediate(read, source, other);
             return;
@@ -180,9 +184,17 @@ internal sealed class LocalAnomalies(TransactionTable table, VersionOrders versi
         read,
         aborted);
 
-    private void ReportIntermediate(int read, int source, int later) => Report(
+    private void ReportIntermediate(int read, int source, int other) => Report(
         ViolationClass.IntermediateRead,
-        () => $"{TransactionWords.Process(table, read)} read {TransactionWords.Key(table, read)} after {TransactionWords.Process(table, source)} had {TransactionWords.Written(table)} {TransactionWords.Value(table, source)}, and before the same transaction {TransactionWords.Wrote(table)} {TransactionWords.Value(table, later)}",
+        () =>
+        {
+            var (reader, key) = (TransactionWords.Process(table, read), TransactionWords.Key(table, read));
+            var (seen, missed) = (TransactionWords.Value(table, source), TransactionWords.Value(table, other));
+            return other < source
+                ? $"{reader} read {seen} from {key} without {missed}, which the transaction that appended it had appended before"
+                : $"{reader} read {key} after {TransactionWords.Process(table, source)} had {TransactionWords.Written(table)} {seen}, "
+                    + $"and before the same transaction {TransactionWords.Wrote(table)} {missed}";
+        },
         read,
         source);
 

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Results;
 
 namespace RaftTorture.Checking.Transactions;
 
@@ -12,12 +13,57 @@ internal static class MicroOperations
     public static bool AreIn(IReadOnlyList<HistoryEvent> history)
     {
         var invocations = Spellings.Invocations(history);
-        return invocations.Any()
-            && invocations.All(e => e is { F: "txn" or "read" or "write", Value: Value.Items list } && list.Content.All(IsOne));
+        return invocations.All(e => IsTransaction(e.Value))
+            && invocations.Any(e => e.F is "txn" or "read" or "write" || e.Value is Value.Items { Span.IsEmpty: false });
     }
 
     /// <summary>Whether a completed transaction reads something.</summary>
     public static bool HasRead(Call transaction) => In(transaction.Invocation).Concat(In(transaction.Completion!)).Any(IsRead);
+
+    /// <summary>
+    /// Calls every transaction <c>txn</c>, because Elle ignores the function, and gives each request the order of its answer.
+    /// </summary>
+    /// <exception cref="HistoryFormatException">An answer does not fit its request, or is not one of such objects.</exception>
+    public static IReadOnlyList<HistoryEvent> Prepare(IReadOnlyList<HistoryEvent> history, TransactionObjects objects, Value? initial)
+    {
+        HistoryEvent[] events = [.. history];
+        var invokedAt = new Dictionary<ProcessId, int>();
+        for (var i = 0; i < events.Length; i++)
+        {
+            var e = events[i];
+            if (e.Process.IsNemesis)
+                continue;
+            if (e is { Type: EventType.Invoke, F: not "txn" } && !IsTransaction(e.Value))
+                throw new HistoryFormatException(e.Index + 1, $"this {e.F} is not a transaction, such as [[r, x, null], [w, y, 1]]");
+            events[i] = e.F == "txn" ? e : e with { F = "txn" };
+            if (e.Type == EventType.Invoke)
+                invokedAt[e.Process] = i;
+            else if (e.Type == EventType.Ok && invokedAt.TryGetValue(e.Process, out var at))
+                events[at] = Matched(events[at], e);
+        }
+
+        RequireShapes(events, objects, initial);
+        return events;
+    }
+
+    /// <summary>Whether an answer has the micro-operations of the request, in their order.</summary>
+    public static bool Repeats(ReadOnlySpan<Value> answer, Value request)
+    {
+        if (request is not Value.Items items || items.Span.Length != answer.Length)
+            return false;
+        var asked = items.Span;
+        for (var i = 0; i < asked.Length; i++)
+        {
+            if (ReferenceEquals(asked[i], answer[i]))
+                continue;
+            if (asked[i] is not Value.Items { Span: [var f, var key, ..] } || answer[i] is not Value.Items { Span: [var g, var other, ..] })
+                return false;
+            if (f != g || key != other || (!IsRead(asked[i]) && asked[i] != answer[i]))
+                return false;
+        }
+
+        return true;
+    }
 
     /// <summary>Spells the transactions of a history as <c>multi-register</c> does.</summary>
     public static IReadOnlyList<HistoryEvent> Spell(IReadOnlyList<HistoryEvent> history)
@@ -32,6 +78,47 @@ internal static class MicroOperations
         var asked = Spellings.Invocations(history).SelectMany(In);
         return asked.Any(IsAppend)
             || (!asked.Any(IsWrite) && history.Any(e => e.Type == EventType.Ok && !e.Process.IsNemesis && In(e).Any(IsReadOfList)));
+    }
+
+    private static bool IsTransaction(Value value) => value is Value.Items list && list.Content.All(IsOne);
+
+    /// <summary>The order of different keys does not matter, but that of the micro-operations of one key does.</summary>
+    private static HistoryEvent Matched(HistoryEvent request, HistoryEvent answer)
+    {
+        if (answer.Value is Value.Items list && Repeats(list.Span, request.Value))
+            return request;
+        Spellings.Require(answer, IsTransaction(answer.Value), "its reads and writes, such as [r, key, value]");
+        var isSame = IsTransaction(request.Value) && ByKey(request).SequenceEqual(ByKey(answer));
+        return request with { Value = Spellings.Require(answer, isSame, $"the micro-operations of {request.Value.Shown()}").Value };
+
+        static IEnumerable<(Value Key, Value? Written, bool IsAppend)> ByKey(HistoryEvent e) => In(e).Cast<Value.Items>()
+            .Select(micro => (Key: micro.Span[1], IsRead(micro) ? null : micro.Span[2], IsAppend(micro)))
+            .OrderBy(micro => micro.Key, ValueOrder.Instance);
+    }
+
+    /// <summary>Refuses a set in place of a list, and a list from a register to which nobody wrote one: those are other objects.</summary>
+    private static void RequireShapes(HistoryEvent[] events, TransactionObjects objects, Value? initial)
+    {
+        var (holdsLists, firstList) = (objects == TransactionObjects.Lists || initial is Value.Items, (HistoryEvent?)null);
+        foreach (var e in events)
+        {
+            if (e.Process.IsNemesis || e.Value is not Value.Items transaction)
+                continue;
+            foreach (var micro in transaction.Span)
+            {
+                if (micro is not Value.Items { Span: [_, _, Value.Items list] })
+                    continue;
+                if (!IsRead(micro))
+                    holdsLists = true;
+                else if (e.Type == EventType.Ok)
+                    firstList ??= e;
+                if (objects == TransactionObjects.Lists && e.Type == EventType.Ok && IsRead(micro))
+                    Spellings.RequireOrder(e, list);
+            }
+        }
+
+        if (firstList is not null && !holdsLists)
+            throw new HistoryFormatException(firstList.Index + 1, "a read returned a list, which nobody wrote: the keys are not registers");
     }
 
     private static IEnumerable<Value> In(HistoryEvent e) => e.Value is Value.Items list ? list.Content : [];
@@ -54,18 +141,10 @@ internal static class MicroOperations
 
     private static bool IsAppend(Value micro) => micro is Value.Items { Content: [Value.Text { Content: "append" or ":append" }, _, _] };
 
-    /// <summary>Some workloads call a transaction that only reads or writes <c>read</c> or <c>write</c>.</summary>
-    private static HistoryEvent Spell(HistoryEvent e, RecentLists lists)
-    {
-        if (e.F is not ("txn" or "read" or "write"))
-            return e;
-        var spelled = e.Value is Value.Items list ? Spell(list, lists) : null;
-        if (e.Type == EventType.Ok)
-            Spellings.Require(e, spelled is not null, "its reads and writes, such as [r, key, value]");
-        if (spelled is null)
-            return e.Type == EventType.Invoke ? e : e with { F = "txn" };
-        return e.F == "txn" && ReferenceEquals(spelled, e.Value) ? e : e with { F = "txn", Value = spelled };
-    }
+    private static HistoryEvent Spell(HistoryEvent e, RecentLists lists) =>
+        e.Value is Value.Items list && Spell(list, lists) is { } spelled && !ReferenceEquals(spelled, list)
+            ? e with { Value = spelled }
+            : e;
 
     /// <returns>The same list if it has the spelling of the model; null if it is no transaction over registers.</returns>
     private static Value.Items? Spell(Value.Items transaction, RecentLists lists)

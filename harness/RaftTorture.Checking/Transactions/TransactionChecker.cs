@@ -35,6 +35,8 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
     /// <exception cref="HistoryFormatException">The history contains operations that are no transactions over such objects.</exception>
     public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
     {
+        if (level.NeedsLists && objects == TransactionObjects.Registers)
+            return new Verdict(Name, Validity.Unknown, $"{level} is decided only for lists");
         var deadline = new Deadline(limits.IsExpired, limits.ForEach);
         try
         {
@@ -43,6 +45,12 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
                 return new Verdict(Name, Validity.Unknown, $"process {strange.Process} asked {strange.Argument.Shown()}, and the answer belongs to something else: {strange.Result.Shown()}");
             if (table.Key.Length * BytesPerOperation > limits.MaxBytes)
                 return new Verdict(Name, Validity.Unknown, $"not decided, the memory limit of {limits.MaxBytes:N0} bytes was reached");
+            if (table.Repeated is { } initialWrite && objects == TransactionObjects.Registers && table.Written(initialWrite) == _initial)
+            {
+                var written = $"{TransactionWords.Value(table, initialWrite)} was written to {TransactionWords.Key(table, initialWrite)}";
+                return new Verdict(Name, Validity.Unknown, $"{written}, which had that at first, but this check needs unique values");
+            }
+
             return table.Repeated is { } write
                 ? new Verdict(Name, Validity.Unknown, $"{TransactionWords.Value(table, write)} was written to {TransactionWords.Key(table, write)} twice, but this check needs unique values")
                 : Judge(table, limits, deadline);
@@ -55,10 +63,35 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
 
     private Verdict Judge(TransactionTable table, CheckLimits limits, Deadline deadline)
     {
-        var analysis = TransactionAnalysis.Of(table, level, limits.MaxBytes, deadline);
+        var verdict = Analyze(table, limits, deadline);
+        if (verdict.Validity == Validity.Invalid && level.Isolation == Isolation.ReadUncommitted && table.Calls.Any(call => call.IsUnknown))
+        {
+            // At this level, a write that was seen may belong to a transaction that failed. Then nothing is known of the other levels.
+            Call[] calls = [.. table.Calls.Select(call => call.IsUnknown ? Failed(call) : call)];
+            return Analyze(new TransactionTable(calls, objects, _initial, deadline), limits, deadline) with { Facts = CountsOf(table) };
+        }
+
+        if (verdict.Validity != Validity.Valid || level.Added == AddedGuarantee.None)
+            return verdict;
+        return AddedGuarantees.Find(table, level, deadline) is { } violation
+            ? Invalid(violation) with { Facts = CountsOf(table) }
+            : verdict;
+
+        static Call Failed(Call call) => call with { Completion = (call.Completion ?? call.Invocation) with { Type = EventType.Fail } };
+    }
+
+    private Verdict Invalid(Violation violation) =>
+        new(Name, Validity.Invalid, $"{AnomalyClass.NameOf(violation.Class)}: {violation.Sentence}")
+        {
+            Violation = violation,
+            Evidence = EventsOf(violation),
+        };
+
+    private Verdict Analyze(TransactionTable table, CheckLimits limits, Deadline deadline)
+    {
+        var analysis = TransactionAnalysis.Of(table, level with { Added = AddedGuarantee.None }, limits.MaxBytes, deadline);
         var excluded = analysis.Anomalies.Select(found => found.First).Where(anomaly => level.Implies(anomaly.RulesOut));
-        Verdict[] parts = [.. excluded.Select(anomaly => new TransactionExplainer(table, limits).Of(anomaly)).Select(violation =>
-            new Verdict(Name, Validity.Invalid, $"{AnomalyClass.NameOf(violation.Class)}: {violation.Sentence}") { Violation = violation, Evidence = EventsOf(violation) })];
+        Verdict[] parts = [.. excluded.Select(anomaly => new TransactionExplainer(table, limits).Of(anomaly)).Select(Invalid)];
         var joint = analysis.Answer switch
         {
             OrderAnswer.Impossible => Verdict.Compose(Name, parts),
@@ -80,15 +113,20 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
     private static HistoryEvent[] EventsOf(Violation violation) =>
         [.. violation.Core.Concat(violation.Named).SelectMany(operation => new[] { operation.Invocation, operation.Completion }).OfType<HistoryEvent>().OrderBy(e => e.Index)];
 
+    private static KeyValuePair<string, string>[] CountsOf(TransactionTable table) =>
+    [
+        new("keys", $"{table.Keys.Count}"),
+        new("transactions", $"{table.Count}"),
+        new("ok", $"{table.Calls.Count(call => call.IsOk)}"),
+        new("unknown", $"{table.Calls.Count(call => call.IsUnknown)}"),
+    ];
+
     private static KeyValuePair<string, string>[] FactsOf(TransactionTable table, TransactionAnalysis analysis)
     {
         var ruledOut = ConsistencyLevel.All.Where(analysis.IsRuledOut).ToArray();
         return
         [
-            new("keys", $"{table.Keys.Count}"),
-            new("transactions", $"{table.Count}"),
-            new("ok", $"{table.Calls.Count(call => call.IsOk)}"),
-            new("unknown", $"{table.Calls.Count(call => call.IsUnknown)}"),
+            .. CountsOf(table),
             new("anomalies", analysis.Anomalies.Count == 0 ? "none" : string.Join(", ", analysis.Anomalies.Select(found => $"{AnomalyClass.NameOf(found.First.Class)}"))),
             .. ruledOut.Length == 0 ? [] : new KeyValuePair<string, string>[] { new("ruled out", Names(ruledOut.Where(one => !ruledOut.Any(other => other != one && one.Implies(other)))) + " and stronger") },
             .. analysis.Possible.Count == 0 ? [] : new KeyValuePair<string, string>[] { new("possible", $"{Names(analysis.Possible)} and weaker") },

@@ -32,6 +32,9 @@ internal sealed class TransactionTable
 
     private readonly Deadline _deadline;
     private readonly ValueNumbers _keyNumbers = new();
+
+    /// <summary>For the keys to which the initial value is written, a micro-operation that does so.</summary>
+    private readonly Dictionary<int, int> _writesInitial = [];
     private ValueNumbers _valueNumbers = new();
     private Dictionary<long, int> _writeOf;
     private int[]? _sources;
@@ -56,6 +59,12 @@ internal sealed class TransactionTable
             deadline.Tick();
             Add(i, calls[i]);
             (First[i + 1], BeganAt[i], CommittedAt[i]) = (_count, calls[i].InvokedAt, calls[i].IsOk ? calls[i].CompletedAt : Call.Never);
+        }
+
+        for (var read = 0; read < _count && _writesInitial.Count > 0; read++)
+        {
+            if (Read[read] == initial && _writesInitial.TryGetValue(Key[read], out var write))
+                Repeated ??= write;
         }
     }
 
@@ -106,7 +115,8 @@ internal sealed class TransactionTable
     public List<Value> Keys { get; } = [];
 
     /// <summary>
-    /// A micro-operation that writes a value which its key had already been given, so that reads of it are ambiguous; null if there is none.
+    /// A micro-operation that writes a value which its key had already been given or had at first, so that reads of it are ambiguous; null
+    /// if there is none.
     /// </summary>
     public int? Repeated { get; private set; }
 
@@ -181,7 +191,7 @@ internal sealed class TransactionTable
     {
         if (call.F is not ("txn" or "read" or "write"))
             throw Arguments.Unreadable(call, $"'{call.F}' is not a transaction: that is called txn");
-        if (call.IsOk && !Repeats(OperationsOf(call), call.Argument))
+        if (call.IsOk && !MicroOperations.Repeats(OperationsOf(call), call.Argument))
             Strange ??= call;
         foreach (var operation in OperationsOf(call))
         {
@@ -202,25 +212,6 @@ internal sealed class TransactionTable
         }
     }
 
-    /// <summary>Whether an answer has the micro-operations of the request.</summary>
-    private static bool Repeats(ReadOnlySpan<Value> answer, Value request)
-    {
-        if (request is not Histories.Value.Items items || items.Span.Length != answer.Length)
-            return false;
-        var asked = items.Span;
-        for (var i = 0; i < asked.Length; i++)
-        {
-            if (ReferenceEquals(asked[i], answer[i]))
-                continue;
-            if (asked[i] is not Histories.Value.Items { Content: [var f, var key, ..] and var one } || answer[i] is not Histories.Value.Items { Content: [var otherF, var otherKey, ..] and var other })
-                return false;
-            if (f != otherF || key != otherKey || (f is not Histories.Value.Text { Content: "r" or ":r" or "read" or ":read" } && !one.AsSpan().SequenceEqual(other.AsSpan())))
-                return false;
-        }
-
-        return true;
-    }
-
     private int KeyNumber(Value key)
     {
         var number = _keyNumbers.Of(key);
@@ -234,6 +225,8 @@ internal sealed class TransactionTable
         Value[_count] = _valueNumbers.Of(value);
         if (!_writeOf.TryAdd(Pair(Key[_count], Value[_count]), _count))
             Repeated ??= _count;
+        if (Objects == TransactionObjects.Registers && value == Initial && Calls[TransactionOf[_count]].Outcome != EventType.Fail)
+            _writesInitial[Key[_count]] = _count;
     }
 
     private void AddRead(Call call, Value value)

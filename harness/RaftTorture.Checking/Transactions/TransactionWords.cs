@@ -46,7 +46,8 @@ internal sealed class CycleWords(TransactionTable table, VersionOrders versions)
         switch (step.Kind)
         {
             case Dependency.RealTime:
-                return $"the transaction of {from} had ended {Milliseconds.Figures(Milliseconds.Between(table.Calls[step.From].Completion!, table.Calls[step.To].Invocation))} before that of {to} began";
+                var ms = Milliseconds.Between(table.Calls[step.From].Completion!, table.Calls[step.To].Invocation);
+                return $"the transaction of {from} had ended {Milliseconds.Before("before", ms)} that of {to} began";
             case Dependency.Session:
                 return $"{from} came before {to}";
             case Dependency.WriteRead:

@@ -7,18 +7,18 @@ namespace RaftTorture.Checking.Checkers;
 /// linearizable.
 /// </summary>
 /// <remarks>
-/// Every function must have succeeded once, as in Jepsen, and at least one in ten operations: of all, of those until the last fault ended,
-/// and of those since the first fault. Faults are tested by the answers that follow them, about a state that was there before they ended.
+/// Every function must have succeeded once, as in Jepsen, and by default one in ten operations: of all, of those until the last fault
+/// ended, and of those since the first fault. Faults are tested by the answers that follow them, about a state from before they ended.
 /// Successes during a fault are not required, because a fault may stop the whole cluster. A cas that found another value counts as a
 /// success, because it shows the state.
 /// </remarks>
 public sealed class StatsChecker : IChecker
 {
-    /// <summary>
-    /// At least one in this many operations must have succeeded. Recorded runs of clusters that were down nearly all the time have less than
-    /// 8 %, and all others more than 30 %.
-    /// </summary>
-    private const int OneOkIn = 10;
+    /// <summary>Recorded runs of clusters that were down nearly all the time have less than 8 %, and all others more than 30 %.</summary>
+    public const double DefaultMinOkPercent = 10;
+
+    /// <summary>The share of the operations that must have succeeded, from 0 to 100. Default: 10.</summary>
+    public double MinOkPercent { get; init; } = DefaultMinOkPercent;
 
     public string Name => "stats";
 
@@ -63,9 +63,6 @@ public sealed class StatsChecker : IChecker
 
         public int Fail { get; private set; }
 
-        /// <summary>Of less than ten operations, none must have succeeded.</summary>
-        public bool IsTooFew => Ok + Miss < Total / OneOkIn;
-
         public KeyValuePair<string, string> Fact => new(name, $"{Ok} ok, {Fail} fail, {Total - Ok - Fail} info");
 
         public void Add(HistoryEvent e)
@@ -77,18 +74,21 @@ public sealed class StatsChecker : IChecker
         }
     }
 
-    private static (Validity Validity, string Summary) Judge(Tally all, Tally[] functions, Tally[] aroundFaults)
+    private (Validity Validity, string Summary) Judge(Tally all, Tally[] functions, Tally[] aroundFaults)
     {
         if (all.Total == 0)
             return (Validity.Unknown, "no operation was invoked");
-        if (all.IsTooFew)
+        if (IsTooFew(all))
             return (Validity.Unknown, $"hardly any operation succeeded: {all.Ok} of {all.Total} operations were ok{Until(aroundFaults)}");
-        if (aroundFaults.FirstOrDefault(part => part.IsTooFew) is { } few)
+        if (aroundFaults.FirstOrDefault(IsTooFew) is { } few)
             return (Validity.Unknown, $"hardly any operation succeeded {few.Name}: {few.Ok} of {few.Total} operations were ok");
         return functions.FirstOrDefault(tally => tally.Ok + tally.Miss == 0) is { } withoutOk
             ? (Validity.Unknown, $"no {withoutOk.Name} succeeded, of {withoutOk.Total} invoked")
             : (Validity.Valid, $"{all.Ok} of {all.Total} operations were ok");
     }
+
+    /// <summary>The required number is rounded down, so a few operations need no success.</summary>
+    private bool IsTooFew(Tally tally) => tally.Ok + tally.Miss < Math.Floor(tally.Total * MinOkPercent / 100);
 
     private static string Until(Tally[] aroundFaults) => aroundFaults is [var until, ..] ? $", {until.Ok} of them {until.Name}" : "";
 }

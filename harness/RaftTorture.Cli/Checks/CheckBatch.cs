@@ -70,6 +70,10 @@ internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, Text
         {
             return Bad(target, bad.Message, line: null);
         }
+        catch (TimeoutException limit)
+        {
+            return Bad(target, limit.Message, line: null) with { ProblemExitCode = ExitCode.Unknown };
+        }
         catch (Exception full) when (Failure.IsOutOfMemory(full))
         {
             return Bad(target, "there is too little memory for this history", line: null) with { ProblemExitCode = ExitCode.Unknown };

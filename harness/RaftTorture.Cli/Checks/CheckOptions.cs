@@ -22,6 +22,23 @@ public sealed record CheckOptions(
     /// <summary>What is promised for transactions; null for strict serializability.</summary>
     public ConsistencyLevel? Consistency { get; init; }
 
+    /// <summary>Whether a bank may have negative balances.</summary>
+    public bool AllowsOverdrafts { get; init; }
+
+    /// <summary>The total of a bank.</summary>
+    public long? TotalAmount { get; init; }
+
+    /// <summary>The share of operations that must have succeeded.</summary>
+    public double? MinOkPercent { get; init; }
+
+    /// <summary>The model, where <c>bank</c> without first balances or with overdrafts means what it does for Jepsen.</summary>
+    public string? ChosenModel => Model switch
+    {
+        "bank" or "bank-total" when AllowsOverdrafts => "bank-overdraft",
+        "bank" when Initial is null => "bank-total",
+        _ => Model,
+    };
+
     public const double UsualDeadlineSeconds = 60;
     public const long UsualMemoryBytes = 2L << 30;
 
@@ -47,6 +64,13 @@ public sealed record CheckOptions(
         if (MemoryBytes <= 0)
             throw new PlanException("--memory must be more than 0 bytes");
 
+        if (MinOkPercent is not (null or (>= 0 and <= 100)))
+            throw new PlanException("--min-ok must be from 0 to 100 percent");
+        if ((AllowsOverdrafts || TotalAmount is not null) && Model?.StartsWith("bank", StringComparison.Ordinal) != true)
+            throw new PlanException("--allow-negative-balances and --total-amount need --model bank");
+        if (TotalAmount is not null && Initial is not null)
+            throw new PlanException("--total-amount and --initial exclude each other: give one");
+
         // Without --initial an index may still give the value that the model needs.
         if (ForModel() is { Model: not null, Initial: not null })
             Check(new HistoryFile(HistoryFormat.Empty, IsPacked: false, [], IsTruncated: false), CheckLimits.None, requireEvidence: false);
@@ -57,7 +81,14 @@ public sealed record CheckOptions(
     /// <exception cref="PlanException">A flag is missing or does not fit the model.</exception>
     public HistoryCheckResult Check(HistoryFile file, CheckLimits limits, bool requireEvidence)
     {
-        var options = ForModel() with { Consistency = Consistency, Meaning = Meaning, Limits = limits, RequireEvidence = requireEvidence };
+        var options = ForModel() with
+        {
+            Consistency = Consistency,
+            Meaning = Meaning,
+            Limits = limits,
+            RequireEvidence = requireEvidence,
+            MinOkPercent = MinOkPercent ?? StatsChecker.DefaultMinOkPercent,
+        };
         try
         {
             return HistoryCheck.Run(file, options);
@@ -68,7 +99,7 @@ public sealed record CheckOptions(
             {
                 nameof(options.Model) => $"{unfit.Message}: name it with --model, one of {string.Join(", ", ModelCatalog.Names)}",
                 nameof(options.Consistency) => $"--consistency: {unfit.Message}",
-                _ => Initial is null ? $"{unfit.Message}: use --initial, such as --initial \"[10,0]\"" : unfit.Message,
+                _ => unfit.Message,
             });
         }
     }
@@ -79,7 +110,7 @@ public sealed record CheckOptions(
         if (Workload is null)
         {
             return Model is null || ModelCatalog.Contains(Model)
-                ? new HistoryCheckOptions { Model = Model, Initial = Initial }
+                ? new HistoryCheckOptions { Model = ChosenModel, Initial = TotalAmount is { } total ? Value.Of(total) : Initial }
                 : throw new PlanException($"unknown model '{Model}': choose one of {string.Join(", ", ModelCatalog.Names)}");
         }
 

@@ -22,11 +22,20 @@ public sealed record CheckTarget(string Path, string Name, Expectation? Expected
     /// </summary>
     /// <param name="index">The expected results by file name; null to use the <c>index.json</c> of each folder.</param>
     public static IReadOnlyList<CheckTarget> Find(IEnumerable<string> paths, IReadOnlyDictionary<string, Expectation>? index) =>
-        [.. paths.SelectMany(path => Find(path, index))];
+        [.. Reports(paths).SelectMany(path => Find(path, index))];
+
+    /// <summary>Replaces the files of etcd's clients with the folder of their report, once. None of them is a history by itself.</summary>
+    private static IEnumerable<string> Reports(IEnumerable<string> paths)
+    {
+        var reports = new HashSet<string>();
+        return paths.Select(path => (Given: path, Whole: path == "" ? path : EtcdReport.FolderOr(path)))
+            .Where(path => path.Given == path.Whole || reports.Add(path.Whole))
+            .Select(path => path.Whole);
+    }
 
     private static CheckTarget[] Find(string path, IReadOnlyDictionary<string, Expectation>? index)
     {
-        if (IsRunDirectory(path))
+        if (IsWhole(path))
             return [new CheckTarget(path, path, null)];
         if (!Directory.Exists(path))
             return [Alone(path, index)];
@@ -50,7 +59,7 @@ public sealed record CheckTarget(string Path, string Name, Expectation? Expected
 
     private static IEnumerable<CheckTarget> InFolder(string root, string folder, IReadOnlyDictionary<string, Expectation>? index)
     {
-        if (IsRunDirectory(folder))
+        if (IsWhole(folder))
             return [new CheckTarget(folder, System.IO.Path.GetRelativePath(root, folder), null)];
         try
         {
@@ -83,6 +92,19 @@ public sealed record CheckTarget(string Path, string Name, Expectation? Expected
 
     private static CheckTarget File(string path, string name, IReadOnlyDictionary<string, Expectation> index) =>
         new(path, name, index.GetValueOrDefault(System.IO.Path.GetFileName(path)));
+
+    /// <summary>Whether a folder has a single history. One that cannot be listed is reported when its files are looked for.</summary>
+    private static bool IsWhole(string folder)
+    {
+        try
+        {
+            return IsRunDirectory(folder) || EtcdReport.ClientFiles(folder).Length > 0;
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
 
     private static bool IsRunDirectory(string path) => System.IO.File.Exists(System.IO.Path.Combine(path, "plan.yaml"));
 

@@ -17,12 +17,15 @@ internal static partial class ValueSyntax
             throw new PlanException($"{text} is not a whole number: write '\"{text}\"' if it is a text");
         try
         {
-            using var document = JsonDocument.Parse(text);
-            return Of(document.RootElement) ?? Value.Of(text);
+            using var document = JsonDocument.Parse(text == "nil" ? "null" : text);
+            return Of(document.RootElement)
+                ?? throw new PlanException($"{text} has a number that is not whole, or has more than 64 bits: write a text in quotes");
         }
         catch (JsonException)
         {
-            return Value.Of(text);
+            return text is ['[' or '{', ..] or ['#', '{', ..]
+                ? throw new PlanException($"{text} is not JSON: write a list as [1,2], and a text in quotes")
+                : Value.Of(text);
         }
     }
 
@@ -33,6 +36,10 @@ internal static partial class ValueSyntax
         JsonValueKind.Number when element.TryGetInt64(out var number) => Value.Of(number),
         JsonValueKind.String => Value.Of(element.GetString()),
         JsonValueKind.Array when element.EnumerateArray().Select(Of).ToArray() is var items && items.All(item => item is not null) => Value.Of(items!),
+        JsonValueKind.True or JsonValueKind.False => Value.Of(element.GetRawText()),
+        JsonValueKind.Object when element.EnumerateObject().All(field => Of(field.Value) is not null) => Value.Of(element.EnumerateObject()
+            .OrderBy(field => field.Name, StringComparer.Ordinal)
+            .Select(field => Value.Of([Value.Of(field.Name), Of(field.Value)!]))),
         _ => null,
     };
 

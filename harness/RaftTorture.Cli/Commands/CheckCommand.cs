@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats;
 using RaftTorture.Checking.Models;
 using RaftTorture.Checking.Transactions;
@@ -16,7 +17,8 @@ public sealed class CheckCommand
     private readonly Argument<string[]> _paths = new("files")
     {
         HelpName = "PATH",
-        Description = "Run directories, histories (JSON lines, Jepsen's EDN, logs of Jepsen, Knossos or Porcupine; also with gzip), or folders of these.",
+        Description = "Run directories, histories (JSON, Jepsen's EDN, logs of Jepsen, Knossos or Porcupine; also with gzip), "
+            + "reports of etcd's robustness tests, or folders of these.",
         Arity = ArgumentArity.OneOrMore,
     };
 
@@ -32,10 +34,42 @@ public sealed class CheckCommand
         Description = $"Instead of a model, the workload that made the history: {string.Join(", ", WorkloadCatalog.Names)}.",
     };
 
-    private readonly Option<string?> _consistency = Choice(
-        "--consistency",
-        [.. ConsistencyLevel.Names],
-        $"What is promised for transactions. Default: {ConsistencyLevel.StrictSerializable}.");
+    private readonly Option<string?> _consistency = new("--consistency", "--consistency-models", "-c")
+    {
+        HelpName = "LEVEL",
+        Description = $"What is promised for transactions: {string.Join(", ", ConsistencyLevel.Names)}. Default: the first.",
+    };
+
+    private readonly Option<bool> _overdrafts = new("--allow-negative-balances", "-n")
+    {
+        Description = "Check only that the total of a bank is constant. The same as the model bank-overdraft.",
+    };
+
+    private readonly Option<long?> _total = new("--total-amount", "-o")
+    {
+        HelpName = "N",
+        Description = "The total of a bank whose first balances are not known. Default: that of the first read.",
+    };
+
+    private readonly Option<double?> _minOk = new("--min-ok")
+    {
+        HelpName = "PERCENT",
+        Description = "The share of operations that must have succeeded, or the verdict is unknown. "
+            + $"Default: {StatsChecker.DefaultMinOkPercent}; for a run, as its plan says.",
+    };
+
+    /// <summary>The options of elle-cli that cannot change our verdict. They are accepted, so that its command lines work.</summary>
+    private readonly Option[] _ignored =
+    [
+        new Option<bool>("--verbose", "-v") { Description = "The verdict always has its explanation." },
+        new Option<string>("--format", "-f") { HelpName = "NAME", Description = "The content decides the format." },
+        new Option<string>("--cycle-search-timeout", "-s") { HelpName = "MS", Description = "Use --deadline." },
+        new Option<string>("--max-transfer") { HelpName = "N", Description = "Transfers may have any amount." },
+        new Option<string>("--directory", "-d") { HelpName = "DIR", Description = "Use --report." },
+        new Option<string>("--plot-format", "-p") { HelpName = "NAME", Description = "Use --report." },
+        new Option<string>("--plot-timeout", "-t") { HelpName = "MS", Description = "Use --report." },
+        new Option<string>("--max-plot-bytes", "-b") { HelpName = "N", Description = "Use --report." },
+    ];
 
     private readonly Option<string?> _initial = new("--initial")
     {
@@ -56,13 +90,14 @@ public sealed class CheckCommand
     private readonly Option<double?> _deadline = new("--deadline")
     {
         HelpName = "S",
-        Description = $"Seconds for each file. Default: {CheckOptions.UsualDeadlineSeconds}; for a run, as its plan says.",
+        Description = $"Seconds to read and check each file. Default: {CheckOptions.UsualDeadlineSeconds}; for a run, as its plan says.",
     };
 
     private readonly Option<long?> _memory = new("--memory")
     {
         HelpName = "BYTES",
-        Description = $"Memory that one search may use. Default: {CheckOptions.UsualMemoryBytes}; for a run, as its plan says.",
+        Description = "Memory that one search may use, and the reading of a file if you give it. "
+            + $"Default: {CheckOptions.UsualMemoryBytes}; for a run, as its plan says.",
     };
 
     private readonly Option<string?> _expect = new("--expect")
@@ -85,8 +120,10 @@ public sealed class CheckCommand
             new Example("raft-torture check store/latest", "Judges the last run again, and rewrites its report."),
             new Example("raft-torture check history.edn --model cas-register --report report.html", "Judges a history that Jepsen recorded, and explains the verdict in a page."),
             { "Meaning of the history", flags._model, flags._workload, flags._consistency, flags._initial, flags._nullRead, flags._casFail },
+            { "Meaning of the history", flags._total, flags._overdrafts, flags._minOk },
             { "Limits", flags._deadline, flags._memory },
             { "Output", flags._report, flags._expect, flags._json },
+            { "Options of elle-cli that have no effect", flags._ignored },
         };
         command.Working = "checking";
         command.SetAction(flags.Run);
@@ -95,7 +132,10 @@ public sealed class CheckCommand
 
     private int Run(ParseResult parsed)
     {
+        RefuseUnknownFlags(parsed);
         var options = OptionsOf(parsed);
+        foreach (var option in _ignored.Where(option => parsed.GetResult(option) is { Implicit: false }))
+            parsed.InvocationConfiguration.Error.WriteLine($"{option.Name} is an option of elle-cli, and has no effect here");
         var index = parsed.GetValue(_expect) is { } path ? ExpectationIndex.Read(path) : null;
         var targets = CheckTarget.Find(parsed.GetRequiredValue(_paths), index);
         if (parsed.GetValue(_report) is not null && targets.Count != 1)
@@ -113,6 +153,27 @@ public sealed class CheckCommand
         return exitCode;
     }
 
+    /// <summary>A mistyped flag would count as a file, and the other files would be judged without it.</summary>
+    private void RefuseUnknownFlags(ParseResult parsed)
+    {
+        // Word processors replace two hyphens with a dash.
+        if (Array.Find(parsed.GetRequiredValue(_paths), path => path is ['-' or '–' or '—', ..] && !Path.Exists(path)) is not { } flag)
+            return;
+        var meant = Typing.Meant(flag, parsed.CommandResult.Command);
+        var hint = meant is null ? "`raft-torture check --help` shows all" : $"did you mean {meant}?";
+        throw new PlanException($"check has no option {flag}: {hint}");
+    }
+
+    /// <summary>Of several levels, as elle-cli takes them, one must imply the others.</summary>
+    private static ConsistencyLevel LevelOf(string names)
+    {
+        var levels = Array.ConvertAll(names.Split(','), name => ConsistencyLevel.Parse(name.Trim()) ?? throw new PlanException(
+            $"the consistency level '{name}' is not supported: choose one of {string.Join(", ", ConsistencyLevel.Names)}"));
+        return levels.Where(level => Array.TrueForAll(levels, level.Implies)).ToArray() is [var strongest, ..]
+            ? strongest
+            : throw new PlanException($"none of the levels {names} implies the others: check each by itself");
+    }
+
     /// <summary>The command as it was typed, with the full paths of files, so that it can be typed in any directory.</summary>
     private static string Typed(ParseResult parsed) =>
         string.Join(' ', parsed.Tokens.Select(token => RepeatCommand.Quoted(File.Exists(token.Value) ? Path.GetFullPath(token.Value) : token.Value)).Prepend(RepeatCommand.Installed));
@@ -127,7 +188,10 @@ public sealed class CheckCommand
         parsed.GetValue(_deadline),
         parsed.GetValue(_memory))
     {
-        Consistency = parsed.GetValue(_consistency) is { } level ? ConsistencyLevel.Parse(level) : null,
+        Consistency = parsed.GetValue(_consistency) is { } levels ? LevelOf(levels) : null,
+        AllowsOverdrafts = parsed.GetValue(_overdrafts),
+        TotalAmount = parsed.GetValue(_total),
+        MinOkPercent = parsed.GetValue(_minOk),
     }.Validate();
 
     private static Option<string?> Choice(string name, string[] choices, string help)

@@ -47,8 +47,7 @@ internal sealed class FormatDetectionTests
     public void A_file_without_content_is_empty(string text) => Assert.That(Reading.Of(text).Format, Is.EqualTo(HistoryFormat.Empty));
 
     [TestCase("\n\nnot a history", "history line 3: this begins no history: neither JSON lines, nor EDN, nor a log of Jepsen")]
-    [TestCase("[{\"process\":1}]", "history line 1: it is a JSON list instead of one object per line")]
-    [TestCase("[\n  {\n    \"process\": 1\n  }\n]", "history line 1: it is a JSON list instead of one object per line: `jq -c '.[]' FILE`")]
+    [TestCase("[\n  {\n    \"process\": 1\n  }\n]", "history line 2: it has no \"type\"")]
     [TestCase("\0\u0001\u0002\uFFFD", "history line 1: this begins no history")]
     public void What_is_no_history_is_said_in_a_line(string text, string message) =>
         Assert.That(() => Reading.Of(text), Throws.TypeOf<HistoryFormatException>().With.Message.StartsWith(message));

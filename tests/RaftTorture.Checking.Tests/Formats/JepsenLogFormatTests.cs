@@ -37,7 +37,7 @@ internal sealed class JepsenLogFormatTests
 
     [TestCase("1\t:invoke\t:read\tnil\n1\t:ok\t:read\t[1\n", "line 2: a bracket is opened here")]
     [TestCase("1\t:invoke\t:read\tnil\n1\t:gone\t:read\t1\n", "line 2: :type must be")]
-    [TestCase("1\t:invoke\n", "line 1: :f must be")]
+    [TestCase("1\t:invoke\n", "line 1: it has no :f")]
     [TestCase("1\t:ok\t:read\t1\n", "line 1: process 1 completes read without having invoked it")]
     [TestCase("99999999999\t:invoke\t:read\tnil\n", "line 1: :process must be")]
     public void A_broken_operation_is_an_error_that_names_the_line(string text, string message) =>

@@ -23,10 +23,11 @@ internal sealed class JsonLinesFormatTests
             Has.All.Property("Key").EqualTo("7"));
 
     [Test]
-    public void A_line_of_ten_megabytes_is_an_error_and_not_read_to_its_end() =>
+    public void A_line_of_forty_megabytes_is_an_error_and_not_read_to_its_end() =>
         Assert.That(
-            () => Reading.Of(Invoke + "{\"f\":\"" + new string('x', 10_000_000) + "\"}\n"),
-            Throws.TypeOf<HistoryFormatException>().With.Message.EqualTo("history line 2: it is longer than 8,388,608 bytes, which no event is"));
+            () => Reading.Of(Invoke + "{\"f\":\"" + new string('x', 40_000_000) + "\"}\n"),
+            Throws.TypeOf<HistoryFormatException>()
+                .With.Message.EqualTo("history line 2: it is longer than 32 MiB, which is the limit for an event"));
 
     [TestCase("""{"process":1,"type":"invoke","f":"write","val":5}""", "it has no \"value\" (\"val\" is unknown)")]
     [TestCase("""{"process":1,"type":"invoke","f":"enqueue"}""", "it has no \"value\": write null if there is none")]

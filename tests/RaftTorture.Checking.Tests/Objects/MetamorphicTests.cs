@@ -23,7 +23,7 @@ internal sealed class MetamorphicTests
         ("register", "read"), ("kv", "get"), ("set", "read"), ("set", "contains"), ("counter", "read"), ("append-list", "read"), ("bank", "read"),
     ];
 
-    private static IEnumerable<string> Models => ModelCatalog.Names.Where(name => name is not ("cas-register" or "txn-append" or "txn-register"));
+    private static IEnumerable<string> Models => ModelCatalog.Names.TakeWhile(name => name != "txn-append").Except(["cas-register"]);
 
     [TestCaseSource(nameof(BlindToValues))]
     public void Other_names_of_values_change_no_verdict(string model) =>

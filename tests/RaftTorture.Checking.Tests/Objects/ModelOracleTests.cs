@@ -12,7 +12,8 @@ internal sealed class ModelOracleTests
 {
     private static readonly int Histories = TestSize.Cases(quick: 500, full: 2_000);
 
-    private static IEnumerable<string> Models => ModelCatalog.Names.Where(name => name is not ("register" or "cas-register" or "txn-append" or "txn-register"));
+    private static IEnumerable<string> Models =>
+        ModelCatalog.Names.TakeWhile(name => name != "txn-append").Where(name => name is not ("register" or "cas-register"));
 
     [TestCaseSource(nameof(Models))]
     public void A_model_and_its_cores_agree_with_brute_force(string name)

@@ -35,7 +35,8 @@ internal sealed class ClassDefinitions
     {
         ViolationClass.GarbageRead => Found is { } value && value != _initial && !Attempts(value).Any(),
         ViolationClass.AbortedRead => Found is { } value && IsOnlyFailed(value) || _answer.Error == HistoryEvent.CasMiss && IsOnlyFailed(Next(_asked)),
-        ViolationClass.FutureRead => Found is { } value && Attempts(value).Any(e => !HasFailed(e)) && Attempts(value).All(e => HasFailed(e) || e.Index > _answer.Index),
+        ViolationClass.FutureRead => Found is { } value && Attempts(value).Any(e => e.Index > _answer.Index)
+            && Attempts(value).All(e => HasFailed(e) || e.Index > _answer.Index),
         ViolationClass.LostUpdate => IsPossibleWithWriteFor(_answer is { F: "cas", Type: EventType.Ok } ? _asked : Attempts(Found!).Single(e => !HasFailed(e))),
         ViolationClass.FalseMiss => _answer.Error == HistoryEvent.CasMiss
             && IsPossible(With(e => e with { F = "read", Type = e.Type == EventType.Invoke ? EventType.Invoke : EventType.Ok, Error = null, Value = Expected(_asked) })),

@@ -113,7 +113,7 @@ internal sealed record ModelTrial(
     }
 
     /// <summary>Gives an operation another answer, or lets one succeed that did not.</summary>
-    private void Tamper(List<HistoryEvent> events, Dice dice)
+    public void Tamper(List<HistoryEvent> events, Dice dice)
     {
         var ends = events.FindAll(e => e.Type is EventType.Ok or EventType.Fail);
         if (ends.Count == 0)

@@ -22,7 +22,7 @@ public sealed class CheckBadFilesTests
         Case("A_number_too_large",
             """{"process":1,"type":"invoke","f":"write","value":1e999}""" + "\n",
             "line 1: \"value\" must be a whole number of at most 64 bits"),
-        Case("A_line_of_ten_megabytes", "{\"f\":\"" + new string('x', 10_000_000), "line 1: it is longer than 8,388,608 bytes, which no event is"),
+        Case("A_long_line", "{\"f\":\"" + new string('x', 34_000_000), "line 1: it is longer than 32 MiB, which is the limit for an event"),
         Case("Garbage", "\u0001\u0002\uFFFD\u0003", "line 1: this begins no history: neither JSON lines, nor EDN, nor a log of Jepsen"),
         Case("Nothing", "", "line 1: the file is empty"),
         Case("Brackets_that_do_not_close", "[{:process 1, :type :invoke, :f :read}\n", "line 1: a bracket is opened here that no ']' closes"),

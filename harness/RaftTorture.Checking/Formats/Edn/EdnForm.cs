@@ -75,7 +75,7 @@ internal sealed class RecentForms
         return slot.Atom;
     }
 
-    /// <summary>For keys and names: 7 and "7" are the same key, and so are <c>:a</c> and "a".</summary>
+    /// <summary>The name of a function or a key: <c>:a</c> and "a" have the same. <see cref="KeyNames"/> keeps such keys apart.</summary>
     /// <returns>Null if the form is missing or nil.</returns>
     public string? Name(EdnForm form) => form.Kind switch
     {

@@ -115,7 +115,7 @@ internal static class EdnFormat
             }
             catch (HistoryFormatException) when (parser.IsCutOff && !window.IsLast)
             {
-                // The next window has the rest.
+                _recent.Values.Lists.Abandon(); // The next window has the rest.
             }
             catch (HistoryFormatException problem)
             {

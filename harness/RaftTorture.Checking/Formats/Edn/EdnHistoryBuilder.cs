@@ -9,6 +9,7 @@ internal sealed class EdnHistoryBuilder(HistoryFormat format)
 
     /// <summary>The events so far, as long as they may have <see cref="IndependentKeys"/>. Only the end of the file proves that.</summary>
     private Queue<EdnEvent>? _waiting = [];
+    private readonly KeyNames _keys = new();
     private EdnEvent? _firstOfClients;
 
     /// <exception cref="HistoryFormatException">An operation does not fit the earlier ones.</exception>
@@ -19,7 +20,7 @@ internal sealed class EdnHistoryBuilder(HistoryFormat format)
         if (e is { IsRequest: true, PairKey: null })
             AddWaiting(withKeys: false);
         if (_waiting is null)
-            Add(e.Read, e.Line);
+            Add(e, withKey: false);
         else
             _waiting.Enqueue(e);
     }
@@ -30,29 +31,49 @@ internal sealed class EdnHistoryBuilder(HistoryFormat format)
         var withKeys = _waiting is not null && _waiting.Any(e => e.IsRequest);
         AddWaiting(withKeys);
         var file = _history.Build(format, isTruncated);
-        if (_firstOfClients is { IsAnonymous: true })
-            return file with { Assumptions = [.. file.Assumptions, "no operation has a :process or an :f, so they were read as transactions of one process"] };
+        if (_firstOfClients is { IsAnonymous: true, IsRequest: true })
+        {
+            const string assumption = "no operation has a :process, so they were read as transactions of one process";
+            return file with { Assumptions = [.. file.Assumptions, assumption] };
+        }
+
         return withKeys ? IndependentKeys.Marked(file) : file;
     }
 
     private void AddWaiting(bool withKeys)
     {
         while (_waiting is not null && _waiting.TryDequeue(out var e))
-            Add(withKeys ? e.WithKey() : e.Read, e.Line);
+            Add(e, withKeys);
         _waiting = null;
     }
 
-    private void Add(FileEvent read, int line) =>
-        _history.Add(read.HasIndex || read.Event.Index == _history.Count ? read : read with { Event = read.Event with { Index = _history.Count } }, line);
+    private void Add(in EdnEvent edn, bool withKey)
+    {
+        var read = withKey ? edn.WithKey() : edn.Read;
+        var e = read.Event;
+        if (e.Key is { } name && _keys.NameOf(edn.Read.Event.Key is null ? edn.PairOfValue[0] : edn.Key!, name) is var own && own != name)
+            e = e with { Key = own };
+
+        // Nothing says that transactions without invocations and processes came one after the other.
+        if (_firstOfClients is { IsAnonymous: true, IsRequest: false } && edn.IsAnonymous)
+            e = e with { Process = new ProcessId(_history.Count) };
+        _history.Add(read with { Event = read.HasIndex || e.Index == _history.Count ? e : e with { Index = _history.Count } }, edn.Line);
+    }
 }
 
 /// <summary>An event, and what is needed of it to tell how the whole file is meant.</summary>
-/// <param name="IsAnonymous">Whether it is a transaction with neither <c>:process</c> nor <c>:f</c>, as in the example of Elle's paper.</param>
+/// <param name="IsAnonymous">Whether it is a transaction without <c>:process</c>, as in the example of Elle's paper.</param>
 /// <param name="PairKey">The key, if the value may be a pair of key and value.</param>
 /// <param name="PairReason">Why it did not succeed, if such a pair has that instead of a value.</param>
 internal readonly record struct EdnEvent(FileEvent Read, int Line, bool IsAnonymous, string? PairKey, string? PairReason)
 {
     public bool IsRequest => Read.Event is { Type: EventType.Invoke, Process.IsNemesis: false };
+
+    /// <summary>The value of <c>:key</c>; null if there is none.</summary>
+    public Value? Key { get; init; }
+
+    /// <summary>Key and value, if there is a <see cref="PairKey"/>.</summary>
+    public ReadOnlySpan<Value> PairOfValue => ((Value.Items)Read.Event.Value).Span;
 
     /// <summary>The event in a history with <see cref="IndependentKeys"/>.</summary>
     public FileEvent WithKey() => PairKey is null ? Read : Read with
@@ -60,7 +81,7 @@ internal readonly record struct EdnEvent(FileEvent Read, int Line, bool IsAnonym
         Event = Read.Event with
         {
             Key = Read.Event.Key ?? PairKey,
-            Value = PairReason is null ? ((Value.Items)Read.Event.Value).Span[1] : Value.Absent,
+            Value = PairReason is null ? PairOfValue[1] : Value.Absent,
             Error = PairReason ?? Read.Event.Error,
         },
     };

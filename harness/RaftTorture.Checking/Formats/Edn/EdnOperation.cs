@@ -13,7 +13,7 @@ internal struct EdnOperation(int line)
     // The first number that a history cannot hold exactly.
     private Value? _inexactInValue, _inexactInObserved;
     private string? _misspelling;
-    private bool _isFinal;
+    private bool _isFinal, _hasOtherTime;
 
     /// <summary>Reads a map.</summary>
     /// <exception cref="HistoryFormatException">The form is not an operation, or its value cannot be checked.</exception>
@@ -55,6 +55,7 @@ internal struct EdnOperation(int line)
                 break;
             case ":time" when _timeNs is null:
                 _timeNs = parser.ReadNumber();
+                _hasOtherTime = _timeNs is null;
                 break;
             case ":process" when _process.IsMissing:
                 _process = parser.ReadForm();
@@ -96,7 +97,8 @@ internal struct EdnOperation(int line)
     {
         if (_misspelling is not null)
             throw Bad(_misspelling);
-        var isAnonymous = _process.IsMissing && _f.IsMissing && _value is { Kind: EdnKind.Sequence, First: EdnKind.Sequence or EdnKind.Missing };
+        var isAnonymous = _process.IsMissing && !_value.IsMissing && FileEvent.IsTransaction(_value.Value, EventType.Ok)
+            && (_f.IsMissing || _f.Keyword == ":txn");
         var (process, type) = (isAnonymous ? new ProcessId(0) : Process(), Type(recent));
         var reason = ReasonIn(_value, type, recent);
         var e = new HistoryEvent
@@ -105,7 +107,7 @@ internal struct EdnOperation(int line)
             TimeNs = _timeNs ?? 0,
             Process = process,
             Type = type,
-            F = isAnonymous ? "txn" : Function(process, recent),
+            F = Function(process, type, recent),
             Key = recent.Name(_key),
             Value = _value.IsMissing || reason is not null ? Value.Absent : _value.Value,
             Node = recent.Name(_node),
@@ -114,9 +116,9 @@ internal struct EdnOperation(int line)
             IsFinal = _isFinal,
         };
         DemandExactNumbers(e);
-        var read = new FileEvent(e, _index is not null, !_value.IsMissing, !_key.IsMissing);
+        var read = new FileEvent(e, _index is not null, !_value.IsMissing, !_key.IsMissing) { HasOtherTime = _hasOtherTime };
         var (key, value) = IndependentKeys.PairOf(read, _value) ?? default;
-        return new EdnEvent(read, line, isAnonymous, recent.Name(key), ReasonIn(value, type, recent));
+        return new EdnEvent(read, line, isAnonymous, recent.Name(key), ReasonIn(value, type, recent)) { Key = _key.Value };
     }
 
     private readonly ProcessId Process() => _process switch
@@ -137,10 +139,12 @@ internal struct EdnOperation(int line)
     };
 
     /// <summary>Nemesis events are only displayed and need no name.</summary>
-    private readonly string Function(ProcessId process, RecentForms recent) => _f.Kind switch
+    private readonly string Function(ProcessId process, EventType type, RecentForms recent) => _f.Kind switch
     {
         EdnKind.Keyword or EdnKind.Text => recent.Name(_f)!,
         _ when process.IsNemesis => "",
+        EdnKind.Missing or EdnKind.Nil when FileEvent.IsTransaction(_value.IsMissing ? Value.Absent : _value.Value, type) => "txn",
+        EdnKind.Missing => throw Bad("it has no :f"),
         _ => throw Bad(":f must be a keyword, such as :read"),
     };
 

@@ -6,9 +6,6 @@ namespace RaftTorture.Checking.Formats.Edn;
 /// <summary>Parses EDN forms one by one.</summary>
 internal ref struct EdnParser
 {
-    /// <summary>More than any history needs. The parser is recursive, and the limit protects the stack from malicious files.</summary>
-    private const int MaxDepth = 64;
-
     /// <summary>So many always fit into 64 bits.</summary>
     private const int MaxDigits = 18;
 
@@ -116,8 +113,8 @@ internal ref struct EdnParser
     {
         while (true)
         {
-            if (++_depth > MaxDepth)
-                throw Bad($"brackets nest deeper than {MaxDepth}");
+            if (++_depth > InputLimits.MaxDepth)
+                throw Bad(InputLimits.TooDeep);
             if (!MoveToForm())
                 throw CutOff(Line, "a value is missing at the end");
             if (_utf8[_at] != '#' || Rest is [_, (byte)'{' or (byte)'#', ..])
@@ -226,10 +223,8 @@ internal ref struct EdnParser
             throw KeyWithoutValue(opened);
         if (_isSkipping)
             return new EdnForm(kind, Value.Absent);
-        var sorted = (kind == EdnKind.Map ? items.Chunk(2).Select(Value.Of) : items)
-            .OrderBy(item => item is Value.Number number ? number.Content : long.MaxValue)
-            .ThenBy(item => item is Value.Number { Content: < long.MaxValue } ? "" : item.ToString(), StringComparer.Ordinal);
-        return new EdnForm(kind, Value.Of(sorted));
+        var sorted = (kind == EdnKind.Map ? items.Chunk(2).Select(Value.Of) : items).Order(ValueOrder.Instance);
+        return new EdnForm(kind, new Value.Items([.. sorted]) { IsUnordered = true });
     }
 
     /// <returns>False if the closing bracket was next, which is consumed.</returns>

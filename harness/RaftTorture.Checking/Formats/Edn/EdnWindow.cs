@@ -6,9 +6,6 @@ namespace RaftTorture.Checking.Formats.Edn;
 /// <param name="usualBytes">Its size, unless a form needs more.</param>
 internal sealed class EdnWindow(Stream stream, int usualBytes)
 {
-    /// <summary>Longer than any operation.</summary>
-    private const int MaxBytes = 1 << 30;
-
     private readonly RecentForms _recent = new();
     private byte[] _buffer = new byte[Math.Min(usualBytes, 64 << 10)];
     private int _start;
@@ -31,9 +28,10 @@ internal sealed class EdnWindow(Stream stream, int usualBytes)
     /// <exception cref="HistoryFormatException">A form is too long, a discarded one is not valid, or the compression is damaged.</exception>
     public bool MoveToForm()
     {
+        // A map whose end is not in the window is not parsed in vain.
         do
             Fill();
-        while (!TrySkipBlanks());
+        while (!TrySkipBlanks() || (!IsLast && Text[0] == '{' && !Text.Contains((byte)'}')));
         return !Text.IsEmpty;
     }
 
@@ -62,8 +60,8 @@ internal sealed class EdnWindow(Stream stream, int usualBytes)
         if (IsLast)
             return;
         var rest = Text;
-        if (rest.Length >= MaxBytes)
-            throw new HistoryFormatException(Line, $"what begins here is longer than {MaxBytes:N0} bytes, which no operation is");
+        if (rest.Length >= InputLimits.MaxEventBytes)
+            throw InputLimits.TooLong(Line);
         if (rest.Length == _buffer.Length || (_end > 0 && _buffer.Length < usualBytes))
             _buffer = new byte[_buffer.Length * 2];
         rest.CopyTo(_buffer);

@@ -24,8 +24,16 @@ public readonly struct BankModel : IModel<ValueMap>
 
     public static bool IsPerKey => false;
 
-    public static ValueMap Initial(Value? given) => (given is null ? null : Balances(given))
-        ?? throw new ArgumentException("a bank needs its first balances, [[account, balance], ...] or [balance, ...]", nameof(given));
+    public static ValueMap Initial(Value? given)
+    {
+        var balances = (given is null ? null : Balances(given))
+            ?? throw new ArgumentException("a bank needs its first balances, [[account, balance], ...] or [balance, ...]", nameof(given));
+
+        // Without overdrafts no account can get more than this sum, so no balance overflows.
+        return Total(balances.Values.Where(balance => balance is Value.Number { Content: > 0 })) <= long.MaxValue
+            ? balances
+            : throw new ArgumentException("the first balances sum to more than 64 bits", nameof(given));
+    }
 
     public static bool Step(ValueMap state, Call call, out ValueMap next)
     {
@@ -35,8 +43,10 @@ public readonly struct BankModel : IModel<ValueMap>
         if (call.F != "transfer")
             throw Arguments.Unknown(Name, call);
         var (from, to, amount) = Transfer(call);
+        if (Balance(state, from) < amount)
+            return false;
         next = Move(Move(state, from, -amount), to, amount);
-        return Balance(state, from) >= amount;
+        return true;
     }
 
     public static bool IsReadOnly(Call call) => call.F == "read";
@@ -47,7 +57,7 @@ public readonly struct BankModel : IModel<ValueMap>
     public static long SizeOf(ValueMap state) => 64 + (80L * state.Count);
 
     static Reason? IModel<ValueMap>.FindReason(ModelExplanationContext evidence, ValueMap initial) =>
-        BankReasons.Find(evidence, answer => Balances(answer) is { } balances ? Total(balances) : null, Total(initial));
+        BankReasons.Find(evidence, initial);
 
     static SearchResult? IModel<ValueMap>.Decide(ModelHistory history, ValueMap initial, SearchBudget budget) =>
         Numbered(history, initial, budget.Deadline) is { } numbered ? TransferSearch.Run(numbered, budget) : null;
@@ -112,7 +122,7 @@ public readonly struct BankModel : IModel<ValueMap>
         Value? Field(string name) => Spellings.FieldOf(e.Value, name);
     }
 
-    private static (Value From, Value To, long Amount) Transfer(Call call) => call.Argument switch
+    internal static (Value From, Value To, long Amount) Transfer(Call call) => call.Argument switch
     {
         Value.Items { Content: [var from, var to, Value.Number { Content: >= 0 and var amount }] } => (Account(from), Account(to), amount),
         _ => throw Arguments.Unreadable(call, $"a transfer takes [from, to, amount], not {call.Argument}"),
@@ -122,12 +132,12 @@ public readonly struct BankModel : IModel<ValueMap>
     private static Value Account(Value name) =>
         name is Value.Text { Content: var text } && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? Value.Of(number) : name;
 
-    private static long Balance(ValueMap state, Value account) => ((Value.Number?)state.Get(account))?.Content ?? 0;
+    internal static long Balance(ValueMap state, Value account) => ((Value.Number?)state.Get(account))?.Content ?? 0;
 
-    private static Int128 Total(ValueMap balances)
+    internal static Int128 Total(IEnumerable<Value> balances)
     {
         Int128 total = 0;
-        foreach (var balance in balances.Values)
+        foreach (var balance in balances)
             total += ((Value.Number)balance).Content;
         return total;
     }
@@ -138,32 +148,63 @@ public readonly struct BankModel : IModel<ValueMap>
         return balance == 0 ? state.Without(account) : state.With(account, Value.Of(balance));
     }
 
-    /// <returns>Null if the value does not contain balances.</returns>
-    private static ValueMap? Balances(Value answer)
+    /// <summary>The accounts of a read, each with what it returned as the balance.</summary>
+    /// <returns>Null if the value is not a list, or has an account twice.</returns>
+    internal static KeyValuePair<Value, Value>[]? Accounts(Value answer)
     {
         if (answer is not Value.Items list)
             return null;
-        var (balances, seen) = (ValueMap.Empty, ValueBag.Empty);
-        for (var i = 0; i < list.Content.Length; i++)
-        {
-            var (account, balance) = list.Content[i] is Value.Items { Content: [var name, var content] } ? (Account(name), content) : (Value.Of(i), list.Content[i]);
-            if (balance is not Value.Number number || seen.Contains(account))
-                return null;
-            seen = seen.Add(account);
-            balances = Move(balances, account, number.Content);
-        }
-
-        return balances;
+        KeyValuePair<Value, Value>[] accounts = [.. list.Content.Select((item, number) =>
+            item is Value.Items { Span: [var name, var balance] }
+                ? new(Account(name), balance)
+                : KeyValuePair.Create(Value.Of(number), item))];
+        return accounts.DistinctBy(account => account.Key).Count() == accounts.Length ? accounts : null;
     }
+
+    /// <returns>Null if the value does not contain balances.</returns>
+    internal static ValueMap? Balances(Value answer) =>
+        Accounts(answer) is { } accounts && Array.TrueForAll(accounts, account => account.Value is Value.Number)
+            ? ValueMap.Of(accounts.Where(account => account.Value is not Value.Number { Content: 0 }))
+            : null;
 }
 
-/// <summary>Explains a violation of a bank: the total has changed.</summary>
+/// <summary>Explains a violation of a bank: the total has changed, or an account was overdrawn.</summary>
 internal static class BankReasons
 {
-    /// <param name="totalOf">The sum of the balances in a result; null if it contains none.</param>
-    /// <param name="total">The correct total.</param>
-    public static Reason? Find(ModelExplanationContext evidence, Func<Value, Int128?> totalOf, Int128 total) =>
-        evidence.Culprit is { F: "read", IsOk: true } read && totalOf(read.Result) is { } seen && seen != total
-            ? new Reason(ViolationClass.TotalChanged, $"process {read.Process} read balances that sum to {seen}, but the total is {total}")
-            : null;
+    private const string NoOverdrafts = "and this model allows no overdraft";
+
+    public static Reason? Find(ModelExplanationContext evidence, ValueMap initial) => evidence.Culprit switch
+    {
+        { F: "read", IsOk: true } read when BankModel.Balances(read.Result) is { } balances => OfRead(read, balances, initial),
+        { F: "transfer", IsOk: true } transfer => OfTransfer(transfer, evidence.Known, initial),
+        _ => null,
+    };
+
+    private static Reason? OfRead(Call read, ValueMap balances, ValueMap initial)
+    {
+        var (seen, total) = (BankModel.Total(balances.Values), BankModel.Total(initial.Values));
+        if (seen != total)
+            return new Reason(ViolationClass.TotalChanged,
+                $"process {read.Process} read balances that sum to {seen}, but the total is {total}");
+        var (account, balance) = balances.Pairs.FirstOrDefault(
+            pair => BankModel.Balance(balances, pair.Key) < Math.Min(0, BankModel.Balance(initial, pair.Key)));
+        return account is null
+            ? null
+            : new Reason(ViolationClass.Unexplained, $"process {read.Process} read {balance} in account {account.Shown()}, {NoOverdrafts}");
+    }
+
+    private static Reason? OfTransfer(Call transfer, IReadOnlyList<Call> known, ValueMap initial)
+    {
+        var (from, _, amount) = BankModel.Transfer(transfer);
+        Int128 most = BankModel.Balance(initial, from);
+        foreach (var other in known.Where(call => call.F == "transfer" && call.InvokedAt != transfer.InvokedAt))
+        {
+            var moved = BankModel.Transfer(other);
+            most += moved.To == from ? moved.Amount : 0;
+            most -= moved.From == from && other.CompletedAt < transfer.InvokedAt ? moved.Amount : 0;
+        }
+
+        var deed = $"process {transfer.Process} transferred {amount} from account {from.Shown()}";
+        return most < amount ? new Reason(ViolationClass.Unexplained, $"{deed}, which had at most {most}, {NoOverdrafts}") : null;
+    }
 }

@@ -86,18 +86,28 @@ internal sealed class CounterBounds
     private (Int128 Up, Int128 Down) _invoked;
     private (Int128 Up, Int128 Down) _ended;
 
+    /// <summary>Those of the last read.</summary>
+    private (Int128 Least, Int128 Most) _bounds;
+
     public CounterBounds(ModelHistory history, long[] amounts, long initial, Deadline deadline)
     {
         _history = history;
         _amounts = amounts;
         _endedBefore = new (Int128, Int128)[history.CertainCount];
         foreach (var (operation, isEnd) in history.Events(deadline))
-            IsBroken |= history.IsReadOnly[operation] ? IsOutside(operation, isEnd, initial) : Count(operation, isEnd);
+        {
+            if (history.IsReadOnly[operation] ? IsOutside(operation, isEnd, initial) : Count(operation, isEnd))
+                Outside.Add((history.Calls[operation], _bounds.Least, _bounds.Most));
+        }
+
         MayWrapAround = Math.Max(initial, 0) + _invoked.Up > long.MaxValue || Math.Min(initial, 0) + _invoked.Down <= long.MinValue;
     }
 
     /// <summary>Whether a read is outside its bounds.</summary>
-    public bool IsBroken { get; }
+    public bool IsBroken => Outside.Count > 0;
+
+    /// <summary>The reads that are outside their bounds, in order of completion.</summary>
+    public List<(Call Read, Int128 Least, Int128 Most)> Outside { get; } = [];
 
     /// <summary>Whether the sums, or their negatives, may exceed 64 bits. The solver then gives no result.</summary>
     public bool MayWrapAround { get; }
@@ -111,6 +121,7 @@ internal sealed class CounterBounds
         }
 
         var (least, most) = (initial + _endedBefore[read].Up + _invoked.Down, initial + _endedBefore[read].Down + _invoked.Up);
+        _bounds = (least, most);
         return _history.Calls[read].Result is not Value.Number seen || seen.Content < least || seen.Content > most;
     }
 

@@ -7,8 +7,8 @@ using RaftTorture.Checking.Search;
 namespace RaftTorture.Checking.Models;
 
 /// <summary>
-/// A counter with the operations <c>add</c> (a number), <c>increment</c> (by one) and <c>read</c>. It starts at 0. Results of additions are
-/// ignored.
+/// A counter with the operations <c>add</c> (a number), <c>increment</c> (by a number, or by one) and <c>read</c>. It starts at 0.
+/// Results of additions are ignored.
 /// </summary>
 public readonly struct CounterModel : IModel<long>
 {
@@ -36,16 +36,38 @@ public readonly struct CounterModel : IModel<long>
 
     static Reason? IModel<long>.FindReason(ModelExplanationContext evidence, long initial) => CounterReasons.Find(evidence, Amount, initial);
 
+    /// <summary>Refuses a read that a sum could match only by wrapping around. For all others, arithmetic modulo 2^64 is exact.</summary>
+    internal static IReadOnlyList<HistoryEvent> Prepare(IReadOnlyList<HistoryEvent> history, Value? initial)
+    {
+        var spelled = Spellings.Rewrite(history, Spell);
+        Int128 least = Initial(initial), most = least, wrap = Int128.One << 64;
+        foreach (var e in spelled.Where(e => !e.Process.IsNemesis))
+        {
+            if (e is { Type: EventType.Invoke, Value: Value.Number or Value.Nil, F: "add" or "increment" })
+            {
+                var amount = (e.Value as Value.Number)?.Content ?? 1;
+                (least, most) = (least + Math.Min(0, amount), most + Math.Max(0, amount));
+            }
+            else if (e is { Type: EventType.Ok, F: "read", Value: Value.Number seen }
+                && (seen.Content + wrap <= most || seen.Content - wrap >= least))
+            {
+                throw new HistoryFormatException(e.Index + 1, "the additions before this read may sum to more than 64 bits");
+            }
+        }
+
+        return spelled;
+    }
+
     /// <summary>A counter that is absent counts from 0.</summary>
     internal static HistoryEvent Spell(HistoryEvent e) => !Spellings.IsAnswer(e, "read") ? e
         : e.Value is Value.Nil ? e with { Value = Value.Of(0) }
         : Spellings.Require(e, e.Value is Value.Number, "a number");
 
     /// <summary>The amount that a call adds.</summary>
-    private static long Amount(Call call) => call.F switch
+    internal static long Amount(Call call) => call.F switch
     {
         "add" => Arguments.Number(call),
-        "increment" => 1,
+        "increment" => call.Argument is Value.Nil ? 1 : Arguments.Number(call),
         "read" => 0,
         _ => throw Arguments.Unknown(Name, call),
     };

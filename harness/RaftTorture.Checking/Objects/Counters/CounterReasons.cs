@@ -12,7 +12,8 @@ internal static class CounterReasons
     public static Reason? Find(ModelExplanationContext evidence, Func<Call, long> amountOf, long initial)
     {
         var additions = evidence.Known.Select(call => (Call: call, Amount: amountOf(call))).Where(addition => addition.Amount != 0).ToArray();
-        return MayWrapAround(additions, initial) ? null : OutOfBounds(evidence, additions, initial) ?? WentBack(evidence, additions) ?? Behind(evidence, additions) ?? NoSum(evidence);
+        return MayWrapAround(additions, initial) ? null : OutOfBounds(evidence, additions, initial) ?? WentBack(evidence, additions)
+            ?? Behind(evidence, additions) ?? NoSum(evidence, initial);
     }
 
     /// <summary>With overflow, a smaller value may result from more additions.</summary>
@@ -39,8 +40,10 @@ internal static class CounterReasons
 
         if (seen >= least && seen <= most)
             return null;
-        var bound = seen < least ? $"the additions before it sum to at least {least}" : $"all possible additions sum to at most {most}";
-        return new Reason(ViolationClass.ImpossibleSum, $"process {read.Process} read {seen}, but {bound}");
+        var bound = seen < least
+            ? $"the additions before it sum to at least {least - initial}"
+            : $"all possible additions sum to at most {most - initial}";
+        return new Reason(ViolationClass.ImpossibleSum, $"process {read.Process} read {seen}, but {bound}{Start(initial)}");
     }
 
     private static Reason? WentBack(ModelExplanationContext evidence, (Call Call, long Amount)[] additions)
@@ -77,7 +80,13 @@ internal static class CounterReasons
     }
 
     /// <summary>If a read contradicts the additions alone, whatever their times, then no subset of them adds up to its result.</summary>
-    private static Reason? NoSum(ModelExplanationContext evidence) => evidence is { IsAlone: true, Culprit: { F: "read", Result: Value.Number } read }
-        ? new Reason(ViolationClass.ImpossibleSum, $"process {read.Process} read {read.Result.Shown()}, but no subset of the additions sums to that")
-        : null;
+    private static Reason? NoSum(ModelExplanationContext evidence, long initial) =>
+        evidence is { IsAlone: true, Culprit: { F: "read", Result: Value.Number seen } read }
+            ? new Reason(
+                ViolationClass.ImpossibleSum,
+                $"process {read.Process} read {seen}, but no subset of the additions sums to "
+                + (initial == 0 ? "that" : $"{(Int128)seen.Content - initial}{Start(initial)}"))
+            : null;
+
+    private static string Start(long initial) => initial == 0 ? "" : $", and the counter started at {initial}";
 }

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Explanations;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Objects.KeyValues;
 using RaftTorture.Checking.Objects.Registers;
+using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Search;
 
 namespace RaftTorture.Checking.Models;
@@ -20,13 +21,13 @@ public readonly record struct KvState(Value Content, Value WhenAbsent)
 
 /// <summary>
 /// A key of a key-value store with the operations <c>put</c>, <c>append</c>, <c>get</c> and <c>delete</c> (as in MIT 6.824's lab and etcd).
-/// A get of an absent key returns the initial value.
+/// A get of a deleted key returns null, or the empty text if that is the initial value.
 /// </summary>
 public readonly struct KvModel : IModel<KvState>
 {
     public static string Name => "kv";
 
-    public static KvState Initial(Value? given) => new(given ?? Value.Absent, given ?? Value.Absent);
+    public static KvState Initial(Value? given) => new(given ?? Value.Absent, WhenAbsent(given));
 
     public static bool Step(KvState state, Call call, out KvState next)
     {
@@ -55,22 +56,30 @@ public readonly struct KvModel : IModel<KvState>
         return state => answers.Has(state.Text);
     }
 
-    /// <summary>Without appends a text is a register, and a deletion writes the initial value.</summary>
+    /// <summary>Refuses appends of what is not a text or a number, and answers of a shape that nobody wrote.</summary>
+    internal static IReadOnlyList<HistoryEvent> Prepare(IReadOnlyList<HistoryEvent> history, Value? initial) =>
+        Spellings.Invocations(history).FirstOrDefault(e => e is { F: "append", Value: Value.Nil or Value.Items }) is { } odd
+            ? throw new HistoryFormatException(odd.Index + 1, $"append takes a text or a number, not {odd.Value.Shown()}")
+            : Spellings.ValidateShapes(history, [initial], ["put", "append"], "get");
+
+    /// <summary>Without appends a text is a register, and a deletion is a write.</summary>
     internal static RegisterEvent? ToRegister(HistoryEvent invocation, HistoryEvent e, Value initial) => invocation.F switch
     {
         "put" => new RegisterEvent(RegisterHistory.WriteF, e.Value),
-        "delete" => new RegisterEvent(RegisterHistory.WriteF, initial),
+        "delete" => new RegisterEvent(RegisterHistory.WriteF, WhenAbsent(initial)),
         "get" => new RegisterEvent(RegisterHistory.ReadF, e.Value),
         _ => null,
     };
 
-    static IOmissionRules IModel<KvState>.MemoryOf(IReadOnlyList<Call> known, KvState initial) => new KvOmissionRules(known, initial.Content);
+    static IOmissionRules IModel<KvState>.MemoryOf(IReadOnlyList<Call> known, KvState initial) => new KvOmissionRules(known);
 
     static Reason? IModel<KvState>.FindReason(ModelExplanationContext evidence, KvState initial) => KvReasons.Find(evidence, initial.Content);
 
     public static long SizeOf(KvState state) => 64 + (2L * state.Text.Length);
 
     static SearchResult? IModel<KvState>.Decide(ModelHistory history, KvState initial, SearchBudget budget) => TextDecision.Run(history, initial.Content, budget);
+
+    private static Value WhenAbsent(Value? initial) => initial is Value.Text { Content: "" } ? initial : Value.Absent;
 }
 
 /// <summary>The texts that reads returned. Tells whether a growing text can still become one of them.</summary>

@@ -7,11 +7,10 @@ namespace RaftTorture.Checking.Objects.KeyValues;
 /// <summary>Rules for omitting operations of a key with text: only those matter whose text is in the result of an included get.</summary>
 /// <remarks>
 /// The text of a put or append stays until the next put or delete. If no included get returned it, then none happened in between, and the
-/// order is as good without that operation. A delete counts as a put of the initial text.
+/// order is as good without that operation. A delete counts as a put of the empty text.
 /// </remarks>
 /// <param name="known">All calls up to the culprit's completion, in order of invocation.</param>
-/// <param name="initial">The value at first and after a delete.</param>
-internal sealed class KvOmissionRules(IReadOnlyList<Call> known, Value initial) : IOmissionRules
+internal sealed class KvOmissionRules(IReadOnlyList<Call> known) : IOmissionRules
 {
     /// <summary>To look for more texts in a result would take longer than to search with all operations.</summary>
     private const long MostCharacters = 10_000_000;
@@ -52,5 +51,5 @@ internal sealed class KvOmissionRules(IReadOnlyList<Call> known, Value initial) 
         return _shownBy[get.InvokedAt] = shown;
     }
 
-    private string TextOf(Call write) => KvState.TextOf(write.F == "delete" ? initial : write.Argument);
+    private static string TextOf(Call write) => write.F == "delete" ? "" : KvState.TextOf(write.Argument);
 }

@@ -28,7 +28,7 @@ internal sealed class KvReasons
 
     private string Start => $"process {_culprit.Process} got {_culprit.Result.Shown()}";
 
-    /// <param name="initial">The value at first and after a delete.</param>
+    /// <param name="initial">The value at first.</param>
     public static Reason? Find(ModelExplanationContext evidence, Value initial) =>
         evidence.Culprit is { F: "get", IsOk: true } ? new KvReasons(evidence, initial).Find() : null;
 
@@ -38,12 +38,15 @@ internal sealed class KvReasons
     {
         if (CanBeMadeOf(_evidence.Known))
             return null;
+        Call[] failedInTime = [.. _evidence.Failed.Where(call => call.InvokedAt < _culprit.CompletedAt)];
         if (CanBeMadeOf(_evidence.Calls))
             return new Reason(ViolationClass.FutureRead, $"{Start}, but part of it was written only later");
         if (!CanBeMadeOf([.. _evidence.Calls, .. _evidence.Failed]))
             return new Reason(ViolationClass.GarbageRead, $"{Start}, but {ImpossibleValue.Nothing("wrote", _culprit.Result, Written)}");
-        var failed = _evidence.Failed.FirstOrDefault(call => CanBeMadeOf([.. _evidence.Calls, call]))
-            ?? _evidence.Failed.First(call => call.F is "put" or "append" && _seen.Contains(KvState.TextOf(call.Argument), StringComparison.Ordinal));
+        if (!CanBeMadeOf([.. _evidence.Known, .. failedInTime]))
+            return new Reason(ViolationClass.FutureRead, $"{Start}, but nobody had begun to write a part of it");
+        var failed = Array.Find(failedInTime, call => CanBeMadeOf([.. _evidence.Known, call]))
+            ?? failedInTime.First(call => call.F != "get" && Shows(_seen, call));
         return new Reason(ViolationClass.AbortedRead, $"{Start}, but {WrongFails.Name(failed)}, which wrote a part of it, {WrongFails.Ending(failed)}")
         {
             Named = [failed],
@@ -63,8 +66,11 @@ internal sealed class KvReasons
             : null;
     }
 
-    /// <summary>All parts of the result were written. If it contradicts them in any order, one of them occurs too often.</summary>
-    private Reason? Twice() => _evidence.IsAlone
+    /// <summary>
+    /// All parts of the result were written. If it contradicts them in any order, one of them occurs too often. Without an append at its
+    /// end it may only be the wrong kind of value, such as the empty text instead of null.
+    /// </summary>
+    private Reason? Twice() => _evidence.IsAlone && _culprit.Result is Value.Text && Made(_evidence.Known).EndsInAppend
         ? new Reason(ViolationClass.DuplicateApply, $"{Start}, which is possible only if a write took effect twice")
         : null;
 
@@ -88,7 +94,7 @@ internal sealed class KvReasons
     private Reason Lacking(Call write)
     {
         var staleMs = Milliseconds.Between(write.Completion!, _culprit.Invocation);
-        var why = $"{write.F} {write.Argument.Shown()} had been acknowledged {Milliseconds.Figures(staleMs)} earlier";
+        var why = $"{write.F} {write.Argument.Shown()} had been acknowledged {Milliseconds.Before("earlier", staleMs)}";
         Call[] gets = [.. _evidence.Calls.Where(call => call is { F: "get", IsOk: true } && call.InvokedAt > write.CompletedAt)];
         var replacedAt = _evidence.Calls.Where(call => IsLaterReplacement(call, write, gets)).Select(call => call.InvokedAt).DefaultIfEmpty(Call.Never).Min();
         Call[] others = [.. gets.Where(call => call.CompletedAt < replacedAt && call.InvokedAt != _culprit.InvokedAt && !Shows(KvState.TextOf(call.Result), write))];
@@ -112,12 +118,13 @@ internal sealed class KvReasons
             || !KvState.TextOf(earlier.Result).StartsWith(_seen, StringComparison.Ordinal))
             return null;
         var reader = earlier.Process == _culprit.Process ? "it" : $"process {earlier.Process}";
-        var since = Milliseconds.Figures(Milliseconds.Between(earlier.Completion!, _culprit.Invocation));
-        return new Reason(ViolationClass.Inversion, $"{Start}, but {reader} had got {earlier.Result.Shown()} ({since} earlier), which came after it");
+        var since = Milliseconds.Before("earlier", Milliseconds.Between(earlier.Completion!, _culprit.Invocation));
+        return new Reason(ViolationClass.Inversion,
+            $"{Start}, but {reader} had got {earlier.Result.Shown()} ({since}), which came after it");
     }
 
     /// <summary>Whether a put or delete may have replaced a write. An unknown one counts if a later get can have returned its text.</summary>
-    private bool IsLaterReplacement(Call call, Call write, Call[] gets) =>
+    private static bool IsLaterReplacement(Call call, Call write, Call[] gets) =>
         call.F is "put" or "delete"
         && call.InvokedAt != write.InvokedAt
         && call.CompletedAt > write.InvokedAt
@@ -130,7 +137,7 @@ internal sealed class KvReasons
     /// <summary>Whether the result can have grown from this text.</summary>
     private bool CanBegin(Call replacement) => _seen.StartsWith(BeginningOf(replacement), StringComparison.Ordinal);
 
-    private string BeginningOf(Call replacement) => replacement.F == "put" ? KvState.TextOf(replacement.Argument) : _initial;
+    private static string BeginningOf(Call replacement) => replacement.F == "put" ? KvState.TextOf(replacement.Argument) : "";
 
     /// <summary>Whether a text can contain a write. A put is at its start, an append can be anywhere.</summary>
     private static bool Shows(string text, Call write) => write.F == "put"
@@ -138,7 +145,9 @@ internal sealed class KvReasons
         : text.Contains(KvState.TextOf(write.Argument), StringComparison.Ordinal);
 
     /// <summary>Whether the result consists of an initial text followed by appended texts, each any number of times.</summary>
-    private bool CanBeMadeOf(IReadOnlyList<Call> calls)
+    private bool CanBeMadeOf(IReadOnlyList<Call> calls) => Made(calls).IsPossible;
+
+    private (bool IsPossible, bool EndsInAppend) Made(IReadOnlyList<Call> calls)
     {
         var (appended, reached) = (new HashSet<string>(calls.Count), new bool[_seen.Length + 1]);
         Begin(_initial);
@@ -146,7 +155,7 @@ internal sealed class KvReasons
         {
             if (call.F == "append")
                 appended.Add(KvState.TextOf(call.Argument));
-            else if (call.F == "put")
+            else if (call.F is "put" or "delete")
                 Begin(BeginningOf(call));
         }
 
@@ -161,7 +170,9 @@ internal sealed class KvReasons
             }
         }
 
-        return reached[^1];
+        var endsInAppend =
+            appended.Any(text => text != "" && _seen.EndsWith(text, StringComparison.Ordinal) && reached[^(text.Length + 1)]);
+        return (reached[^1], endsInAppend);
 
         void Begin(string beginning)
         {

@@ -20,6 +20,9 @@ public readonly struct FencedLockModel : IModel<FencedLockState>
 {
     private const int Nobody = -1;
 
+    /// <summary>The numbers below stand for the token before the first, and for those of unknown acquires.</summary>
+    private const long MinToken = long.MinValue / 2;
+
     public static string Name => "fenced-lock";
 
     public static bool LooksAtProcess => true;
@@ -51,7 +54,10 @@ public readonly struct FencedLockModel : IModel<FencedLockState>
         if (!Spellings.IsAnswer(e, "acquire"))
             return e;
         var token = Spellings.FieldOf(e.Value, "fence", "token") ?? e.Value;
-        return Spellings.Require(e, token is Value.Number, "a token, which is a number") with { Value = token };
+        return Spellings.Require(e, token is Value.Number { Content: >= MinToken }, "a token, which is a number from -2^62 on") with
+        {
+            Value = token,
+        };
     }
 
     private static bool TryAcquire(FencedLockState state, Call call, out FencedLockState next)
@@ -60,7 +66,7 @@ public readonly struct FencedLockModel : IModel<FencedLockState>
         next = call.IsUnknown
             ? new FencedLockState(call.Process.Number, state.Token + 1, IsKnown: false)
             : new FencedLockState(call.Process.Number, token?.Content ?? 0, IsKnown: true);
-        return state.Holder == Nobody && (call.IsUnknown || token?.Content > state.Token);
+        return state.Holder == Nobody && (call.IsUnknown ? state.Token < long.MaxValue : token?.Content > state.Token);
     }
 
     private static bool TryRelease(FencedLockState state, Call call, out FencedLockState next)

@@ -35,8 +35,8 @@ internal static class LockReasons
 
     private static string Since(LockHold first, LockHold second)
     {
-        var earlier = Milliseconds.Figures(Milliseconds.Between(first.Acquire.Completion!, second.Acquire.Completion!));
-        return $": it had acquired it {earlier} earlier and {(first.Release is null ? "not released it" : "released it later")}";
+        var earlier = Milliseconds.Before("earlier", Milliseconds.Between(first.Acquire.Completion!, second.Acquire.Completion!));
+        return $": it had acquired it {earlier} and {(first.Release is null ? "not released it" : "released it later")}";
     }
 
     /// <returns>Null if the holder may have released it at once, because the outcome of an earlier release is unknown.</returns>

@@ -12,7 +12,14 @@ internal static class QueueReasons
 {
     /// <param name="isOrdered">Whether the queue is FIFO.</param>
     public static Reason? Find(QueueExplanationContext evidence, bool isOrdered) =>
-        NeverEnqueued(evidence) ?? DequeuedTwice(evidence) ?? NotEmpty(evidence) ?? (isOrdered ? Overtaken(evidence) : null);
+        NeverEnqueued(evidence) ?? DequeuedTwice(evidence) ?? (HoldsNull(evidence) ? null : Misplaced(evidence, isOrdered));
+
+    /// <summary>A dequeue that returned null may then have taken an element.</summary>
+    private static bool HoldsNull(QueueExplanationContext evidence) =>
+        evidence.IsInitial(Value.Absent) || evidence.Enqueued.Contains(Value.Absent);
+
+    private static Reason? Misplaced(QueueExplanationContext evidence, bool isOrdered) =>
+        NotEmpty(evidence) ?? (isOrdered ? Overtaken(evidence) : null);
 
     private static Reason? NeverEnqueued(QueueExplanationContext evidence) =>
         evidence.Culprit.Taken() is { } value && !evidence.IsInitial(value)

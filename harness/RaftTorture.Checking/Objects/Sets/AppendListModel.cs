@@ -37,7 +37,7 @@ public readonly struct AppendListModel : IModel<Value.Items>
     public static long SizeOf(Value.Items state) => 64 + (8L * state.Content.Length);
 
     internal static HistoryEvent Spell(HistoryEvent e) =>
-        Spellings.IsAnswer(e, "read") ? Spellings.Require(e, Read(e.Value) is not null, "a list") : e;
+        Spellings.IsAnswer(e, "read") ? Spellings.RequireOrder(Spellings.Require(e, Read(e.Value) is not null, "a list"), e.Value) : e;
 
     private static Value.Items? Read(Value answer) => answer is Value.Nil ? Empty : answer as Value.Items;
 }

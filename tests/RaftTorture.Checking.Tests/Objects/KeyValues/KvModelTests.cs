@@ -41,7 +41,7 @@ internal sealed class KvModelTests
         """);
 
     [Test]
-    public void A_deleted_key_answers_the_initial_value() => ModelStories.AssertAccepts(
+    public void A_deleted_key_is_absent_whatever_its_initial_value() => ModelStories.AssertAccepts(
         Model,
         """
         1 invoke put k a
@@ -49,7 +49,7 @@ internal sealed class KvModelTests
         2 invoke delete k
         2 ok
         1 invoke get k
-        1 ok none
+        1 ok null
         """,
         Value.Of("none"));
 

@@ -15,7 +15,7 @@ internal sealed class RegisterClassTests
     [TestCase(ViolationClass.AbortedRead, "1 invoke write k 9\n1 fail\n2 invoke read k\n2 ok 9")]
     [TestCase(ViolationClass.AbortedRead, "1 invoke write k 9\n2 invoke read k\n2 ok 9\n1 fail")]
     [TestCase(ViolationClass.FutureRead, "2 invoke read k\n2 ok 9\n1 invoke write k 9\n1 fail\n3 invoke write k 9\n3 ok")]
-    [TestCase(ViolationClass.AbortedRead, "2 invoke read k\n2 ok 9\n1 invoke write k 9\n1 fail")]
+    [TestCase(ViolationClass.FutureRead, "2 invoke read k\n2 ok 9\n1 invoke write k 9\n1 fail")]
     public void What_was_never_there_has_a_class_by_who_tried_to_write_it(ViolationClass kind, string story) => AssertClass(kind, story);
 
     [TestCase(ViolationClass.StaleRead, "3 invoke read k\n3 ok 1", TestName = "One_look_at_an_overwritten_value_is_a_stale_read")]

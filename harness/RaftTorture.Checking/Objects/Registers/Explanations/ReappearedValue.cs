@@ -69,15 +69,15 @@ internal sealed class ReappearedValue
     private string Passing()
     {
         var (value, newest) = (_passed.Value.Shown(), Newest.Shown());
-        var earlier = Milliseconds.Figures(Milliseconds.Between(_newest.Completion!, _culprit.Invocation));
+        var earlier = Milliseconds.Before("earlier", Milliseconds.Between(_newest.Completion!, _culprit.Invocation));
         if (!IsAcknowledged)
         {
             var reader = _newest.Process == _culprit.Process ? "it" : $"process {_newest.Process}";
-            return $"{reader} had seen {newest} ({earlier} earlier), which came after {value}";
+            return $"{reader} had seen {newest} ({earlier}), which came after {value}";
         }
 
         var change = _passed.Value == _evidence.Initial ? $"{newest} had been written" : $"{value} had been overwritten by {newest}";
-        return $"{change} (acknowledged {earlier} earlier)";
+        return $"{change} (acknowledged {earlier})";
     }
 
     /// <summary>

@@ -1,0 +1,27 @@
+using RaftTorture.Checking.Histories;
+
+namespace RaftTorture.Checking.Formats;
+
+/// <summary>The limits of all formats, which docs/check.md states. They protect the stack and the memory.</summary>
+internal static class InputLimits
+{
+    public const int MaxDepth = 64;
+
+    /// <summary>Enough for a read of a set of three million numbers.</summary>
+    public const int MaxEventBytes = 32 << 20;
+
+    public static readonly string TooDeep = $"brackets nest deeper than {MaxDepth}";
+
+    public static HistoryFormatException TooLong(int line) =>
+        new(line, $"it is longer than {MaxEventBytes >> 20} MiB, which is the limit for an event");
+}
+
+/// <summary>
+/// Ends the reading of a stream when a limit is reached. It stands behind the decompression, which may multiply the work.
+/// </summary>
+internal sealed class ExpiringStream(Stream inner, Func<bool> isExpired) : ForwardStream
+{
+    /// <exception cref="TimeoutException">The limit was reached.</exception>
+    public override int Read(Span<byte> buffer) =>
+        isExpired() ? throw new TimeoutException("a limit was reached while the file was read") : inner.Read(buffer);
+}

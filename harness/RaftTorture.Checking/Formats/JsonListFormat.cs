@@ -1,0 +1,118 @@
+using System.Text.Json;
+using RaftTorture.Checking.Histories;
+
+namespace RaftTorture.Checking.Formats;
+
+/// <summary>Reads a JSON list of the objects that <c>history.jsonl</c> has one to a line. elle-cli takes such files.</summary>
+internal static class JsonListFormat
+{
+    public static HistoryFile Read(Stream text)
+    {
+        var (history, recent, objects) = (new HistoryBuilder("\"value\""), new RecentValues(), new JsonObjectReader(text));
+        objects.TryTake('[');
+        var opened = objects.Line;
+        while (!objects.TryTake(']'))
+        {
+            if (!objects.TryRead(out var json, out var line))
+                throw new HistoryFormatException(opened, "a bracket is opened here that no ']' closes");
+            var read = HistoryLineParser.Parse(json, line, recent, history.UnknownFields);
+            history.Add(read.HasIndex ? read : read with { Event = read.Event with { Index = history.Count } }, line);
+            objects.TryTake(',');
+        }
+
+        return objects.MoveToToken()
+            ? throw new HistoryFormatException(objects.Line, "something follows the ']' that closes the history")
+            : history.Build(HistoryFormat.JsonList, isTruncated: false);
+    }
+}
+
+/// <summary>Reads JSON objects one after the other, wherever their lines end. Only one of them needs to be in memory.</summary>
+internal sealed class JsonObjectReader(Stream stream)
+{
+    private byte[] _buffer = new byte[64 << 10];
+    private int _start, _end;
+
+    /// <summary>The line of what comes next, from 1.</summary>
+    public int Line { get; private set; } = 1;
+
+    private ReadOnlySpan<byte> Rest => _buffer.AsSpan(_start.._end);
+
+    /// <summary>Skips white space.</summary>
+    /// <returns>False at the end of the file.</returns>
+    public bool MoveToToken()
+    {
+        do
+            Skip(Rest.Length - Rest.TrimStart(" \t\r\n"u8).Length);
+        while (Rest.IsEmpty && Fill());
+        return !Rest.IsEmpty;
+    }
+
+    /// <summary>Consumes a character if it comes next.</summary>
+    public bool TryTake(char symbol)
+    {
+        if (!MoveToToken() || Rest[0] != symbol)
+            return false;
+        _start++;
+        return true;
+    }
+
+    /// <param name="json">Valid until the next call.</param>
+    /// <param name="line">The line in which it begins.</param>
+    /// <returns>False at the end of the file.</returns>
+    /// <exception cref="HistoryFormatException">What comes next is not a complete object, or is beyond the limits.</exception>
+    public bool TryRead(out ReadOnlySpan<byte> json, out int line)
+    {
+        var hasMore = MoveToToken();
+        var length = 0;
+        while (hasMore && (length = LengthOfObject()) == 0)
+        {
+            if (!Fill())
+                throw new HistoryFormatException(Line, "the file ends within the object that begins here");
+        }
+
+        json = Rest[..length];
+        line = Line;
+        Skip(length);
+        return hasMore;
+    }
+
+    /// <returns>0 if it does not end in the buffer.</returns>
+    private int LengthOfObject()
+    {
+        if (Rest[0] != '{')
+            throw new HistoryFormatException(Line, "an event is a JSON object");
+        var reader = new Utf8JsonReader(Rest, isFinalBlock: false, new JsonReaderState(new() { MaxDepth = InputLimits.MaxDepth }));
+        try
+        {
+            while (reader.Read())
+            {
+                if (reader is { TokenType: JsonTokenType.EndObject, CurrentDepth: 0 })
+                    return (int)reader.BytesConsumed;
+            }
+
+            return 0;
+        }
+        catch (JsonException broken)
+        {
+            var reason = reader.CurrentDepth >= InputLimits.MaxDepth - 1 ? InputLimits.TooDeep : "this is not valid JSON";
+            throw new HistoryFormatException(Line + (broken.LineNumber ?? 0), reason);
+        }
+    }
+
+    private void Skip(int bytes) => (Line, _start) = (Line + Rest[..bytes].Count((byte)'\n'), _start + bytes);
+
+    /// <summary>Fills the whole buffer, so that a long object is not scanned again for each little piece of a pipe.</summary>
+    private bool Fill()
+    {
+        var rest = Rest;
+        if (rest.Length >= InputLimits.MaxEventBytes)
+            throw InputLimits.TooLong(Line);
+        if (rest.Length == _buffer.Length)
+            _buffer = new byte[_buffer.Length * 2];
+        rest.CopyTo(_buffer);
+        (_start, _end) = (0, rest.Length);
+        while (_end < _buffer.Length && Gzip.Read(stream, _buffer.AsSpan(_end), Line) is > 0 and var count)
+            _end += count;
+        return _end > rest.Length;
+    }
+}

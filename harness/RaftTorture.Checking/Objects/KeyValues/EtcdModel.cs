@@ -1,0 +1,103 @@
+using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Models;
+
+namespace RaftTorture.Checking.Objects.KeyValues;
+
+/// <param name="Revision">1, and 1 more for each request that changed a key.</param>
+/// <param name="Keys">For each key [value, revision of its last change, version, lease].</param>
+internal readonly record struct EtcdState(long Revision, ValueMap Keys);
+
+/// <summary>
+/// etcd's store with its revisions. Every request is a transaction [conditions, steps if they hold, steps otherwise], and returns
+/// [revision, "then" or "else", the result of each step].
+/// </summary>
+/// <remarks>
+/// A condition is ["revision" or "version", key, number]. A step is ["range" or "keys", start, end, limit], ["put", key, value, lease],
+/// ["delete", key] or ["revoke", lease]. Its result is the number of keys found or deleted, then [key, value, revision] of those returned.
+/// </remarks>
+internal readonly struct EtcdModel : IModel<EtcdState>
+{
+    private static readonly Value Zero = Value.Of(0), Nothing = Value.Of([Zero]);
+
+    public static string Name => "etcd";
+
+    public static bool IsPerKey => false;
+
+    public static EtcdState Initial(Value? given) =>
+        given is null or Value.Nil ? new(1, ValueMap.Empty) : throw new ArgumentException("etcd starts empty", nameof(given));
+
+    public static bool Step(EtcdState state, Call call, out EtcdState next)
+    {
+        if (call.Argument is not Value.Items { Span: [Value.Items conditions, Value.Items ifTrue, Value.Items ifFalse] })
+            throw Unreadable(call);
+        var holds = conditions.Content.All(condition => Holds(condition, state.Keys, call));
+        var (keys, results) = (state.Keys, new List<Value>());
+        foreach (var step in (holds ? ifTrue : ifFalse).Span)
+            results.Add(Apply(step, ref keys, state.Revision + 1, call));
+        var isChanged = !ReferenceEquals(keys, state.Keys);
+        next = isChanged ? new EtcdState(state.Revision + 1, keys) : state;
+
+        // An unknown request that would change nothing is taken as never sent, or the search would try it at every place.
+        return call.IsUnknown
+            ? isChanged
+            : call.Result == Value.Of([Value.Of(next.Revision), Value.Of(holds ? "then" : "else"), Value.Of(results)]);
+    }
+
+    public static bool IsReadOnly(Call call) =>
+        call.Argument is Value.Items { Span: [_, Value.Items ifTrue, Value.Items ifFalse] }
+        && ifTrue.Content.Concat(ifFalse.Content)
+            .All(step => step is Value.Items { Span: [Value.Text { Content: "range" or "keys" }, ..] });
+
+    public static long SizeOf(EtcdState state) => 200 + (16L * state.Keys.Count);
+
+    /// <summary>Whether the invocations are those that the reader of etcd's reports makes.</summary>
+    public static bool IsIn(IReadOnlyList<HistoryEvent> history) => Spellings.Invocations(history).Any()
+        && Spellings.Invocations(history)
+            .All(e => e is { F: "range" or "txn" or "leaseRevoke", Value: Value.Items { Span.Length: 3 } parts }
+            && parts.Content.All(part => part is Value.Items { Span: [] or [Value.Items, ..] }));
+
+    private static bool Holds(Value condition, ValueMap keys, Call call) => condition switch
+    {
+        Value.Items { Span: [Value.Text { Content: "revision" }, var key, var number] } => Field(keys.Get(key), 1) == number,
+        Value.Items { Span: [Value.Text { Content: "version" }, var key, var number] } => Field(keys.Get(key), 2) == number,
+        _ => throw Unreadable(call),
+    };
+
+    /// <param name="revision">That of a change.</param>
+    private static Value Apply(Value step, ref ValueMap keys, long revision, Call call)
+    {
+        switch ((step as Value.Items)?.Content)
+        {
+            case [Value.Text { Content: "range" or "keys" } kind, Value.Text start, Value.Text end, Value.Number limit]:
+                var found = keys.Pairs.Where(pair => IsBetween(pair.Key, start, end)).ToList();
+                var shown = found.Take(limit.Content > 0 ? int.CreateSaturating(limit.Content) : found.Count).Select(pair =>
+                    Value.Of([pair.Key, kind.Content == "keys" ? Value.Of("") : Field(pair.Value, 0), Field(pair.Value, 1)]));
+                return Value.Of([Value.Of(found.Count), .. shown]);
+            case [Value.Text { Content: "put" }, var key, var value, var lease]:
+                var version = ((Value.Number)Field(keys.Get(key), 2)).Content + 1;
+                keys = keys.With(key, Value.Of([value, Value.Of(revision), Value.Of(version), lease]));
+                return Nothing;
+            case [Value.Text { Content: "delete" }, var key]:
+                var deleted = keys.Get(key) is null ? 0 : 1;
+                keys = keys.Without(key);
+                return Value.Of([Value.Of(deleted)]);
+            case [Value.Text { Content: "revoke" }, var lease]:
+                keys = keys.Pairs.Where(pair => lease != Zero && Field(pair.Value, 3) == lease)
+                    .Aggregate(keys, (left, pair) => left.Without(pair.Key));
+                return Nothing;
+            default:
+                throw Unreadable(call);
+        }
+    }
+
+    /// <summary>An empty end asks for one key.</summary>
+    private static bool IsBetween(Value key, Value.Text start, Value.Text end) => end.Content == ""
+        ? key == start
+        : ValueOrder.Instance.Compare(key, start) >= 0 && ValueOrder.Instance.Compare(key, end) < 0;
+
+    /// <summary>The numbers of an absent key are 0.</summary>
+    private static Value Field(Value? entry, int index) => entry is Value.Items fields ? fields.Span[index] : Zero;
+
+    private static HistoryFormatException Unreadable(Call call) =>
+        Arguments.Unreadable(call, "the model etcd is for the operations.json of etcd's robustness tests");
+}

@@ -1,0 +1,62 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Core;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Results;
+
+namespace RaftTorture.Checking.Verdicts;
+
+/// <summary>
+/// The base of Jepsen's checkers that ask for less than linearizability. They count, key by key, and search for no order.
+/// </summary>
+/// <param name="functions">All that the object has.</param>
+internal abstract class SinglePassChecker(string name, params string[] functions) : IChecker
+{
+    private const int MaxNamed = 10;
+
+    public string Name => name;
+
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    {
+        Spellings.RequireFunctions(history, name, functions);
+        var deadline = new Deadline(limits.IsExpired);
+        try
+        {
+            Verdict[] parts = [.. KeyCalls.Of(history, deadline).Select(key => CheckKey(key, deadline))];
+            return parts switch
+            {
+                [] => new Verdict(name, Validity.Valid, "the history is empty") { WhyUntested = "no operation was invoked" },
+                [var only] => only,
+                _ => Verdict.Compose(name, parts),
+            };
+        }
+        catch (DeadlineException)
+        {
+            return KeyVerdicts.NotRead(name, history);
+        }
+    }
+
+    /// <param name="calls">Those of one key, in order of invocation. Reading them checks the time limit.</param>
+    /// <exception cref="HistoryFormatException">An operation cannot be read.</exception>
+    protected abstract Verdict Check(IReadOnlyList<Call> calls, Deadline deadline);
+
+    /// <summary>Whether the answer to a successful call depends on the state.</summary>
+    protected virtual bool ShowsState(Call call) => call.F == "read";
+
+    protected Verdict Invalid(string summary, IEnumerable<Call> evidence) =>
+        new(name, Validity.Invalid, summary) { Evidence = Call.EventsOf(evidence.Take(MaxNamed).Distinct()) };
+
+    /// <summary>Their number, and the first of them.</summary>
+    protected static string Listed(IReadOnlyCollection<Value> values) => values.Count == 0 ? "0"
+        : $"{values.Count} ({string.Join(", ", values.Take(MaxNamed).Select(ShownValue.Shown))}{(values.Count > MaxNamed ? ", ..." : "")})";
+
+    private Verdict CheckKey(KeyCalls key, Deadline deadline)
+    {
+        var verdict = Check(deadline.Watch(key.Calls), deadline);
+        return verdict with
+        {
+            Key = key.Key,
+            Summary = key.Key is null ? verdict.Summary : $"{key.Name}: {verdict.Summary}",
+            WhyUntested = verdict.Validity == Validity.Valid ? KeyVerdicts.WhyUntested(key.Calls, ShowsState) : null,
+        };
+    }
+}
