@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace RaftTorture.Benchmarks.Judge;
 
-/// <summary><c>judge</c>: what deciding costs, on generated histories and on recorded ones, beside Porcupine where that can be had.</summary>
+/// <summary><c>judge</c>: what deciding costs, on generated and recorded histories, beside another checker if one is given.</summary>
 internal static class JudgeCommand
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(25);
@@ -12,15 +12,19 @@ internal static class JudgeCommand
     public static Command Create()
     {
         var histories = new Option<string?>("--histories") { Description = "A folder of recorded histories, with an index.json in it or in folders below." };
-        var porcupine = new Option<string?>("--porcupine") { Description = "A checkout of Porcupine, which is then run on the same histories, with Go." };
-        var porcupineLimit = new Option<double>("--porcupine-limit") { Description = "Seconds that Porcupine may take for one history.", DefaultValueFactory = _ => 20 };
+        var peer = new Option<string?>("--peer") { Description = "A program of another checker, which is run on the same histories." };
+        var peerLimit = new Option<double>("--peer-limit", "--porcupine-limit")
+        {
+            Description = "Seconds that the peer may take for one history.",
+            DefaultValueFactory = _ => 20,
+        };
         var runs = new Option<int>("--runs") { Description = "How often each history is judged.", DefaultValueFactory = _ => 5 };
         var limit = new Option<double>("--limit") { Description = "Seconds that one check may take.", DefaultValueFactory = _ => 40 };
         var only = new Option<string?>("--only") { Description = "Only histories with this in their names; no targets then." };
         var onlyLimits = new Option<bool>("--only-limits") { Description = "Only whether deadlines and the memory cap hold." };
-        var command = new Command("judge", "What judging histories costs, beside Porcupine if there is a checkout.")
+        var command = new Command("judge", "What judging histories costs, beside another checker if one is given.")
         {
-            histories, porcupine, porcupineLimit, runs, limit, only, onlyLimits,
+            histories, peer, peerLimit, runs, limit, only, onlyLimits,
         };
         command.SetAction(parsed => Cores.OnOneAsync(async () =>
         {
@@ -31,7 +35,7 @@ internal static class JudgeCommand
             var judging = new Judging(Math.Max(1, parsed.GetValue(runs)), TimeSpan.FromSeconds(parsed.GetValue(limit)), maxBytes: 6L << 30);
             judging.WarmUp(WarmUp, cases.Where(one => one.Shape is null));
             using var work = new WorkDirectory(null);
-            var rival = parsed.GetValue(porcupine) is { } checkout ? await PorcupineDriver.BuildAsync(checkout, work, parsed.GetValue(porcupineLimit)) : null;
+            var rival = parsed.GetValue(peer) is { } program ? new PeerProgram(program, work, parsed.GetValue(peerLimit)) : null;
             return Report(await JudgeAsync(cases, judging, rival), parsed.GetValue(only) is null);
         }));
         return command;
@@ -42,13 +46,13 @@ internal static class JudgeCommand
             .SelectMany(cases => cases)
             .Where(one => only is null || one.Name.Contains(only, StringComparison.Ordinal))];
 
-    private static async Task<List<Judgement>> JudgeAsync(JudgedCase[] cases, Judging judging, PorcupineDriver? rival)
+    private static async Task<List<Judgement>> JudgeAsync(JudgedCase[] cases, Judging judging, PeerProgram? rival)
     {
         var judgements = new List<Judgement>();
         foreach (var one in cases)
         {
             var judgement = judging.Of(one);
-            judgements.Add(rival is null ? judgement : judgement with { Porcupine = await rival.RunAsync(one) });
+            judgements.Add(rival is null ? judgement : judgement with { Peer = await rival.RunAsync(one) });
         }
 
         return judgements;

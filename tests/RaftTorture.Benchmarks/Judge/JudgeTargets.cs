@@ -2,7 +2,7 @@ using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Benchmarks.Judge;
 
-/// <summary>What is wanted of the judge, and whether it was had. A target whose cases were not measured, or not beside Porcupine, is left out.</summary>
+/// <summary>The targets of the checker, and whether they were met. Those whose cases were not measured are left out.</summary>
 internal sealed class JudgeTargets(IReadOnlyList<Judgement> all)
 {
     private const double CountedMs = 1;
@@ -13,7 +13,7 @@ internal sealed class JudgeTargets(IReadOnlyList<Judgement> all)
         new("right wherever the verdict is known", $"{all.Count(one => one.IsWrong)} wrong of {all.Count(one => one.Case.IsLinearizable is not null)}", !all.Any(one => one.IsWrong)),
         .. Recorded(),
         .. KeyValue(),
-        .. BesidePorcupine(),
+        .. BesidePeer(),
         .. Alone(),
         .. Cores(),
     ];
@@ -23,14 +23,16 @@ internal sealed class JudgeTargets(IReadOnlyList<Judgement> all)
         Judgement[] known = [.. all.Where(one => one.Case.Group == CaseGroup.Recorded && one.Ratio is not null)];
         if (known is [])
             yield break;
-        yield return Goal.AtLeast($"T1: sum of Porcupine over {known.Length} recorded files", 30, known.Sum(one => one.Porcupine!.Ms) / known.Sum(one => one.Ms), "times ours");
+        yield return Goal.AtLeast(
+            $"T1: the peer's sum over {known.Length} files", 30, known.Sum(one => one.Peer!.Ms) / known.Sum(one => one.Ms), "times ours");
         yield return Goal.AtLeast("T1: geometric mean over the files", 6, Math.Exp(known.Average(one => Math.Log(one.Ratio!.Value))), "times");
-        yield return Goal.AtMost("T2: slower by", 0.2, known.Max(one => one.Ms - one.Porcupine!.Ms), "ms in any file");
-        Judgement[] counted = [.. known.Where(one => one.Porcupine!.Ms > CountedMs)];
+        yield return Goal.AtMost("T2: slower by", 0.2, known.Max(one => one.Ms - one.Peer!.Ms), "ms in any file");
+        Judgement[] counted = [.. known.Where(one => one.Peer!.Ms > CountedMs)];
         if (counted is [])
             yield break;
         yield return Goal.AtLeast($"T2: the least of {counted.Length} files of more than {CountedMs} ms", 5, counted.Min(one => one.Ratio!.Value), "times");
-        yield return Goal.AtLeast("nothing over 1 ms slower than 1.2 times Porcupine: the least ratio", 1 / 1.2, counted.Min(one => one.Ratio!.Value), "times");
+        yield return Goal.AtLeast(
+            "nothing over 1 ms slower than 1.2 times the peer: the least ratio", 1 / 1.2, counted.Min(one => one.Ratio!.Value), "times");
     }
 
     private IEnumerable<Goal> KeyValue()
@@ -40,14 +42,14 @@ internal sealed class JudgeTargets(IReadOnlyList<Judgement> all)
             yield return Goal.AtLeast($"T3: kv c50, the least of {known.Length}", 50, known.Min(one => one.Ratio!.Value), "times");
     }
 
-    private IEnumerable<Goal> BesidePorcupine()
+    private IEnumerable<Goal> BesidePeer()
     {
         foreach (var one in Of(JudgeCases.Long))
         {
             if (one.Ratio is not { } ratio)
                 continue;
             yield return Goal.AtLeast($"T4: {one.Case.Name}", 50, ratio, "times");
-            if (one is { Porcupine.Mb: { } mb, Bytes: { } bytes })
+            if (one is { Peer.Mb: { } mb, Bytes: { } bytes })
                 yield return Goal.AtLeast($"T4: {one.Case.Name}, memory", 60, mb * 1e6 / Math.Max(1, bytes), "times less");
         }
 

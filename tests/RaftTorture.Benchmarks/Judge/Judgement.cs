@@ -12,15 +12,15 @@ internal sealed record Judgement(JudgedCase Case, int Operations, double Ms, lon
 {
     public bool IsWrong => Validity != Validity.Unknown && Case.IsLinearizable is { } known && known != (Validity == Validity.Valid);
 
-    /// <summary>What Porcupine takes for it, on this machine if it was asked, else as it is recorded.</summary>
-    public PorcupineResult? Porcupine { get; init; }
+    /// <summary>What the peer takes for it on this machine; without a peer, the recorded time of Porcupine.</summary>
+    public PeerResult? Peer { get; init; }
 
-    public double? Ratio => Porcupine?.Ms / Ms;
+    public double? Ratio => Peer?.Ms / Ms;
 }
 
-/// <summary>What is known of Porcupine on a case.</summary>
+/// <summary>What is known of another checker on a case.</summary>
 /// <param name="IsAtLeast">It did not decide within its limit: it takes at least so long.</param>
-internal sealed record PorcupineResult(double Ms, double? Mb, bool IsAtLeast);
+internal sealed record PeerResult(double Ms, double? Mb, bool IsAtLeast);
 
 /// <summary>Measures one case after the other.</summary>
 /// <param name="runs">So often is each measured.</param>
@@ -66,7 +66,7 @@ internal sealed class Judging(int runs, TimeSpan limit, long maxBytes)
         var ms = firstMs > LongMs ? firstMs : new Spread(Enumerable.Range(0, runs).Select(_ => PerRun(checker, history, LeastMs))).Median;
         return new Judgement(judged, history.Count(e => e.Type == EventType.Invoke), ms, bytes, verdict.Validity, CoreSizes(verdict))
         {
-            Porcupine = judged.PorcupineMs is { } recorded ? new PorcupineResult(recorded, null, IsAtLeast: false) : null,
+            Peer = judged.PorcupineMs is { } recorded ? new PeerResult(recorded, null, IsAtLeast: false) : null,
         };
     }
 
