@@ -64,7 +64,7 @@ internal static class NetnsProcess
         try
         {
             var directory = RunDirectory.Open(path);
-            var plan = PlanYaml.Parse(TextFile.Read(directory.Plan), directory.Plan);
+            var plan = PlanYaml.Parse(YamlFile.Read(directory.Plan), directory.Plan);
             await Torture.PlayAsync(plan, Make(Type.GetType(type, throwOnError: true)!, function), () => directory, interrupt.Token);
             return 0;
         }

@@ -151,10 +151,54 @@ public sealed class PlanYamlTests
     [TestCase("")]
     [TestCase("null")]
     [TestCase("~")]
+    [TestCase("\u00A0a:\u00A0b\u00A0")]
     [TestCase(" a: b  #c, [d] {e} 'f' \"g\"\t\\n\nh\r\n ")]
     [TestCase("--long=aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb  ccccccccccccccccccccccccccccccccccccccccc ddddd")]
     public void Any_text_survives_the_file(string argument) =>
         Assert.That(PlanYaml.Parse(PlanYaml.Write(new Plan { Seed = 1, NodeArguments = [argument], Name = $"x{argument}" })), Has.Property("Name").EqualTo($"x{argument}").And.Property("NodeArguments").EqualTo(new[] { argument }));
+
+    [TestCase("True", ExpectedResult = true)]
+    [TestCase("TRUE", ExpectedResult = true)]
+    [TestCase("False", ExpectedResult = false)]
+    [TestCase("FALSE", ExpectedResult = false)]
+    public bool Booleans_have_the_spellings_of_yaml(string text) => PlanYaml.Parse($"seed: 1\nstop-at-violation: {text}").StopAtViolation;
+
+    [Test]
+    public void Aliases_and_harmless_tabs_and_spaces_are_read()
+    {
+        var plan = PlanYaml.Parse("seed:\t7\t# a\u00A0comment\nname: a\u00A0b\nnodes: &all [a, b]\nnode-arguments: *all");
+
+        Assert.That((plan.Seed, plan.Name), Is.EqualTo((7, "a\u00A0b")));
+        Assert.That(plan.NodeArguments, Is.EqualTo(new[] { "a", "b" }));
+    }
+
+    private static TestCaseData[] PastLimits =>
+    [
+        new($"a: {new string('[', 100_000)}", "limit of 64") { TestName = "Deep_brackets_are_refused" },
+        new($"a:\n{string.Concat(Enumerable.Repeat("- ", 100_000))}x", "limit of 64") { TestName = "Deep_dashes_are_refused" },
+        new(Aliases(100, 1), "limit of 64") { TestName = "Deep_aliases_are_refused" },
+        new($"{Aliases(12, 9)}? *a12\n: 1", "limit of 1,000,000") { TestName = "An_alias_that_grows_exponentially_is_refused" },
+    ];
+
+    [TestCaseSource(nameof(PastLimits))]
+    public void A_limit_is_named(string yaml, string limit) =>
+        Assert.That(() => PlanYaml.Parse(yaml), Throws.TypeOf<PlanException>().With.Message.Contains(limit));
+
+    [Test]
+    public void A_file_past_the_limit_of_size_is_refused()
+    {
+        var path = Path.GetTempFileName();
+        File.WriteAllText(path, new string('\n', (4 << 20) + 1));
+
+        var refusal = Assert.Throws<PlanException>(() => YamlFile.Read(path));
+        File.Delete(path);
+
+        Assert.That(refusal.Message, Does.EndWith("is larger than the limit of 4 MiB"));
+    }
+
+    /// <summary>Lists of which each has the one before several times.</summary>
+    private static string Aliases(int levels, int copies) => "a0: &a0 x\n" + string.Concat(
+        Enumerable.Range(1, levels).Select(n => $"a{n}: &a{n} [{string.Join(", ", Enumerable.Repeat($"*a{n - 1}", copies))}]\n"));
 
     [Test]
     public void A_field_that_resembles_none_is_answered_with_all_of_them() =>
@@ -165,7 +209,21 @@ public sealed class PlanYamlTests
     [TestCase("seed: [1", "plan, line 1: ")]
     [TestCase("seed: 1\n---\nseed: 2", "plan, line 3: a second document begins here")]
     [TestCase("seed: 1\nseed: 2", "plan, line 2: ")]
-    [TestCase("name:\u00A0a\nseed: 12", "plan, line 2: ")]
+    [TestCase("name:\u00A0a\nseed: 12", "plan, line 1: there is a no-break space (U+00A0)")]
+    [TestCase("seed: 1\nname:\u00A0a", "plan, line 2: there is a no-break space")]
+    [TestCase("seed: 1\nnodes: [a,\u00A0b]", "plan, line 2: there is a no-break space")]
+    [TestCase("seed: 1\nnodes:\n\u00A0\u00A0- a\n", "plan, line 3: there is a no-break space")]
+    [TestCase("seed: 1\nnodes:\n  -\u00A0a\n", "plan, line 3: there is a no-break space")]
+    [TestCase("# a\u00A0b\nseed: 1\u202F# why", "plan, line 2: there is an unusual space (U+202F)")]
+    [TestCase("seed: 1\nname: a\nnodes:\n\t- a\n", "plan, line 4: this line is indented with a tab")]
+    [TestCase("seed: 1\r\nname: a\r\n\r\n\tworld: local\r\n", "plan, line 4: this line is indented with a tab")]
+    [TestCase("seed: 1\nname: \"a\nworld: local\n", "plan, line 2: a quote is not closed")]
+    [TestCase("seed: 1\nname: \"C:\\data\"\n", "plan, line 2: in double quotes a backslash")]
+    [TestCase("seed: 1\nname: \"\\U99999999\"\n", "plan, line 2: in double quotes a backslash")]
+    [TestCase("seed: 1\nname: @home\n", "plan, line 2: a text that begins with a sign")]
+    [TestCase("seed: 1\nname: a: b\nworld: local\n", "plan, line 2: this is not valid YAML")]
+    [TestCase("seed: 1\nnodes: &all [a, *all]", "plan, line 2: the alias *all needs a complete &all before it")]
+    [TestCase("seed: 1\n? [a]\n: 1", "plan, line 2: the name of a field must be a text")]
     public void A_text_that_is_no_yaml_is_refused_in_one_line_that_says_where(string yaml, string message)
     {
         var refusal = Assert.Throws<PlanException>(() => PlanYaml.Parse(yaml));

@@ -70,7 +70,7 @@ internal sealed class SimulatedRunArgument
             throw new PlanException($"{path} is a folder: only simulated runs can be played again exactly, so give a seed or a plan file of one");
         try
         {
-            return TextFile.Read(path);
+            return YamlFile.Read(path);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

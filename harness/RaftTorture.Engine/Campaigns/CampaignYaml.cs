@@ -21,7 +21,7 @@ public static class CampaignYaml
     {
         try
         {
-            return TextFile.Read(path);
+            return YamlFile.Read(path);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -100,7 +100,7 @@ public sealed class RunDirectory
             notice?.Invoke($"{directory.History} ends in half a line, which was left out: the harness was killed while it wrote");
         var resultsFile = directory.LoadResults(notice);
         return new RunRecord(
-            PlanYaml.Parse(TextFile.Read(directory.Plan), directory.Plan),
+            PlanYaml.Parse(YamlFile.Read(directory.Plan), directory.Plan),
             [.. history.Events],
             [.. JsonLines.Read<Receipt>(directory.Faults, notice)],
             [.. JsonLines.Read<LeaderSeen>(directory.Leaders, notice)],

@@ -25,9 +25,17 @@ public class ScalarTexts
     public virtual object Parse(Type type, string text) => type switch
     {
         _ when type == typeof(string) => text,
-        _ when type == typeof(bool) => text is "true" or "false" ? text == "true" : throw new FormatException($"must be true or false, not {text}"),
+        _ when type == typeof(bool) => ParseBoolean(text) ?? throw new FormatException($"must be true or false, not {text}"),
         { IsEnum: true } => ChoiceOf(type, text),
         _ => NumberOf(type, text),
+    };
+
+    /// <summary>The spellings of YAML 1.2; null for any other text.</summary>
+    public static bool? ParseBoolean(string text) => text switch
+    {
+        "true" or "True" or "TRUE" => true,
+        "false" or "False" or "FALSE" => false,
+        _ => null,
     };
 
     /// <summary>Also YAML's <c>1_000</c> and <c>0x3E8</c>. A comma is an error: <c>1,5</c> could be read as 15.</summary>

@@ -14,16 +14,25 @@ public static class TextFile
     /// <returns>The path itself, or that of the same file with <c>.gz</c> if only that one exists.</returns>
     public static string Find(string path) => !File.Exists(path) && File.Exists($"{path}.gz") ? $"{path}.gz" : path;
 
-    /// <exception cref="PlanException">The file is not text: file, line and reason.</exception>
+    /// <param name="path">The path of the file.</param>
+    /// <param name="maxMebibytes">The limit of its size after unpacking; null for none.</param>
+    /// <exception cref="PlanException">The file is not text, or is too large: file, line and reason.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">The same, because of missing rights.</exception>
-    public static string Read(string path)
+    public static string Read(string path, int? maxMebibytes = null)
     {
         using var file = File.OpenRead(path);
         using var bytes = new MemoryStream();
         try
         {
-            TextDecoder.Open(file, out _).CopyTo(bytes);
+            var (text, buffer) = (TextDecoder.Open(file, out _), new byte[1 << 16]);
+            while (text.Read(buffer) is > 0 and var count)
+            {
+                bytes.Write(buffer, 0, count);
+                if (bytes.Length > (long?)maxMebibytes << 20)
+                    throw new PlanException($"{path} is larger than the limit of {maxMebibytes} MiB");
+            }
+
             return Strict.GetString(bytes.GetBuffer(), 0, (int)bytes.Length);
         }
         catch (DecoderFallbackException damage)

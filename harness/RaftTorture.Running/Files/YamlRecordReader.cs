@@ -25,9 +25,14 @@ public sealed class YamlRecordReader(string file, ScalarTexts? texts = null)
 
     private object Read(YamlNode node, Func<Dictionary<string, (YamlNode Key, YamlNode Value)>, object> take, Type record)
     {
-        var fields = Demand<YamlMappingNode>(node, "must have a name and a value on each line").ToDictionary(
-            field => (field.Key as YamlScalarNode)?.Value ?? field.Key.ToString(),
-            field => (field.Key, field.Value));
+        var fields = new Dictionary<string, (YamlNode Key, YamlNode Value)>();
+        foreach (var (key, value) in Demand<YamlMappingNode>(node, "must have a name and a value on each line"))
+        {
+            var name = Demand<YamlScalarNode>(key, "the name of a field must be a text, not a list or a mapping").Value!;
+            if (!fields.TryAdd(name, (key, value)))
+                throw Refusal(key, $"{name} is given twice: keep one of them");
+        }
+
         var made = take(fields);
         return fields.Count == 0 ? made : throw Refusal(fields.First().Value.Key, WhyUnknown(fields.First().Key, record));
     }

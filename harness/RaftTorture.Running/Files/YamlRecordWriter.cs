@@ -43,13 +43,16 @@ public sealed class YamlRecordWriter(ScalarTexts? texts = null)
     private YamlNode NodeOf(object value)
     {
         if (_texts.Has(value.GetType()))
-            return new YamlScalarNode(_texts.Write(value)) { Style = value is "" or "~" or "null" ? ScalarStyle.SingleQuoted : ScalarStyle.Any };
+            return new YamlScalarNode(_texts.Write(value)) { Style = NeedsQuotes(value) ? ScalarStyle.SingleQuoted : ScalarStyle.Any };
         if (value is IEnumerable list)
             return ListOf([.. list.Cast<object>().Select(NodeOf)]);
         var record = Write(value);
         record.Style = MappingStyle.Flow;
         return record;
     }
+
+    private static bool NeedsQuotes(object value) =>
+        value is string text && (text is "" or "~" or "null" || YamlValidation.HasOddSpace(text));
 
     /// <summary>Lists of words are on one line; lists of records have a line for each.</summary>
     private static YamlSequenceNode ListOf(YamlNode[] items) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using RaftTorture.Running.Files;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
@@ -43,8 +44,12 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
 {
     public bool Fits(HttpOutcome.Answered answer) =>
         (Statuses.IsEmpty || Statuses.Contains(answer.Status))
-        && (Json is null || (Json.In(answer.Body) is { } found && (Is is null ? found is not "false" : found == Is)))
+        && (Json is null || (Json.In(answer.Body) is { } found && (Is is null ? found is not "false" : IsExpected(found))))
         && (Matches is null || Matches.IsMatch(answer.Body));
+
+    /// <summary>JSON has one spelling of true and of false, and YAML has three.</summary>
+    private bool IsExpected(string found) =>
+        found == Is || (found is "true" or "false" && ScalarTexts.ParseBoolean(Is!) == (found == "true"));
 }
 
 /// <summary>The meaning of an HTTP answer for an operation.</summary>

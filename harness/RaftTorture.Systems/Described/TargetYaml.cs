@@ -34,7 +34,7 @@ internal static class TargetYaml
         try
         {
             var (file, versions) = SystemName.Parse(path);
-            return VersionPlaceholder.Fill(TextFile.Read(file), file, versions.FirstOrDefault());
+            return VersionPlaceholder.Fill(YamlFile.Read(file), file, versions.FirstOrDefault());
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -64,7 +64,7 @@ internal static class TargetYaml
             Image = fields.Text("image"),
             Files = fields.Texts("files"),
             StartsInOrder = fields.Choice("start", "together", "in-order") == "in-order",
-            IsDurable = fields.Choice("durable", "true", "false") != "false",
+            IsDurable = fields.Boolean("durable") ?? true,
             Ready = new ReadyForm(ports[TargetFile.ClientPort], null, ReadyForm.UsualPatience),
         };
         var words = new TemplateParser(fields, target);
@@ -142,7 +142,7 @@ internal static class TargetYaml
         var bounds = fields.Fields("resources")?.Only([.. Resource.All.Select(resource => resource.Key)]);
         return new NodeChecks
         {
-            DefaultPatterns = patterns?.Choice("defaults", "true", "false") != "false",
+            DefaultPatterns = patterns?.Boolean("defaults") ?? true,
             Fail = PatternsOf(patterns, "fail"),
             Ignore = PatternsOf(patterns, "ignore"),
             Bounds = (bounds?.Names ?? []).ToImmutableSortedDictionary(name => name, name => bounds!.Number(name)!.Value),

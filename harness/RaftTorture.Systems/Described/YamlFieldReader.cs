@@ -46,6 +46,10 @@ internal sealed class YamlFieldReader(string file, string what, YamlNode node)
     public string? Choice(string name, params string[] choices) =>
         Text(name) is not { } text || choices.Contains(text) ? Text(name) : throw Refusal(name, $"must be one of {string.Join(", ", choices)}, not {text}");
 
+    /// <exception cref="PlanException">The value is neither true nor false.</exception>
+    public bool? Boolean(string name) =>
+        Text(name) is { } text ? ScalarTexts.ParseBoolean(text) ?? throw Refusal(name, $"must be one of true, false, not {text}") : null;
+
     /// <exception cref="PlanException">The value is not a whole number.</exception>
     public int? Number(string name) => Text(name) is not { } text ? null
         : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number

@@ -26,6 +26,16 @@ public sealed class TargetYamlTests
     public void The_skeleton_can_be_read() =>
         Assert.That(TargetYaml.Parse(TargetSkeleton.Text, "my-raft.yaml").Operations.Keys, Is.EqualTo(new[] { Functions.Read, Functions.Write }));
 
+    [TestCase("False", ExpectedResult = false)]
+    [TestCase("TRUE", ExpectedResult = true)]
+    public bool Booleans_have_the_spellings_of_yaml(string text) => TargetYaml.Parse($"{Small}\ndurable: {text}", "small.yaml").IsDurable;
+
+    [TestCase("true", ExpectedResult = true)]
+    [TestCase("false", ExpectedResult = false)]
+    public bool A_boolean_of_yaml_matches_that_of_json(string json) =>
+        TargetYaml.Parse($"{Small}\nleader: {{path: /leader, when: {{json: /leads, is: True}}}}", "small.yaml").Leader!
+            .IsLeader(new HttpOutcome.Answered(200, $$"""{"leads": {{json}}}""", null, null), new Dictionary<string, string>());
+
     /// <summary>People write these files; each field that the skeleton explains stands here, and each word that <c>then</c> may have.</summary>
     [Test]
     public void A_file_for_the_first_version_still_means_the_same()
