@@ -85,6 +85,7 @@ internal sealed class Runner : IDisposable
             liveness,
             runner._replicas?.Verdict is { } replicas && (liveness is not null || replicas.Validity == Validity.Invalid) ? replicas : null,
             watch?.Violation,
+            cluster.SummarizeNetwork(recorder.Snapshot().Count(e => e.Type == EventType.Invoke)),
         ];
         await recorder.DisposeAsync(); // The verdict must not rest on a history that is not on the disk.
         journal.Directory.WriteLogs(runner._logs);
@@ -151,6 +152,8 @@ internal sealed class Runner : IDisposable
 
     private Verdict Liveness()
     {
+        if (_plan.RateHz == 0)
+            return new Verdict(LivenessVerdict.Name, Validity.Unknown, "not tested, because the rate is 0");
         var verdict = LivenessVerdict.Of(
             _plan.LivenessSeconds, _nemesis.View.InForce.IsEmpty, _catchUpCheck.Behind, _clientsServedCheck.Unserved, _finalReads.UnreadKeys(), _cluster.UnexpectedExits);
         if (_clientsServedCheck.Unserved.Count > 0)
@@ -206,7 +209,7 @@ internal sealed class Runner : IDisposable
 
         _journal.Enter(Phase.Heal);
         await _nemesis.HealAllAsync();
-        if (!cut.IsCancellationRequested)
+        if (!cut.IsCancellationRequested && _plan.RateHz > 0)
         {
             _journal.Enter(Phase.Liveness);
             await CheckLivenessAsync(cut);
@@ -216,7 +219,10 @@ internal sealed class Runner : IDisposable
     private async Task CheckLivenessAsync(CancellationToken cut)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cut);
-        limit.CancelAfter(_livenessLimit);
+
+        // At a low rate it takes a while until a client of every node was asked, for which the cluster is not to blame.
+        var turnSeconds = Math.Min(2 * _plan.Nodes.Length / _plan.RateHz, TimeSpan.SecondsPerDay);
+        limit.CancelAfter(_livenessLimit + TimeSpan.FromSeconds(turnSeconds));
         var caughtUp = _catchUpCheck.WaitAsync(limit.Token);
         var served = _clientsServedCheck.WaitAsync(_clock.NowNs, _cluster.DamagedNodes);
         await served.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -69,6 +69,7 @@ public sealed partial class CommandLinesTests
     [TestCase("--world=local --nemesis=kill --system=redis --system-option", "writes=fast", "writes=wait")]
     [TestCase("--world=local --nemesis=kill --system=zookeeper --system-option", "reads=sync", "reads=local")]
     [TestCase("--bin=my-raft --latency-dist", "constant", "uniform", "exponential")]
+    [TestCase("--bin=my-raft --topology", "grid", "line", "total", "tree", "tree2", "tree3", "tree4")]
     public async Task A_name_that_run_takes_is_still_accepted(string flags, params string[] names)
     {
         foreach (var name in names)

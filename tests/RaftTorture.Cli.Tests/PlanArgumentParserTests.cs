@@ -1,3 +1,4 @@
+using System.CommandLine;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Cli.Help;
 using RaftTorture.Reporting.Summaries;
@@ -44,6 +45,26 @@ public class PlanArgumentParserTests
     [TestCase("--bin sh --availability 0.5", "partition pause")]
     public void Without_flags_only_those_faults_are_drawn_that_the_plan_allows(string line, string nemesis) =>
         Assert.That(string.Join(' ', Read(line.Split(' ')).Nemesis), Is.EqualTo(nemesis));
+
+    [TestCase("test --bin sh", "", 5, 10, 0, 1000, 200)]
+    [TestCase("test --bin sh -w kafka \u2013-nemesis partition --time-limit 12", "partition", 5, 3, 0, 5000, 16)]
+    [TestCase("test --bin sh -w kafka -r 9 --nemesis-interval 4 --timeout 7 --max-writes-per-key 8", "", 9, 4, 0, 7, 8)]
+    [TestCase("run --bin sh", "partition pause", 200, 5, 2, 3000, 200)]
+    [TestCase("test", "paced", 200, 5, 2, 3000, 200)]
+    public void Only_test_with_a_program_has_maelstroms_defaults(
+        string line, string nemesis, double rate, double interval, double quiet, int timeoutMs, int perKey)
+    {
+        var flags = new PlanArgumentParser();
+        var command = new DocumentedCommand("run", "") { Aliases = { "test" } };
+        flags.AddTo(command);
+
+        var plan = flags.Read(new RootCommand { command }.Parse(line), () => Drawn);
+
+        Assert.That(string.Join(' ', plan.Nemesis), Is.EqualTo(nemesis));
+        Assert.That((plan.RateHz, plan.NemesisIntervalSeconds, plan.QuietSeconds), Is.EqualTo((rate, interval, quiet)));
+        Assert.That((plan.OperationTimeoutMs, plan.OperationsPerKey), Is.EqualTo((timeoutMs, perKey)));
+        Assert.That(PlanYaml.Write(Read([.. RepeatCommand.Arguments(plan)])), Is.EqualTo(PlanYaml.Write(plan)));
+    }
 
     [Test]
     public void A_flag_overrules_a_plan_file_and_the_rest_stays()
@@ -98,6 +119,7 @@ public class PlanArgumentParserTests
         new() { Seed = 4, PartitionTargets = ["primary", "bridge"], NodeTargets = ["one"], NodeArguments = ["--heartbeat-ms", "20"], SnapshotThreshold = 0 },
         new() { Seed = 5, World = "docker", ClockFaults = ["drift"], ClockMethod = "faketime", PowerTails = ["torn"], DiskFaults = ["full", "hung"], Corruptions = ["wipe"], PacketBehaviors = ["loss"] },
         new() { Seed = 8, World = "maelstrom", System = "./raft.py", Name = "raft-register", Nemesis = ["pause"], LatencyMs = 2.5, LatencyDist = "uniform", Logged = ["net-recv"], NodeArguments = ["--slow"] },
+        new() { Seed = 7, World = "maelstrom", System = "sh", Workload = "broadcast", Topology = "line", ReadsPerElement = 9 },
         new() { Seed = 9, World = "local", System = "etcd", Name = "etcd-register" },
         new() { Seed = 10, World = "netns", System = "etcd", Name = "etcd-register" },
         new() { Seed = 6, NemesisStablePeriodSeconds = 12.5, Triggers = ["kill primary when leader-elected", "pause when follower-behind 9 after 3ms"] },

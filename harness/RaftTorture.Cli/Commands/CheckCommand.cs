@@ -31,7 +31,7 @@ public sealed class CheckCommand
     private readonly Option<string?> _workload = new("--workload", "-w")
     {
         HelpName = "NAME",
-        Description = $"Instead of a model, the workload that made the history: {string.Join(", ", WorkloadCatalog.Names)}.",
+        Description = $"Instead of a model, the workload that made the history: {string.Join(", ", WorkloadCatalog.AllNames)}.",
     };
 
     private readonly Option<string?> _consistency = new("--consistency", "--consistency-models", "-c")

@@ -5,12 +5,17 @@ using RaftTorture.Cli.Help;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Scenarios.Workloads.Maelstrom;
 
 namespace RaftTorture.Cli.Commands;
 
 /// <summary>Makes a plan from the command line of <c>run</c>. An option overrides the plan file.</summary>
 internal sealed class PlanArgumentParser
 {
+    /// <summary>Maelstrom's name for <c>run</c>. With <c>--bin</c> and without a plan file, it has Maelstrom's defaults.</summary>
+    public const string MaelstromCommand = "test";
+
     /// <summary>Neither an option nor the plan file gives the concurrency.</summary>
     private const int AsManyAsNodes = int.MinValue;
 
@@ -40,6 +45,9 @@ internal sealed class PlanArgumentParser
         command.Add("Run", _seed, _file, _name);
         foreach (var option in _options)
             command.Add(option.Heading, option.Option);
+
+        // The command line of challenge 6c of Gossip Glomers is published with an en dash.
+        _options.Single(each => each.Option.Name == "--nemesis").Option.Aliases.Add("\u2013-nemesis");
         command.Add(_arguments);
         command.Validators.Add(result =>
         {
@@ -64,6 +72,8 @@ internal sealed class PlanArgumentParser
                 World = parsed.GetResult("--world") is null && plan.World == WorldCatalog.Local ? Plan.UsualWorld(plan.System) : plan.World,
                 Name = parsed.GetResult(_name) is null ? Plan.UsualName(plan.System, plan.Workload) : plan.Name,
             };
+            if (parsed.CommandResult.IdentifierToken.Value == MaelstromCommand && plan.World == WorldCatalog.Maelstrom)
+                plan = WithMaelstromDefaults(plan, parsed);
         }
 
         var afterDashes = AfterDashes(parsed, plan.World);
@@ -75,6 +85,31 @@ internal sealed class PlanArgumentParser
             NodeArguments = [.. plan.NodeArguments, .. afterDashes],
             Concurrency = plan.Concurrency == AsManyAsNodes ? PacedRun.DefaultConcurrency(plan) : plan.Concurrency,
         };
+    }
+
+    /// <summary>Sets the fields that no option gives as Maelstrom does (its <c>core.clj</c>, <c>client.clj</c> and workloads).</summary>
+    private static Plan WithMaelstromDefaults(Plan plan, ParseResult parsed)
+    {
+        var hasShortKeys = plan.Workload is TransactionWorkload.Append or TransactionWorkload.Register or KafkaWorkload.Name;
+        var hasSet = plan.Workload is SetWorkloads.Broadcast or SetWorkloads.GrowOnly;
+        var timeoutMs = plan.Workload == RegisterWorkload.Name ? (int)Math.Max(1000, 10 * plan.LatencyMs) : 5000;
+
+        // Maelstrom's first fault comes at once, ours within twice the interval. That must be early enough to test something.
+        var intervalSeconds = Math.Clamp(plan.TimeLimitSeconds / 4, 0.1, 10);
+        return plan with
+        {
+            Nemesis = GivenOr("--nemesis", plan.Nemesis, []),
+            NemesisIntervalSeconds = GivenOr("--nemesis-interval", plan.NemesisIntervalSeconds, intervalSeconds),
+            RateHz = GivenOr("--rate", plan.RateHz, 5),
+            QuietSeconds = GivenOr("--initial-quiet-period", plan.QuietSeconds, 0),
+            OperationTimeoutMs = GivenOr("--timeout", plan.OperationTimeoutMs, timeoutMs),
+            OperationsPerKey = GivenOr("--ops-per-key", plan.OperationsPerKey, hasShortKeys ? 16 : plan.OperationsPerKey),
+
+            // Maelstrom's figures of messages per operation rest on an even mix of reads and additions.
+            ReadsPerElement = plan.ReadsPerElement ?? (hasSet ? 1000 : null),
+        };
+
+        T GivenOr<T>(string flag, T given, T otherwise) => parsed.GetResult(flag) is null ? otherwise : given;
     }
 
     private Plan Applied(ParseResult parsed, Plan start)

@@ -8,6 +8,7 @@ using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Scenarios.Workloads.Maelstrom;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Commands;
@@ -22,14 +23,6 @@ public sealed record PlanOption(string Heading, Option Option, Func<ParseResult,
 internal static class PlanOptions
 {
     private static readonly Plan Usual = new() { Seed = 0 };
-
-    /// <summary>Workloads that Maelstrom calls otherwise.</summary>
-    private static readonly ImmutableSortedDictionary<string, string> NamesInMaelstrom = ImmutableSortedDictionary.CreateRange<string, string>(
-    [
-        new("lin-kv", RegisterWorkload.Name),
-        new("txn-list-append", TransactionWorkload.Append),
-        new("txn-rw-register", TransactionWorkload.Register),
-    ]);
 
     /// <summary>In the order in which they are applied: nodes before concurrency, which may be a multiple of their number.</summary>
     public static ImmutableArray<PlanOption> Create() => [.. Cluster(), .. Clients(), .. Faults(), .. FaultDetails(), .. Phases(), .. Checks(), .. Maelstrom()];
@@ -63,7 +56,7 @@ internal static class PlanOptions
         yield return Of<string[]>(heading, ["--node", "-n"], "NAME", "The name of one node. Repeatable.", (plan, names) => plan with { Nodes = [.. names] });
         yield return Of<double>(
             heading, ["--latency"], "MS",
-            "Milliseconds that a message between two nodes takes; with --bin every message, on average. Not in the local world. Default: 0.",
+            "Milliseconds that a message between two nodes takes; with --bin on average. Not in the local world. Default: 0.",
             (plan, latencyMs) => plan with { LatencyMs = latencyMs });
         yield return Of<string>(
             heading, ["--latency-dist"], "NAME",
@@ -88,8 +81,9 @@ internal static class PlanOptions
         const string heading = "Clients";
         yield return Of<string>(
             heading, ["--workload", "-w"], "NAME",
-            $"What the clients do: {string.Join(", ", WorkloadCatalog.Names)}. Default: {Usual.Workload}. With --bin: {string.Join(", ", NamesInMaelstrom.Keys)}, {string.Join(", ", WorkloadCatalog.MaelstromNames)}.",
-            (plan, workload) => plan with { Workload = NamesInMaelstrom.GetValueOrDefault(workload, workload) });
+            $"What the clients do: {string.Join(", ", WorkloadCatalog.Names)}. Default: {Usual.Workload}. "
+            + $"With --bin: {string.Join(", ", WorkloadCatalog.AllNames.Except(WorkloadCatalog.Names))}.",
+            (plan, workload) => plan with { Workload = WorkloadCatalog.Aliases.GetValueOrDefault(workload, workload) });
         yield return Of<string>(
             heading, ["--consistency", "--consistency-models"], "LEVEL",
             $"What the system promises for transactions: {string.Join(", ", ConsistencyLevel.Names)}. Default: {Usual.Consistency}.",
@@ -213,6 +207,15 @@ internal static class PlanOptions
     private static IEnumerable<PlanOption> Maelstrom()
     {
         const string heading = "Only with --bin";
+        yield return Of<string>(
+            heading, ["--topology"], "NAME",
+            $"The neighbours that broadcast suggests to nodes: {string.Join(", ", Topology.Names)}. Default: {Topology.Grid}.",
+            (plan, topology) => plan with { Topology = topology });
+        yield return Of<int>(
+            heading, ["--reads-per-element"], "N",
+            "In broadcast and g-set, half of the operations are reads until the set has 3N elements; then reads become rarer. "
+            + $"Default: {SetWorkloads.DefaultReadsPerElement}.",
+            (plan, reads) => plan with { ReadsPerElement = reads });
         foreach (var what in MessageLogKinds.Names)
         {
             yield return Of<bool>(
@@ -256,7 +259,7 @@ internal static class PlanOptions
     {
         try
         {
-            return TextFile.Read(path);
+            return YamlFile.Read(path);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

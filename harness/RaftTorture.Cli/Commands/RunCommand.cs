@@ -33,8 +33,11 @@ public static class RunCommand
             new Example("raft-torture run", "Tests the included node for a minute."),
             new Example("raft-torture run --seed 42 --nemesis kill,partition --time-limit 20", "Only kills and partitions, for 20 seconds, on a repeatable schedule."),
             new Example("raft-torture run --plan store/latest/plan.yaml", "Repeats the last run."),
+            new Example(
+                "raft-torture test -w echo --bin ./my-node.py --time-limit 10",
+                "As `test`, and with --bin, it has Maelstrom's defaults, such as no faults and 5 operations per second."),
         };
-        command.Aliases.Add("test"); // Maelstrom's name.
+        command.Aliases.Add(PlanArgumentParser.MaelstromCommand);
         command.Add("Run", testCount, store, noReport);
         flags.AddTo(command);
         command.Add("Programs of the reference node", nodeBinary, otherNodeBinary, nodeImage, otherNodeImage);

@@ -12,6 +12,7 @@ using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Worlds.Maelstrom;
 
 namespace RaftTorture.Engine.Verdicts;
 
@@ -89,7 +90,7 @@ internal static class RunVerdict
     public static IReadOnlyList<Verdict> Witnessed(Verdict earlier) =>
     [
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or PacedRun.ProgressName or LivenessVerdict.Name
-            or ReplicaCheck.Name or StreamingCheckers.VerdictName),
+            or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName),
     ];
 
     private static CheckLimits Limits(Plan plan)

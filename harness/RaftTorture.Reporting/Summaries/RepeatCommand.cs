@@ -74,6 +74,8 @@ public static class RepeatCommand
             .. Unless("--max-txn-length", Text(plan.MaxTransactionLength), Text(usual.MaxTransactionLength)),
             .. Unless("--latency", Text(plan.LatencyMs), Text(usual.LatencyMs)),
             .. Unless("--latency-dist", plan.LatencyDist, usual.LatencyDist),
+            .. Unless("--topology", $"{plan.Topology}", ""),
+            .. Unless("--reads-per-element", $"{plan.ReadsPerElement}", ""),
             .. plan.Logged.Select(what => $"--log-{what}"),
             .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],
             .. Unless("--check-time-limit", Text(plan.CheckSeconds), Text(usual.CheckSeconds)),

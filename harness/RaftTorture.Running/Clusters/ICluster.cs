@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
@@ -70,6 +71,10 @@ public interface ICluster : IAsyncDisposable
     /// <param name="nowNs">The time of the samples.</param>
     internal Task<IReadOnlyList<ResourceSample>> SampleResourcesAsync(long nowNs, CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<ResourceSample>>([]);
+
+    /// <summary>How many messages were sent, as a part of the verdict; null unless the harness is the network.</summary>
+    /// <param name="operations">The number of operations of clients.</param>
+    internal Verdict? SummarizeNetwork(int operations) => null;
 
     /// <summary>Starts all nodes and returns when a leader serves clients.</summary>
     /// <exception cref="ClusterException">A node does not start. The message has its name, the reason, and the end of its log.</exception>

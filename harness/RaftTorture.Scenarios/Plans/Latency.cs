@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace RaftTorture.Scenarios.Plans;
 
-/// <summary>The latency of messages in the <c>maelstrom</c> world, with Maelstrom's names.</summary>
+/// <summary>The latency of messages between nodes and services in the <c>maelstrom</c> world, with Maelstrom's names.</summary>
 /// <param name="MeanMs">The mean, milliseconds.</param>
 /// <param name="Distribution">One of <see cref="Distributions"/>.</param>
 public sealed record Latency(double MeanMs, string Distribution)

@@ -55,7 +55,7 @@ public sealed record Plan
     /// <summary>The length of the fault phase in seconds, without set-up and tear-down.</summary>
     public double TimeLimitSeconds { get; init; } = 60;
 
-    /// <summary>Operations a second, as an average over all processes.</summary>
+    /// <summary>Operations a second, as an average over all processes. In the <c>maelstrom</c> world 0 means no load.</summary>
     public double RateHz { get; init; } = 200;
 
     /// <summary>
@@ -172,7 +172,7 @@ public sealed record Plan
     /// <summary>The memory limit of one search, bytes.</summary>
     public long CheckBytes { get; init; } = 2L << 30;
 
-    /// <summary>The latency of links between nodes, milliseconds. In the <c>maelstrom</c> world the mean of all messages (<see cref="Latency"/>).</summary>
+    /// <summary>The latency of links between nodes, milliseconds. In the <c>maelstrom</c> world the mean (<see cref="Latency"/>).</summary>
     public double LatencyMs { get; init; }
 
     /// <summary>The distribution of that latency (<see cref="Latency.Distributions"/>).</summary>
@@ -180,6 +180,15 @@ public sealed record Plan
 
     /// <summary>The messages to show during a run in the <c>maelstrom</c> world (<see cref="MessageLogKinds.Names"/>).</summary>
     public ImmutableArray<string> Logged { get; init; } = [];
+
+    /// <summary>The neighbours that <c>broadcast</c> suggests to nodes (<see cref="Plans.Topology.Names"/>); null for a grid.</summary>
+    public string? Topology { get; init; }
+
+    /// <summary>
+    /// In <c>broadcast</c> and <c>g-set</c>, about how many reads return an element; null for 50. Half of the operations are reads until
+    /// the set has three times as many elements. Then reads become rarer, so that the history grows linearly.
+    /// </summary>
+    public int? ReadsPerElement { get; init; }
 
     /// <summary>
     /// Whether it was read from a file. Workload and nemesis then have defaults that never change, so its seed keeps its schedule.

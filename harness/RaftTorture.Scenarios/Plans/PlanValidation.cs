@@ -51,8 +51,12 @@ public static class PlanValidation
             yield return $"unknown latency distribution '{plan.LatencyDist}': choose one of {string.Join(", ", Latency.Distributions)}";
         foreach (var name in plan.Logged.Except(MessageLogKinds.Names))
             yield return $"'{name}' cannot be logged: choose from {string.Join(", ", MessageLogKinds.Names)}";
+        if (plan.Topology is { } topology && !Topology.Names.Contains(topology))
+            yield return $"unknown topology '{topology}': choose one of {string.Join(", ", Topology.Names)}";
         if (plan.World == WorldCatalog.Maelstrom)
             yield break;
+        if (plan.Topology is not null || plan.ReadsPerElement is not null)
+            yield return "a topology and reads per element are for programs that speak Maelstrom's protocol: name one with --bin";
         if (!plan.Logged.IsEmpty)
             yield return $"logs of messages are for --world {WorldCatalog.Maelstrom}, where the harness is the network";
         if (plan.World == WorldCatalog.Local && plan.LatencyMs != 0)
@@ -80,7 +84,7 @@ public static class PlanValidation
             ("concurrency", plan.Concurrency, 1, 10_000),
             ("snapshot threshold (entries)", plan.SnapshotThreshold, 0, int.MaxValue),
             ("time limit (seconds)", plan.TimeLimitSeconds, 0, MostSeconds),
-            ("rate (operations a second)", plan.RateHz, double.Epsilon, 10_000_000),
+            ("rate (operations a second)", plan.RateHz, plan.World == WorldCatalog.Maelstrom ? 0 : double.Epsilon, 10_000_000),
             ("nemesis interval (seconds)", plan.NemesisIntervalSeconds, double.Epsilon, MostSeconds),
             ("nemesis stable period (seconds)", plan.NemesisStablePeriodSeconds, 0, MostSeconds),
             ("quiet period (seconds)", plan.QuietSeconds, 0, MostSeconds),
@@ -90,6 +94,7 @@ public static class PlanValidation
             ("number of keys", plan.KeyCount, 1, 1_000_000_000),
             ("operations per key", plan.OperationsPerKey, 1, 1_000_000_000),
             ("length of transactions", plan.MaxTransactionLength, 1, 128),
+            ("number of reads per element", plan.ReadsPerElement ?? 1, 1, int.MaxValue),
             ("availability", plan.Availability, 0, 1),
             ("check limit (seconds)", plan.CheckSeconds, double.Epsilon, MostSeconds),
             ("check memory (bytes)", plan.CheckBytes, 1, long.MaxValue),

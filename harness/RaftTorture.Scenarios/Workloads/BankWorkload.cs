@@ -46,8 +46,16 @@ public static class BankWorkload
 
         public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
         {
-            var byBank = history.Where(e => e.Key is not null).GroupBy(e => e.Key);
-            Verdict[] banks = [.. byBank.Select(bank => _checker.Check([.. bank], limits) with { Key = bank.Key })];
+            var calls = Pairing.Pair(history);
+            if (calls.FirstOrDefault(call => call.Key is null) is { } keyless)
+            {
+                throw new HistoryFormatException(
+                    keyless.Invocation.Index + 1,
+                    $"this {keyless.F} has no key, but the bank workload has a bank for each key: use --model bank");
+            }
+
+            var byBank = calls.GroupBy(call => call.Key);
+            Verdict[] banks = [.. byBank.Select(bank => _checker.Check(Call.EventsOf(bank), limits) with { Key = bank.Key })];
             var verdict = Verdict.Compose(Name, banks);
             return verdict with { Parts = [.. banks.Where(bank => bank.Validity != Validity.Valid)] };
         }

@@ -25,7 +25,8 @@ public static class FinalReads
     public static IGenerator<Operation> OfEveryWorker(int workers) =>
         new EachWorker<Operation>([.. Enumerable.Repeat(new ReadUntilOk(new Operation(Functions.Read, Operation.NoKey, Mark), IsOver: false), workers)]);
 
-    public static bool IsFinal(Call call) => call.F == Functions.Read && call.Argument.Equals(Mark);
+    public static bool IsFinal(Call call) =>
+        call.F == Functions.Read && (call.Argument.Equals(Mark) || call.Invocation.IsFinal || call.Completion is { IsFinal: true });
 
     private static Phases<Operation> OfWorker(
         IReadOnlyList<string> keys, int worker, int workers, Func<string, Operation> read, Func<string, int> readers)

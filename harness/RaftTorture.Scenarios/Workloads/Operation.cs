@@ -80,11 +80,11 @@ public abstract record Completion
     /// <summary>The event that completes an invocation, with the position of that.</summary>
     /// <remarks>
     /// A failed or unknown read has no value. Every other operation repeats its arguments if it returned nothing, as in Jepsen: for
-    /// Knossos, an ok write writes the value of its completion.
+    /// Knossos, an ok write writes the value of its completion. An echo of null stays null, because it is a wrong answer.
     /// </remarks>
     internal HistoryEvent EventOf(HistoryEvent invocation) => this switch
     {
-        Ok { Value: Value.Nil } when invocation.F != Functions.Read => invocation with { Type = EventType.Ok },
+        Ok { Value: Value.Nil } when invocation.F is not (Functions.Read or Functions.Echo) => invocation with { Type = EventType.Ok },
         Ok ok => invocation with { Type = EventType.Ok, Value = ok.Value },
         Fail fail => invocation with { Type = EventType.Fail, Error = fail.Error, Observed = fail.Observed },
         Unknown unknown => invocation with { Type = EventType.Info, Error = unknown.Error },

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads.Maelstrom;
 
 namespace RaftTorture.Scenarios.Workloads;
 
@@ -37,11 +38,19 @@ public sealed record Workload(string Name, IGenerator<Operation> Load, IChecker 
     public double SettleSeconds { get; init; }
 
     /// <summary>The load at the rate of a plan.</summary>
-    public IGenerator<Operation> AtRateOf(Plan plan) =>
-        new Stagger<Operation>((long)(1e9 / plan.RateHz), new SeededRandom(plan.Seed).Fork("rate"), Load);
+    public IGenerator<Operation> AtRateOf(Plan plan) => plan.RateHz == 0
+        ? new NoLoad()
+        : new Stagger<Operation>((long)(1e9 / plan.RateHz), new SeededRandom(plan.Seed).Fork("rate"), Load);
 
-    /// <summary>For workloads with one object whose changes may reach other nodes late. The time is Maelstrom's.</summary>
-    internal Workload WithFinalReadsOfEveryNode() => this with { Final = (_, workers) => FinalReads.OfEveryWorker(workers), SettleSeconds = 10 };
+    /// <summary>For workloads with one object whose changes may reach other nodes late.</summary>
+    internal Workload WithFinalReadsOfEveryNode() =>
+        this with { Final = (_, workers) => FinalReads.OfEveryWorker(workers), SettleSeconds = MaelstromChecker.SettleSeconds };
+
+    /// <summary>Waits for ever, because a load that is done would end the run.</summary>
+    private sealed record NoLoad : IGenerator<Operation>
+    {
+        public Step<Operation> Next(Context context) => new Step<Operation>.Pending(context.NowNs + 1_000_000_000, this);
+    }
 }
 
 /// <summary>Generates keys and payloads. The same number always gives the same text, and different numbers give different ones.</summary>

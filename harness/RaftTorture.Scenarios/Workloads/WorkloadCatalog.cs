@@ -34,6 +34,17 @@ public static class WorkloadCatalog
     /// <summary>The workloads that only programs have which speak Maelstrom's protocol.</summary>
     public static ImmutableArray<string> MaelstromNames { get; } = [.. All.Where(entry => entry.IsOfMaelstrom).Select(entry => entry.Name)];
 
+    /// <summary>Maelstrom's names for workloads of key-value stores.</summary>
+    public static ImmutableSortedDictionary<string, string> Aliases { get; } = ImmutableSortedDictionary.CreateRange<string, string>(
+    [
+        new("lin-kv", RegisterWorkload.Name),
+        new("txn-list-append", TransactionWorkload.Append),
+        new("txn-rw-register", TransactionWorkload.Register),
+    ]);
+
+    /// <summary>Every name that <see cref="Create"/> takes.</summary>
+    public static ImmutableArray<string> AllNames { get; } = [.. Names, .. Aliases.Keys, .. MaelstromNames];
+
     /// <summary>Creates the plan's workload.</summary>
     /// <param name="operations">The operations that the system supports; empty for all.</param>
     /// <exception cref="PlanException">The workload is unknown, or the system lacks an operation that it needs.</exception>
@@ -55,7 +66,9 @@ public static class WorkloadCatalog
         }
     }
 
-    private static Entry Of(Plan plan) => All.FirstOrDefault(entry => entry.Name == plan.Workload) ?? throw new PlanException(WhyUnknown(plan));
+    private static Entry Of(Plan plan) =>
+        All.FirstOrDefault(entry => entry.Name == Aliases.GetValueOrDefault(plan.Workload, plan.Workload))
+        ?? throw new PlanException($"unknown workload '{plan.Workload}': choose one of {string.Join(", ", AllNames)}");
 
     /// <summary>Names those that the plan's world has.</summary>
     internal static string WhyUnknown(Plan plan) =>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Scenarios.Workloads.Maelstrom;
 
@@ -16,7 +17,7 @@ internal interface IRpcs
     Operation Probe { get; }
 
     /// <summary>The request that every node gets after <c>init</c>; null if the workload has none.</summary>
-    JsonObject? SetUp(IReadOnlyList<string> nodes) => null;
+    JsonObject? SetUp(IReadOnlyList<string> nodes, string topology) => null;
 
     /// <summary>The client of one process, for workloads whose clients have a state.</summary>
     IClient ClientOf(RpcClient client) => client;
@@ -63,7 +64,8 @@ internal static class RpcCatalog
 
     public static Value? Any(Value value) => value;
 
-    public static Value? List(Value value) => value as Value.Items;
+    /// <summary>Null is the empty list, as in Maelstrom's schemas. Go writes an empty slice so.</summary>
+    public static Value? List(Value value) => value is Value.Nil ? Value.Of([]) : value as Value.Items;
 
     public static Value? WholeNumber(Value value) => value as Value.Number;
 }
@@ -93,19 +95,11 @@ internal class SingleFieldRpcs(params ImmutableArray<Form> forms) : IRpcs
 /// <summary>Also tells each node the topology that it may use.</summary>
 internal sealed class BroadcastRpcs() : SingleFieldRpcs(new Form(Functions.Read, null, "messages", RpcCatalog.List), new Form(Functions.Broadcast, "message")), IRpcs
 {
-    public JsonObject SetUp(IReadOnlyList<string> nodes) => Rpc.RequestOf("topology", "topology", Grid(nodes));
-
-    /// <summary>Maelstrom's default: a grid that is as square as possible, in which each node has at most four neighbours.</summary>
-    private static JsonObject Grid(IReadOnlyList<string> nodes)
+    public JsonObject SetUp(IReadOnlyList<string> nodes, string topology)
     {
-        var side = (int)Math.Ceiling(Math.Sqrt(nodes.Count));
-        var grid = new JsonObject();
-        for (var i = 0; i < nodes.Count; i++)
-        {
-            int[] around = [i + side, i - side, i % side < side - 1 ? i + 1 : -1, i % side > 0 ? i - 1 : -1];
-            grid[nodes[i]] = new JsonArray([.. around.Where(other => other >= 0 && other < nodes.Count).Select(other => JsonValue.Create(nodes[other]))]);
-        }
-
-        return grid;
+        var neighbors = new JsonObject();
+        foreach (var (i, node) in nodes.Index())
+            neighbors[node] = new JsonArray([.. Topology.Neighbors(topology, i, nodes.Count).Select(n => JsonValue.Create(nodes[n]))]);
+        return Rpc.RequestOf("topology", "topology", neighbors);
     }
 }

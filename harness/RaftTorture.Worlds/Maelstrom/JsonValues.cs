@@ -32,6 +32,28 @@ internal static class JsonValues
         _ => throw new UnreachableException($"{value}"),
     };
 
+    /// <summary>
+    /// A text that is the same for JSON that Maelstrom parses to equal values, whatever the order of fields and the spelling of strings and
+    /// numbers. As in Clojure, 1 and 1.0 differ.
+    /// </summary>
+    public static string Canonical(JsonNode? node)
+    {
+        using var json = JsonDocument.Parse(node?.ToJsonString() ?? "null");
+        return Canonical(json.RootElement)?.ToJsonString() ?? "null";
+    }
+
+    private static JsonNode? Canonical(JsonElement json) => json.ValueKind switch
+    {
+        JsonValueKind.Object => new JsonObject(json.EnumerateObject()
+            .GroupBy(field => field.Name)
+            .OrderBy(same => same.Key, StringComparer.Ordinal)
+            .Select(same => KeyValuePair.Create(same.Key, Canonical(same.Last().Value)))),
+        JsonValueKind.Array => new JsonArray([.. json.EnumerateArray().Select(Canonical)]),
+        JsonValueKind.Number when json.GetRawText().AsSpan().ContainsAny(".eE") && json.TryGetDouble(out var n) && double.IsFinite(n) =>
+            JsonNode.Parse(n.ToString(double.IsInteger(n) && Math.Abs(n) < 1e15 ? "F1" : "R", CultureInfo.InvariantCulture)),
+        _ => JsonValue.Create(json),
+    };
+
     /// <param name="json">A number, true or false.</param>
     private static Value OfNumber(string json) =>
         decimal.TryParse(json, NumberStyles.Float, CultureInfo.InvariantCulture, out var number)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using RaftTorture.Checking.Histories;
@@ -10,11 +11,14 @@ namespace RaftTorture.Worlds.Maelstrom;
 /// <summary>Maelstrom's workload <c>kafka</c>. Its clients remember what they poll, and from where.</summary>
 internal sealed class KafkaRpcs : IRpcs
 {
+    /// <summary>The keys that any client has sent to, for the final polls.</summary>
+    private readonly ConcurrentDictionary<string, bool> _keys = new();
+
     public ImmutableArray<string> Operations { get; } = [Functions.Assign, Functions.Poll, Functions.Send];
 
     public Operation Probe { get; } = new(Functions.Assign, Operation.NoKey, Value.Of([]));
 
-    public IClient ClientOf(RpcClient client) => new KafkaClient(client);
+    public IClient ClientOf(RpcClient client) => new KafkaClient(client, _keys);
 
     public Rpc Of(Operation operation) => operation == Probe
         ? new Rpc(CommittedOffsetsOf([]), _ => operation.Value)
@@ -25,7 +29,7 @@ internal sealed class KafkaRpcs : IRpcs
 }
 
 /// <summary>Polls the assigned logs from where it stopped, and tells the node how far it came.</summary>
-internal sealed class KafkaClient(RpcClient client) : IClient
+internal sealed class KafkaClient(RpcClient client, ConcurrentDictionary<string, bool> allKeys) : IClient
 {
     private readonly SortedDictionary<string, long> _next = new(StringComparer.Ordinal);
 
@@ -42,36 +46,42 @@ internal sealed class KafkaClient(RpcClient client) : IClient
 
     private Task<Completion> SendAsync(Operation operation, CancellationToken deadline)
     {
+        allKeys[operation.Key] = true;
         var request = Rpc.RequestOf("send", "key", operation.Key);
         request["msg"] = JsonValues.ToJson(operation.Value);
         return client.AskAsync(operation, new Rpc(request, reply => JsonValues.Of(reply["offset"]) is Value.Number offset ? Value.Of([offset, operation.Value]) : null), deadline);
     }
 
-    /// <summary>A log that was polled before goes on there, another one where any client stopped.</summary>
+    /// <summary>Replaces the assigned logs. One that stays goes on where it was, a new one where any client stopped.</summary>
     private async Task<Completion> AssignAsync(Operation operation, CancellationToken deadline)
     {
         if (operation.Value == KafkaWorkload.FromTheBeginning)
         {
-            foreach (var key in _next.Keys.ToArray())
+            foreach (var key in allKeys.Keys)
                 _next[key] = 0;
             return new Completion.Ok(operation.Value);
         }
 
         var keys = ((Value.Items)operation.Value).Content.Select(key => key.ToString()!).ToArray();
         var request = KafkaRpcs.CommittedOffsetsOf(keys);
-        var committed = new JsonObject();
-        var done = await client.AskAsync(operation, new Rpc(request, reply => (committed = reply["offsets"] as JsonObject) is null ? null : operation.Value), deadline);
+        JsonObject? committed = null;
+        var rpc = new Rpc(request, reply => (committed = MapIn(reply, "offsets")) is null ? null : operation.Value);
+        var done = await client.AskAsync(operation, rpc, deadline);
         if (done is not Completion.Ok)
             return done;
+        foreach (var key in _next.Keys.Except(keys).ToArray())
+            _next.Remove(key);
+
+        // Some programs answer -1 if nothing is committed. Maelstrom never polls below 0.
         foreach (var key in keys)
-            _next.TryAdd(key, JsonValues.Of(committed![key]) is Value.Number offset ? offset.Content : 0);
+            _next.TryAdd(key, JsonValues.Of(committed![key]) is Value.Number { Content: > 0 } offset ? offset.Content : 0);
         return done;
     }
 
     private async Task<Completion> PollAsync(Operation operation, CancellationToken deadline)
     {
         var request = Rpc.RequestOf("poll", "offsets", new JsonObject(_next.Select(log => KeyValuePair.Create(log.Key, (JsonNode?)log.Value))));
-        var polled = await client.AskAsync(operation, new Rpc(request, reply => MessagesIn(reply["msgs"])), deadline);
+        var polled = await client.AskAsync(operation, new Rpc(request, reply => MessagesIn(MapIn(reply, "msgs"))), deadline);
         if (polled is not Completion.Ok { Value: Value.Items { Content.IsEmpty: false } logs })
             return polled;
         var reached = new JsonObject();
@@ -88,11 +98,16 @@ internal sealed class KafkaClient(RpcClient client) : IClient
         return polled;
     }
 
+    /// <summary>A field that is a map, or null for an empty one. Returns null if the reply has another form.</summary>
+    private static JsonObject? MapIn(JsonObject reply, string field) =>
+        reply.TryGetPropertyValue(field, out var map) ? (map ?? new JsonObject()) as JsonObject : null;
+
     /// <summary>The logs that have messages, as <c>[key, [[offset, message], ...]]</c>. Null if the reply has another form.</summary>
-    private static Value? MessagesIn(JsonNode? messages) => messages is not JsonObject logs ? null
-        : JsonValues.Of(logs) is Value.Items all && all.Content.All(IsLog) ? Value.Of(all.Content.Where(log => ((Value.Items)((Value.Items)log).Content[1]).Content.Length > 0))
+    private static Value? MessagesIn(JsonObject? logs) => JsonValues.Of(logs) is Value.Items all && all.Content.All(IsLog)
+        ? Value.Of(all.Content.Where(log => log is Value.Items { Content: [_, Value.Items { Content.IsEmpty: false }] }))
         : null;
 
     private static bool IsLog(Value log) =>
-        log is Value.Items { Content: [_, Value.Items messages] } && messages.Content.All(message => message is Value.Items { Content: [Value.Number, _] });
+        log is Value.Items { Content: [_, var list] } && RpcCatalog.List(list) is Value.Items messages
+        && messages.Content.All(message => message is Value.Items { Content: [Value.Number, _] });
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
@@ -92,7 +93,8 @@ public sealed class MaelstromCluster : ICluster
         foreach (var sentence in _options.RunRegistry.End())
             _notices.Enqueue(sentence);
         await Task.WhenAll(_nodes.Values.Select(node => StartNodeAsync(node, cancellation)));
-        await DemandServiceAsync(cancellation);
+        if (_options.HasLoad)
+            await DemandServiceAsync(cancellation);
     }
 
     public IClient OpenClient(ProcessId process, string node) =>
@@ -121,6 +123,8 @@ public sealed class MaelstromCluster : ICluster
 
     Task<IReadOnlyList<ResourceSample>> ICluster.SampleResourcesAsync(long nowNs, CancellationToken cancellation) =>
         Task.FromResult<IReadOnlyList<ResourceSample>>([.. _nodes.Values.Select(node => node.Sample(nowNs)).OfType<ResourceSample>()]);
+
+    Verdict? ICluster.SummarizeNetwork(int operations) => _network.Summarize(operations);
 
     /// <summary>Kills all nodes, including paused ones, and unregisters the run. Can be called twice, and after a failed start.</summary>
     public async ValueTask DisposeAsync()

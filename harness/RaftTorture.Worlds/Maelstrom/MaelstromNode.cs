@@ -108,7 +108,7 @@ internal sealed class MaelstromNode : INode, IDisposable
         var init = await AskAsync(process, new JsonObject { ["type"] = "init", ["node_id"] = Id, ["node_ids"] = all }, cancellation);
         if ($"{init["type"]}" != "init_ok")
             throw new ClusterException($"node {Id} answered init with {init.ToJsonString()}; {Hints}");
-        if (_rpcs.SetUp(_options.Nodes) is { } setUp)
+        if (_rpcs.SetUp(_options.Nodes, _options.Topology) is { } setUp)
             await AskAsync(process, setUp, cancellation);
         process.HasServed = true;
         return Stopwatch.GetElapsedTime(start);

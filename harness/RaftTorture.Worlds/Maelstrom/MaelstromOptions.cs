@@ -29,6 +29,12 @@ public sealed record MaelstromOptions
 
     public Latency Latency { get; init; } = Latency.None;
 
+    /// <summary>The neighbours that <c>broadcast</c> suggests to nodes.</summary>
+    public string Topology { get; init; } = Scenarios.Plans.Topology.Grid;
+
+    /// <summary>Whether the start waits until a client is served. A rate of 0 is for programs that do not serve clients yet.</summary>
+    public bool HasLoad { get; init; } = true;
+
     /// <summary>Seed for everything random in the network.</summary>
     public long Seed { get; init; }
 
@@ -57,6 +63,8 @@ public sealed record MaelstromOptions
         RunDirectory = runDirectory,
         RunId = runId,
         Latency = Latency.Of(plan),
+        Topology = plan.Topology ?? Scenarios.Plans.Topology.Grid,
+        HasLoad = plan.RateHz > 0,
         Seed = plan.Seed,
         Logged = plan.Logged,
     };

@@ -16,7 +16,7 @@ internal sealed class MessageClient : IDisposable
     public MessageClient(MessageNetwork network, ProtocolMistakes mistakes)
     {
         (_network, _mistakes) = (network, mistakes);
-        network.Connect(_address, Hear);
+        network.ConnectClient(_address, Hear);
     }
 
     /// <summary>Sends a request to a node and waits for the reply.</summary>

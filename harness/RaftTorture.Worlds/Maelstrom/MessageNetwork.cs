@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Linux.Packets;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
@@ -13,9 +14,13 @@ namespace RaftTorture.Worlds.Maelstrom;
 /// </remarks>
 internal sealed class MessageNetwork : IAsyncDisposable
 {
+    /// <summary>The name of the part of a verdict with the numbers of messages, as in Maelstrom's results.</summary>
+    public const string VerdictName = "net";
+
     private readonly Lock _gate = new();
     private readonly PriorityQueue<Parcel, (double DueMs, long Serial)> _underWay = new();
     private readonly ConcurrentDictionary<string, Action<Message>?> _receivers = new();
+    private readonly ConcurrentDictionary<string, bool> _clients = new();
     private readonly Dictionary<Link, PacketShaper> _shapers = [];
     private readonly SemaphoreSlim _news = new(0);
     private readonly CancellationTokenSource _end = new();
@@ -25,9 +30,11 @@ internal sealed class MessageNetwork : IAsyncDisposable
     private SeededRandom _random;
     private long _serial;
     private long _heldBack;
+    private long _clientMessages;
+    private long _serverMessages;
     private volatile NetworkFaults _faults = NetworkFaults.None;
 
-    /// <param name="latency">The latency of every message, in addition to faults.</param>
+    /// <param name="latency">The latency of messages between nodes and services, in addition to faults.</param>
     /// <param name="random">The source of randomness.</param>
     public MessageNetwork(Latency latency, SeededRandom random)
     {
@@ -63,6 +70,13 @@ internal sealed class MessageNetwork : IAsyncDisposable
     /// <summary>Registers the receiver for an address. The callback must not block.</summary>
     public void Connect(string address, Action<Message> receive) => _receivers[address] = receive;
 
+    /// <summary>Registers a client. As in Maelstrom its messages have no latency, which would hide anomalies.</summary>
+    public void ConnectClient(string address, Action<Message> receive)
+    {
+        _clients[address] = true;
+        Connect(address, receive);
+    }
+
     /// <summary>Messages to this address are dropped from now on, because replies may come late.</summary>
     public void Disconnect(string address) => _receivers[address] = null;
 
@@ -75,13 +89,33 @@ internal sealed class MessageNetwork : IAsyncDisposable
     {
         Sent(message);
         var link = new Link(via ?? message.Src, message.Dest);
-        Post(new Parcel(link, message.InReplyTo is not null, message.Line.Length, () => Hand(message), IsProbe: false));
+        var isOfClient = _clients.ContainsKey(via ?? message.Src) || _clients.ContainsKey(message.Dest);
+        Interlocked.Increment(ref isOfClient ? ref _clientMessages : ref _serverMessages);
+        var parcel = new Parcel(link, message.InReplyTo is not null, message.Line.Length, () => Hand(message), IsProbe: false);
+        Post(parcel, isOfClient ? Latency.None : _latency);
+    }
+
+    /// <summary>Counts the messages that were sent, delivered or not, as Maelstrom does. Services count as servers.</summary>
+    /// <param name="operations">The number of operations of clients.</param>
+    public Verdict Summarize(int operations)
+    {
+        var (clients, servers) = (Interlocked.Read(ref _clientMessages), Interlocked.Read(ref _serverMessages));
+        var summary = $"{servers:N0} messages between servers, and {clients:N0} of clients";
+        KeyValuePair<string, string>[] counts = [new("servers msg count", $"{servers}"), new("clients msg count", $"{clients}")];
+        if (operations == 0)
+            return new Verdict(VerdictName, Validity.Valid, summary) { Facts = counts };
+        var (ofServers, ofAll) = ($"{(double)servers / operations:F2}", $"{(double)(servers + clients) / operations:F2}");
+        return new Verdict(VerdictName, Validity.Valid, $"{ofServers} messages per operation between servers, {ofAll} with clients")
+        {
+            Facts = [new("servers msgs per op", ofServers), new("all msgs per op", ofAll), .. counts],
+        };
     }
 
     /// <summary>Sends a probe over a link without involving its nodes. The plan's latency does not apply, because it is no fault.</summary>
     /// <param name="isAnswer">Whether to treat it as a reply.</param>
     /// <param name="arrived">Called each time a copy arrives.</param>
-    public void Probe(Link link, bool isAnswer, int bytes, Action arrived) => Post(new Parcel(link, isAnswer, bytes, arrived, IsProbe: true));
+    public void Probe(Link link, bool isAnswer, int bytes, Action arrived) =>
+        Post(new Parcel(link, isAnswer, bytes, arrived, IsProbe: true), Latency.None);
 
     public async ValueTask DisposeAsync()
     {
@@ -93,13 +127,13 @@ internal sealed class MessageNetwork : IAsyncDisposable
 
     private static double NowMs => Stopwatch.GetElapsedTime(0).TotalMilliseconds;
 
-    private void Post(Parcel parcel)
+    private void Post(Parcel parcel, Latency latency)
     {
         lock (_gate)
         {
             var verdict = _shapers.TryGetValue(parcel.Link, out var shaper) ? shaper.Next(parcel.Bytes, NowMs) : new ShapingDecision(false, NowMs, false, null);
             for (var copy = 0; !verdict.IsLost && copy < (verdict.IsDuplicated ? 2 : 1); copy++)
-                _underWay.Enqueue(parcel, (verdict.DueMs + (parcel.IsProbe ? 0 : _latency.DrawMs(ref _random)), _serial++));
+                _underWay.Enqueue(parcel, (verdict.DueMs + latency.DrawMs(ref _random), _serial++));
         }
 
         if (_news.CurrentCount == 0)

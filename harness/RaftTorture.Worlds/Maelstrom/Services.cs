@@ -7,7 +7,7 @@ namespace RaftTorture.Worlds.Maelstrom;
 /// <summary>The services that nodes can use as if they were nodes (Maelstrom, <c>doc/services.md</c>).</summary>
 internal static class Services
 {
-    private const int NotSupported = 10, MalformedRequest = 12;
+    private const int NotSupported = 10;
 
     /// <summary>Starts all services on a network.</summary>
     /// <param name="random">Chooses the state that a weakly consistent service shows.</param>
@@ -28,18 +28,6 @@ internal static class Services
 
     public static JsonObject Unsupported(Message request) => Error(NotSupported, $"{request.Dest} has no {request.Type}");
 
-    /// <summary>The first field that a request lacks, as an error; null if it lacks none.</summary>
-    public static JsonObject? Missing(JsonObject request, params ReadOnlySpan<string> fields)
-    {
-        foreach (var field in fields)
-        {
-            if (!request.ContainsKey(field))
-                return Error(MalformedRequest, $"{request["type"]} needs the field {field}");
-        }
-
-        return null;
-    }
-
     private static JsonObject Reply(Message request, Func<Message, JsonObject> answer)
     {
         var reply = answer(request);
@@ -49,7 +37,7 @@ internal static class Services
     }
 }
 
-/// <summary>One state of a key-value store. A key and a value are any JSON, in its text form.</summary>
+/// <summary>One state of a key-value store. A key and a value are any JSON, as canonical text.</summary>
 /// <param name="Clock">A Lamport clock: the number of the next write.</param>
 internal sealed record KeyValues(ImmutableDictionary<string, KeyValues.Entry> Entries, long Clock)
 {
@@ -62,16 +50,16 @@ internal sealed record KeyValues(ImmutableDictionary<string, KeyValues.Entry> En
     /// <returns>The next state, which is this one if nothing was written, and the reply.</returns>
     public (KeyValues Next, JsonObject Reply) Handle(Message request)
     {
-        var body = request.Body;
         return request.Type switch
         {
-            "read" => (this, Services.Missing(body, "key") ?? Read(TextOf(body["key"]))),
-            "write" when Services.Missing(body, "key", "value") is { } error => (this, error),
-            "write" => (With(TextOf(body["key"]), TextOf(body["value"])), new JsonObject { ["type"] = "write_ok" }),
-            "cas" when Services.Missing(body, "key", "from", "to") is { } error => (this, error),
-            "cas" => CompareAndSet(TextOf(body["key"]), TextOf(body["from"]), TextOf(body["to"]), body["create_if_not_exists"]?.ToJsonString() == "true"),
+            "read" => (this, Read(Field("key"))),
+            "write" => (With(Field("key"), Field("value")), new JsonObject { ["type"] = "write_ok" }),
+            "cas" => CompareAndSet(Field("key"), Field("from"), Field("to"), Field("create_if_not_exists") is not ("null" or "false")),
             _ => (this, Services.Unsupported(request)),
         };
+
+        // As in Maelstrom, a missing field is null. Some serializers leave nulls out.
+        string Field(string name) => JsonValues.Canonical(request.Body[name]);
     }
 
     /// <summary>The last write of each key wins.</summary>
@@ -91,8 +79,6 @@ internal sealed record KeyValues(ImmutableDictionary<string, KeyValues.Entry> En
         : (With(key, to), new JsonObject { ["type"] = "cas_ok" });
 
     private KeyValues With(string key, string value) => new(Entries.SetItem(key, new Entry(value, Clock)), Clock + 1);
-
-    private static string TextOf(JsonNode? node) => node?.ToJsonString() ?? "null";
 }
 
 /// <summary><c>lin-kv</c>: every request sees all earlier ones.</summary>

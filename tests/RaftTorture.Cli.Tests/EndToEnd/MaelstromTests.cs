@@ -54,5 +54,39 @@ public sealed class MaelstromTests
         Assert.That(output, Does.Contain("node n0 printed a line that is not a message from n0: echoed"));
     }
 
+    [Test]
+    public async Task With_a_rate_of_0_a_program_only_has_to_start_and_nothing_is_proved()
+    {
+        const string program = """
+            import json, sys
+            init = json.loads(input())
+            reply = {"type": "init_ok", "in_reply_to": init["body"]["msg_id"]}
+            print(json.dumps({"src": init["dest"], "dest": init["src"], "body": reply}), flush=True)
+            sys.stdin.read()
+            """;
+        using var run = TortureRun.Start(
+            "--bin", "python3", "--node-count", "1", "--nemesis", "none", "--time-limit", "0.1", "--initial-quiet-period", "0",
+            "--rate", "0", "--", "-c", program);
+        var (exitCode, output, error) = await run.EndAsync();
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+        Assert.That((run.Part("processes"), run.Part("liveness"), run.Part("net")), Is.EqualTo(("valid", "unknown", "valid")));
+    }
+
+    [Test]
+    public async Task An_echo_of_null_is_invalid()
+    {
+        const string program = """
+            import json, sys
+            for message in map(json.loads, sys.stdin):
+                reply = {"type": message["body"]["type"] + "_ok", "in_reply_to": message["body"]["msg_id"], "echo": None}
+                print(json.dumps({"src": message["dest"], "dest": message["src"], "body": reply}), flush=True)
+            """;
+        using var run = TortureRun.Start(
+            "--bin", "python3", "-w", "echo", "--node-count", "1", "--nemesis", "none", "--time-limit", "0.1",
+            "--initial-quiet-period", "0", "--", "-c", program);
+        var (_, output, error) = await run.EndAsync();
+        Assert.That(run.Part("echo"), Is.EqualTo("invalid"), output + error);
+    }
+
     private static string Program(string name) => Path.Combine(AppContext.BaseDirectory, "maelstrom", name);
 }

@@ -13,7 +13,6 @@ public sealed class KafkaWorkloadTests
 
     [TestCase("all 2 messages were polled in the order of their logs", "1 send 10@0", "1 send 20@1", "2 poll 10@0 20@1")]
     [TestCase("all 2 messages were polled in the order of their logs", "1 send 10@0", "1 send 20@5", "2 poll 10@0", "2 poll 20@5", "2 assign", "2 poll 10@0")]
-    [TestCase("all 1 messages were polled in the order of their logs", "1 send 10@0", "1 send 20@1", "2 poll 10@0")]
     [TestCase("process 2 polled 30 from log 7, which nobody sent", "1 send 10@0", "2 poll 30@0")]
     [TestCase("offset 0 of log 7 has 10 in a send of process 1, and 20 in a send of process 3", "1 send 10@0", "3 send 20@0")]
     [TestCase("message 10 of log 7 has offset 0 in a send of process 1, and 1 in a poll of process 2", "1 send 10@0", "2 poll 10@1")]

@@ -57,6 +57,13 @@ public sealed class MaelstromWorkloadTests
     }
 
     [Test]
+    public void With_more_reads_per_element_half_of_the_operations_stay_reads()
+    {
+        var load = WorkloadCatalog.Create(PlanOf("broadcast") with { ReadsPerElement = 1000 }, new PlainData()).Load;
+        Assert.That(new Playback<Operation>(1).Take(load, 4000).Count(each => each.Item.F == Functions.Read), Is.InRange(1900, 2100));
+    }
+
+    [Test]
     public void Every_worker_reads_at_the_end_until_it_succeeds()
     {
         var refusals = new Queue<Completion>(Enumerable.Repeat(new Completion.Fail("refused"), 3));

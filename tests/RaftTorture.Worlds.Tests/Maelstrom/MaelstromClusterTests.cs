@@ -3,6 +3,7 @@ using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Scenarios.Workloads.Maelstrom;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Maelstrom;
 using RaftTorture.Worlds.Nodes;
@@ -106,6 +107,33 @@ public sealed class MaelstromClusterTests
         var refusal = Assert.ThrowsAsync<ClusterException>(() => cluster.StartAsync(CancellationToken.None));
         Assert.That(refusal.Message, Does.Contain(notice));
         Assert.That(cluster.Notices, Has.Some.StartsWith(notice));
+    }
+
+    [Test]
+    public async Task A_kafka_client_polls_its_assigned_logs_from_0_or_later_and_at_the_end_all_logs()
+    {
+        // A poll returns the offsets that it asked for, as the messages at offset 0.
+        const string answers = """
+                elif body["type"] == "poll":
+                    say(me, src, type="poll_ok", in_reply_to=number, msgs={"empty": None, "z": [[0, str(body["offsets"])]]})
+                else: say(me, src, type=body["type"] + "_ok", in_reply_to=number, offset=0, offsets={"a": -1, "b": 3})
+            """;
+        var options = OptionsOf("") with { Nodes = ["n0"], Program = "python3", Arguments = ["-c", Skeleton + answers] };
+        await using var cluster = new MaelstromCluster(options with { Workload = "kafka" });
+        await cluster.StartAsync(CancellationToken.None);
+        await using var client = cluster.OpenClient(new ProcessId(0), "n0");
+        await client.InvokeAsync(new Operation(Functions.Send, "c", Value.Of(1)), CancellationToken.None);
+
+        Assert.That(await PollAsync(Value.Of([Value.Of("a"), Value.Of("b")])), Is.EqualTo("[[z [[0 {'a': 0, 'b': 3}]]]]"));
+        Assert.That(await PollAsync(Value.Of([Value.Of("b")])), Is.EqualTo("[[z [[0 {'b': 3}]]]]"));
+        Assert.That(await PollAsync(KafkaWorkload.FromTheBeginning), Does.Contain("'c': 0"));
+
+        async Task<string> PollAsync(Value logs)
+        {
+            await client.InvokeAsync(new Operation(Functions.Assign, Operation.NoKey, logs), CancellationToken.None);
+            var polled = await client.InvokeAsync(new Operation(Functions.Poll, Operation.NoKey, Value.Absent), CancellationToken.None);
+            return $"{((Completion.Ok)polled).Value}";
+        }
     }
 
     private MaelstromOptions OptionsOf(string program) => new()

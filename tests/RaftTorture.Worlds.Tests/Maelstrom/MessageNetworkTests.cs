@@ -37,6 +37,21 @@ public sealed class MessageNetworkTests
         Assert.That(heard, Is.EqualTo(new[] { "c1" }));
     }
 
+    [Test]
+    public async Task Messages_of_clients_have_no_latency_and_are_counted_apart()
+    {
+        await using var network = new MessageNetwork(new Latency(86_400_000, Latency.Constant), new SeededRandom(1));
+        var heard = new ConcurrentQueue<string>();
+        network.Connect("n2", message => heard.Enqueue(message.Src));
+        network.ConnectClient("c1", message => heard.Enqueue(message.Src));
+        foreach (var (source, destination) in new[] { ("n1", "n2"), ("c1", "n2"), ("n2", "c1") })
+            network.Send(Message.Of(source, destination, new JsonObject()));
+
+        await Eventually.IsTrue(() => heard.Count >= 2, "the request and the reply arrive");
+        Assert.That(heard, Is.EqualTo(new[] { "c1", "n2" }));
+        Assert.That(network.Summarize(operations: 2).Summary, Is.EqualTo("0.50 messages per operation between servers, 1.50 with clients"));
+    }
+
     private static async Task<IReadOnlyList<int>> ArrivedAsync(MessageNetwork network, int count)
     {
         var arrived = new ConcurrentQueue<int>();

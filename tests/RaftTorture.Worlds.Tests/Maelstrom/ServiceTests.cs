@@ -22,11 +22,28 @@ public sealed class ServiceTests
             ("""{"type":"cas","key":"a","from":1,"to":3}""", """{"type":"error","code":22,"text":"current value [2] is not 1"}"""),
             ("""{"type":"write","key":"a","value":null}""", """{"type":"write_ok"}"""),
             ("""{"type":"read","key":"a"}""", """{"type":"read_ok","value":null}"""),
-            ("""{"type":"write","key":"a"}""", """{"type":"error","code":12,"text":"write needs the field value"}"""),
+            ("""{"type":"cas","key":"a","to":4}""", """{"type":"cas_ok"}"""),
             ("""{"type":"delete","key":"a"}""", """{"type":"error","code":10,"text":"lin-kv has no delete"}"""),
         ];
         foreach (var (request, reply) in story)
             Assert.That(store.Answer(From("n1", request)).ToJsonString(), Is.EqualTo(reply), request);
+    }
+
+    [TestCase("""{"a":1,"b":[{"c":2,"d":3}]}""", """{ "b": [{"d":3,"c":2}], "a": 1 }""", true)]
+    [TestCase("""["é<"]""", """["\u00e9\u003c"]""", true)]
+    [TestCase("[1.50,100.0]", "[15e-1,1e2]", true)]
+    [TestCase("[1,2]", "[2,1]", false)]
+    [TestCase("1", "1.0", false)]
+    [TestCase("9007199254740993", "9007199254740992", false)]
+    public void Keys_and_values_are_compared_as_parsed_json(string one, string other, bool areEqual)
+    {
+        var store = new LinearizableService();
+        store.Answer(From("n1", $$"""{"type":"write","key":{{one}},"value":{{one}}}"""));
+
+        var read = store.Answer(From("n1", $$"""{"type":"read","key":{{other}}}"""));
+        var cas = store.Answer(From("n1", $$"""{"type":"cas","key":{{one}},"from":{{other}},"to":0}"""));
+
+        Assert.That(($"{read["type"]}", $"{cas["type"]}"), Is.EqualTo(areEqual ? ("read_ok", "cas_ok") : ("error", "error")));
     }
 
     /// <summary>A counter that only grows: what one node reads of it must never go back.</summary>

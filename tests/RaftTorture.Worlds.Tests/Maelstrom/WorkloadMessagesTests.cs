@@ -16,6 +16,7 @@ public sealed class WorkloadMessagesTests
         new("broadcast", Functions.Read, Value.Absent, """{"type":"read"}""", """{"type":"read_ok","messages":[4,1.0]}""", Value.Of([Value.Of(4), Value.Of(1)])),
         new("g-set", Functions.Add, Value.Of(4), """{"type":"add","element":4}""", """{"type":"add_ok"}""", Value.Of(4)),
         new("g-set", Functions.Read, Value.Of("final"), """{"type":"read"}""", """{"type":"read_ok","value":[]}""", Value.Of([])),
+        new("g-set", Functions.Read, Value.Absent, """{"type":"read"}""", """{"type":"read_ok","value":null}""", Value.Of([])),
         new("pn-counter", Functions.Add, Value.Of(-4), """{"type":"add","delta":-4}""", """{"type":"add_ok"}""", Value.Of(-4)),
         new("g-counter", Functions.Read, Value.Absent, """{"type":"read"}""", """{"type":"read_ok","value":9}""", Value.Of(9)),
     ];
@@ -63,8 +64,15 @@ public sealed class WorkloadMessagesTests
         Assert.That(ReplyInterpreter.CompletionOf(read, RpcCatalog.Of(workload).Of(read), (JsonObject)JsonNode.Parse(reply)!), Is.Null);
     }
 
+    [TestCase("line", ExpectedResult = """{"a":["b"],"b":["a","c"],"c":["b","d"],"d":["c"]}""")]
+    [TestCase("total", ExpectedResult = """{"a":["b","c","d"],"b":["a","c","d"],"c":["a","b","d"],"d":["a","b","c"]}""")]
+    [TestCase("tree", ExpectedResult = """{"a":["b","c"],"b":["a","d"],"c":["a"],"d":["b"]}""")]
+    [TestCase("tree3", ExpectedResult = """{"a":["b","c","d"],"b":["a"],"c":["a"],"d":["a"]}""")]
+    public string Other_topologies_have_maelstroms_shapes(string topology) =>
+        RpcCatalog.Of("broadcast").SetUp(["a", "b", "c", "d"], topology)!["topology"]!.ToJsonString();
+
     [Test]
     public void Nodes_are_told_a_grid_of_neighbours() => Assert.That(
-        RpcCatalog.Of("broadcast").SetUp(["n0", "n1", "n2", "n3", "n4"])!.ToJsonString(),
+        RpcCatalog.Of("broadcast").SetUp(["n0", "n1", "n2", "n3", "n4"], "grid")!.ToJsonString(),
         Is.EqualTo("""{"type":"topology","topology":{"n0":["n3","n1"],"n1":["n4","n2","n0"],"n2":["n1"],"n3":["n0","n4"],"n4":["n1","n3"]}}"""));
 }

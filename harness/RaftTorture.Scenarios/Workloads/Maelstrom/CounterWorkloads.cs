@@ -22,44 +22,61 @@ public static class CounterWorkloads
         return new Workload(name, new Mix<Operation>(random, [add, read]), new Checker(name)).WithFinalReadsOfEveryNode();
     }
 
-    private sealed class Checker(string name) : IChecker
+    /// <remarks>Sums have 128 bits, so that those of 64-bit amounts cannot wrap around.</remarks>
+    private sealed class Checker(string name) : MaelstromChecker(name, Functions.Add, Functions.Read)
     {
-        public string Name => name;
+        /// <summary>Each unknown addition can double the number of ranges. With Maelstrom's small amounts they merge into a few.</summary>
+        private const int MaxRanges = 100_000;
 
-        public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+        private const int MaxRangesShown = 8;
+
+        protected override Verdict Check(IReadOnlyList<Call> calls, CheckLimits limits)
         {
-            var calls = Pairing.Pair(history);
-            Call[] finals = [.. calls.Where(call => call.IsOk && FinalReads.IsFinal(call))];
+            Call[] adds = [.. calls.Where(call => call.F == Functions.Add && call.Outcome != EventType.Fail)];
+            if (Array.Find(adds, add => add.Argument is not Value.Number) is { } badAdd)
+                throw Unreadable(badAdd.Invocation, "a whole number");
+            if (calls.FirstOrDefault(call => call is { F: Functions.Read, IsOk: true, Result: not Value.Number }) is { } badRead)
+                throw Unreadable(badRead.Completion!, "a whole number");
+
+            Call[] finals = [.. ReadsAfterChanges(calls).Where(FinalReads.IsFinal)];
             if (finals.Length == 0)
-                return new Verdict(Name, Validity.Unknown, "no final read succeeded, so nothing is known about the nodes at the end");
-            Call[] adds = [.. calls.Where(call => call.F == Functions.Add)];
-            var sum = adds.Where(add => add.IsOk).Sum(AmountOf);
-            var possible = Sums(sum, adds.Where(add => add.IsUnknown).Select(AmountOf));
-            var words = string.Join(" or ", possible.Select(range => range.Least == range.Most ? $"{range.Least}" : $"{range.Least} to {range.Most}"));
-            return Array.Find(finals, read => !IsIn(possible, read.Result)) is { } wrong
-                ? new Verdict(Name, Validity.Invalid, $"{wrong.Invocation.Node} has {wrong.Result} at the end, but the sum is {words}") { Evidence = Call.EventsOf([wrong]) }
-                : !adds.Any(add => add.IsOk) ? new Verdict(Name, Validity.Unknown, "no addition succeeded")
-                : new Verdict(Name, Validity.Valid, $"at the end all {finals.Length} reads had a possible sum: {words}");
+                return NoFinalRead();
+            if (PossibleSums(adds, limits) is not { } possible)
+                return Unknown($"not decided: {adds.Count(add => add.IsUnknown):N0} unknown additions allow too many different sums");
+            var sums = Describe(possible);
+            if (Array.Find(finals, read => !IsIn(possible, NumberIn(read.Result))) is { } wrong)
+                return Invalid($"{ClientOf(wrong)} has {wrong.Result} at the end, but the sum is {sums}", wrong);
+            return adds.Any(add => add.IsOk)
+                ? Valid($"at the end all {finals.Length} reads had a possible sum: {sums}")
+                : Unknown("no addition succeeded");
         }
 
-        private static bool IsIn(List<(long Least, long Most)> ranges, Value read) =>
-            read is Value.Number { Content: var sum } && ranges.Exists(range => sum >= range.Least && sum <= range.Most);
+        private static long NumberIn(Value value) => ((Value.Number)value).Content;
 
-        private static long AmountOf(Call add) => add.Argument is Value.Number amount ? amount.Content : 0;
+        private static bool IsIn(List<(Int128 Min, Int128 Max)> ranges, long sum) =>
+            ranges.Exists(range => sum >= range.Min && sum <= range.Max);
+
+        private static string Describe(List<(Int128 Min, Int128 Max)> ranges) => ranges.Count > MaxRangesShown
+            ? $"in one of {ranges.Count:N0} ranges between {ranges[0].Min} and {ranges[^1].Max}"
+            : string.Join(" or ", ranges.Select(range => range.Min == range.Max ? $"{range.Min}" : $"{range.Min} to {range.Max}"));
 
         /// <summary>Every sum that is possible if each of the unknown additions happened or not, as ranges in ascending order.</summary>
-        private static List<(long Least, long Most)> Sums(long certain, IEnumerable<long> unknown)
+        /// <returns>Null if a limit was reached.</returns>
+        private static List<(Int128 Min, Int128 Max)>? PossibleSums(Call[] adds, CheckLimits limits)
         {
-            List<(long Least, long Most)> sums = [(certain, certain)];
-            foreach (var amount in unknown)
+            var certain = adds.Where(add => add.IsOk).Aggregate(Int128.Zero, (sum, add) => sum + NumberIn(add.Argument));
+            List<(Int128 Min, Int128 Max)> sums = [(certain, certain)];
+            foreach (var amount in adds.Where(add => add.IsUnknown).Select(add => NumberIn(add.Argument)))
             {
-                List<(long Least, long Most)> joined = [];
-                foreach (var range in sums.Concat(sums.Select(range => (range.Least + amount, range.Most + amount))).Order())
+                if (sums.Count > MaxRanges || limits.IsExpired())
+                    return null;
+                List<(Int128 Min, Int128 Max)> joined = [];
+                foreach (var (min, max) in sums.Concat(sums.Select(range => (range.Min + amount, range.Max + amount))).Order())
                 {
-                    if (joined.Count > 0 && range.Item1 <= joined[^1].Most + 1)
-                        joined[^1] = (joined[^1].Least, Math.Max(joined[^1].Most, range.Item2));
+                    if (joined.Count > 0 && min <= joined[^1].Max + 1)
+                        joined[^1] = (joined[^1].Min, Int128.Max(joined[^1].Max, max));
                     else
-                        joined.Add(range);
+                        joined.Add((min, max));
                 }
 
                 sums = joined;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Generators;
@@ -10,57 +11,119 @@ public static class SetWorkloads
 {
     public const string Broadcast = "broadcast", GrowOnly = "g-set";
 
+    public const int DefaultReadsPerElement = 50;
+
     /// <param name="add">The operation that adds an element.</param>
-    public static Workload Create(string name, string add, Plan plan) =>
-        new Workload(name, new AddsAndReads(add, new SeededRandom(plan.Seed).Fork("workload"), 0), new Checker(name, add)).WithFinalReadsOfEveryNode();
-
-    /// <summary>Reads become rarer as the set grows, because each returns all of it.</summary>
-    private sealed record AddsAndReads(string Add, SeededRandom SeededRandom, int Added) : IGenerator<Operation>
+    public static Workload Create(string name, string add, Plan plan)
     {
-        /// <summary>On average, the elements that all reads return are so many times those that were added.</summary>
-        private const int ReadsOfEach = 50;
+        var load = new AddsAndReads(add, plan.ReadsPerElement ?? DefaultReadsPerElement, new SeededRandom(plan.Seed).Fork("workload"), 0);
+        return new Workload(name, load, new Checker(name, add)).WithFinalReadsOfEveryNode();
+    }
 
+    /// <summary>Half of the operations are reads at first. They become rarer as the set grows, because each returns all of it.</summary>
+    private sealed record AddsAndReads(string Add, int ReadsPerElement, SeededRandom SeededRandom, int Added) : IGenerator<Operation>
+    {
         public Step<Operation> Next(Context context)
         {
             var random = SeededRandom;
-            var isRead = random.Below(Math.Max(2, Added / ReadsOfEach)) == 0;
+            var isRead = random.Below(Math.Max(2, Added / ReadsPerElement)) == 0;
             var operation = isRead ? new Operation(Functions.Read, Operation.NoKey, Value.Absent) : new Operation(Add, Operation.NoKey, Value.Of(Added));
             return new Step<Operation>.Emit(operation, context.Free[0], this with { SeededRandom = random, Added = isRead ? Added : Added + 1 });
         }
     }
 
     /// <remarks>Maelstrom accepts an element that is missing on some nodes if the read that starts last returns it. Here every final read must.</remarks>
-    private sealed class Checker(string name, string add) : IChecker
+    private sealed class Checker(string name, string add) : MaelstromChecker(name, add, Functions.Read)
     {
-        public string Name => name;
+        private static readonly (string Name, double Point)[] Quantiles =
+            [("min", 0), ("median", 0.5), ("p95", 0.95), ("p99", 0.99), ("max", 1)];
 
-        public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+        protected override Verdict Check(IReadOnlyList<Call> calls, CheckLimits limits)
         {
-            var calls = Pairing.Pair(history);
-            var adds = calls.Where(call => call.F == add).DistinctBy(call => call.Argument).ToDictionary(call => call.Argument);
+            Call[] adds = [.. calls.Where(call => call.F != Functions.Read)];
             Call[] reads = [.. calls.Where(call => call.F == Functions.Read && call.IsOk)];
-            if (Array.Find(reads, read => !ElementsOf(read).All(adds.ContainsKey)) is { } wrong)
-                return Invalid($"process {wrong.Process} read {ElementsOf(wrong).First(element => !adds.ContainsKey(element))}, which was never sent", wrong);
-
-            var existing = adds.Values.Where(call => call.IsOk).Select(call => call.Argument).Concat(reads.SelectMany(ElementsOf)).ToHashSet();
-            Call[] finals = [.. reads.Where(FinalReads.IsFinal)];
-            foreach (var read in finals)
+            if (Array.Find(reads, read => read.Result is not (Value.Items or Value.Nil)) is { } unreadable)
+                throw Unreadable(unreadable.Completion!, "a list");
+            var sent = adds.DistinctBy(call => call.Argument).ToDictionary(call => call.Argument);
+            if (Array.Find(reads, read => !ElementsOf(read).All(sent.ContainsKey)) is { } wrong)
             {
-                Value[] lost = [.. existing.Except(ElementsOf(read)).OrderBy(element => adds[element].InvokedAt)];
-                if (lost.Length > 0)
-                    return Invalid($"{lost.Length:N0} of {existing.Count:N0} elements never reached {read.Invocation.Node}; the first is {lost[0]}", adds[lost[0]], read);
+                var stranger = ElementsOf(wrong).First(element => !sent.ContainsKey(element));
+                return Invalid($"process {wrong.Process} read {stranger}, which was never sent", wrong);
             }
 
-            return (finals.Length, existing.Count) switch
+            var knownAtNs = KnownTimes(calls);
+            var finals = FinalReadsIn(calls, adds);
+            foreach (var read in finals)
             {
-                (0, _) => new Verdict(Name, Validity.Unknown, "no final read succeeded, so nothing is known about the nodes at the end"),
-                (_, 0) => new Verdict(Name, Validity.Unknown, "no element was added"),
-                _ => new Verdict(Name, Validity.Valid, $"at the end all {finals.Length} reads had all {existing.Count:N0} elements"),
-            };
+                Value[] lost = [.. knownAtNs.Keys.Except(ElementsOf(read)).OrderBy(element => sent[element].InvokedAt)];
+                if (lost is [var first, ..])
+                {
+                    var count = $"{lost.Length:N0} of {knownAtNs.Count:N0}";
+                    return Invalid($"{count} elements never reached {ClientOf(read)}; the first is {first}", sent[first], read);
+                }
+            }
+
+            if (finals.Length == 0 || knownAtNs.Count == 0)
+                return finals.Length == 0 ? NoFinalRead() : Unknown("no element was added");
+            var valid = Valid($"at the end all {finals.Length} reads had all {knownAtNs.Count:N0} elements");
+            var hasTimes = finals[^1].Completion!.TimeNs > 0;
+            return hasTimes ? WithLatencies(valid, StableLatenciesMs(knownAtNs, reads)) : valid;
         }
 
-        private static IEnumerable<Value> ElementsOf(Call read) => read.Result is Value.Items { Content: var elements } ? elements : [];
+        /// <summary>
+        /// Maelstrom does not mark the final reads of <c>g-set</c>. They are those after its pause, or else the one that starts last.
+        /// </summary>
+        private Call[] FinalReadsIn(IReadOnlyList<Call> calls, Call[] adds)
+        {
+            var reads = ReadsAfterChanges(calls);
+            if (Name != GrowOnly || adds is not [.., var lastAdd] || !IsImported(lastAdd) || calls.Any(FinalReads.IsFinal))
+                return [.. reads.Where(FinalReads.IsFinal)];
+            return IsAfterPause(calls[^1], lastAdd) ? [.. reads.Where(read => IsAfterPause(read, lastAdd))] : [.. reads.TakeLast(1)];
+        }
 
-        private Verdict Invalid(string summary, params Call[] calls) => new(Name, Validity.Invalid, summary) { Evidence = Call.EventsOf(calls) };
+        /// <summary>The elements that exist, each with the time at which it was first acknowledged or read.</summary>
+        private static Dictionary<Value, long> KnownTimes(IReadOnlyList<Call> calls)
+        {
+            var known = new Dictionary<Value, long>();
+            foreach (var call in calls.Where(call => call.IsOk).OrderBy(call => call.CompletedAt))
+            {
+                foreach (var element in call.F == Functions.Read ? ElementsOf(call) : [call.Argument])
+                    known.TryAdd(element, call.Completion!.TimeNs);
+            }
+
+            return known;
+        }
+
+        /// <summary>
+        /// For each element, the time from when it was known to the start of the last read that missed it, as in Jepsen's <c>set-full</c>.
+        /// Going back from the last read, an element is dropped at its first miss, so the work is linear in what was read.
+        /// </summary>
+        /// <returns>The latencies in ascending order.</returns>
+        private static long[] StableLatenciesMs(Dictionary<Value, long> knownAtNs, Call[] reads)
+        {
+            var latencies = new List<long>();
+            var present = knownAtNs.Keys.ToList();
+            foreach (var read in Enumerable.Reverse(reads))
+            {
+                var isRead = present.ToLookup(ElementsOf(read).ToHashSet().Contains);
+                latencies.AddRange(isRead[false].Select(element => Math.Max(0, read.Invocation.TimeNs - knownAtNs[element]) / 1_000_000));
+                present = [.. isRead[true]];
+            }
+
+            return [.. present.Select(_ => 0L), .. latencies.Order()];
+        }
+
+        private static Verdict WithLatencies(Verdict verdict, long[] sortedMs)
+        {
+            return verdict with
+            {
+                Summary = $"{verdict.Summary}; stable latencies: median {At(0.5)} ms, maximum {At(1)} ms",
+                Facts = [.. Quantiles.Select(each => KeyValuePair.Create($"stable latencies {each.Name} ms", $"{At(each.Point)}"))],
+            };
+
+            long At(double point) => sortedMs[Math.Min(sortedMs.Length - 1, (int)(sortedMs.Length * point))];
+        }
+
+        private static ImmutableArray<Value> ElementsOf(Call read) => read.Result is Value.Items { Content: var elements } ? elements : [];
     }
 }

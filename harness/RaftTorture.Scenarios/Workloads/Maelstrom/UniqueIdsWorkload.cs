@@ -12,25 +12,23 @@ public static class UniqueIdsWorkload
     public static Workload Create() =>
         new(Name, new Always<Operation>(_ => new Operation(Functions.Generate, Operation.NoKey, Value.Absent)), new Checker());
 
-    private sealed class Checker : IChecker
+    private sealed class Checker() : MaelstromChecker(UniqueIdsWorkload.Name, Functions.Generate)
     {
-        public string Name => UniqueIdsWorkload.Name;
-
-        public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+        protected override Verdict Check(IReadOnlyList<Call> calls, CheckLimits limits)
         {
             var first = new Dictionary<Value, Call>();
-            foreach (var call in Pairing.Pair(history).Where(call => call.IsOk))
+            foreach (var call in calls.Where(call => call.IsOk))
             {
                 if (!first.TryAdd(call.Result, call))
                     return Twice(first[call.Result], call);
             }
 
             return first.Count < 2
-                ? new Verdict(Name, Validity.Unknown, "fewer than two ids were generated, so none could be compared")
-                : new Verdict(Name, Validity.Valid, $"all {first.Count:N0} ids are different");
+                ? Unknown("fewer than two ids were generated, so none could be compared")
+                : Valid($"all {first.Count:N0} ids are different");
         }
 
         private Verdict Twice(Call one, Call other) =>
-            new(Name, Validity.Invalid, $"processes {one.Process} and {other.Process} got the same id, {one.Result}") { Evidence = Call.EventsOf([one, other]) };
+            Invalid($"processes {one.Process} and {other.Process} got the same id, {one.Result}", one, other);
     }
 }
