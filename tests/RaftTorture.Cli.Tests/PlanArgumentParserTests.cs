@@ -125,6 +125,7 @@ public class PlanArgumentParserTests
         new() { Seed = 6, NemesisStablePeriodSeconds = 12.5, Triggers = ["kill primary when leader-elected", "pause when follower-behind 9 after 3ms"] },
         new() { Seed = 2, QuietSeconds = 0, LivenessSeconds = 3, OperationTimeoutMs = 50, KeyCount = 2, OperationsPerKey = 9, CheckSeconds = 1, CheckBytes = 4096, StopAtViolation = true },
         new() { Seed = 3, Workload = "txn-append", Name = "reference-txn-append", Availability = 0.75, MaxTransactionLength = 9 },
+        new() { Seed = 3, Workload = "txn-append", Consistency = "read-atomic", MinOk = 2.5 },
     ];
 
     private const long Drawn = 4711;

@@ -196,6 +196,10 @@ internal static class PlanOptions
             heading, ["--availability"], "PART",
             "The part of all operations that must succeed: a number from 0 to 1, or total. Default: 0.",
             (plan, text) => plan with { Availability = Availability(text) });
+        yield return Of<double>(
+            heading, ["--min-ok"], "PERCENT",
+            "The share of operations that must succeed, or the run is unknown. Lower it if followers refuse by design. Default: 10.",
+            (plan, percent) => plan with { MinOk = percent });
         yield return Of<bool>(
             heading, ["--stop-at-violation"], null,
             "Check during the run, and end it at the first violation: heal, judge and report.",

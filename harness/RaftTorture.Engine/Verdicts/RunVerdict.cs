@@ -34,7 +34,7 @@ internal static class RunVerdict
         Verdict?[] parts =
         [
             seen.UnknownIfUntested(),
-            new StatsChecker().Check(history, limits),
+            new StatsChecker { MinOkPercent = plan.MinOk ?? StatsChecker.DefaultMinOkPercent }.Check(history, limits),
             plan.Availability == 0 ? null : AvailabilityVerdict.Of(plan.Availability, history),
             PacedRun.IsPaced(plan)
                 ? FaultsVerdict.CheckPaced(kinds, evidence.Receipts)

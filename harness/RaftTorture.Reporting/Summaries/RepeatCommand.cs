@@ -45,6 +45,7 @@ public static class RepeatCommand
             "--workload", plan.Workload,
             .. Unless("--consistency", plan.Consistency, usual.Consistency),
             .. Unless("--availability", Text(plan.Availability), Text(usual.Availability)),
+            .. Unless("--min-ok", plan.MinOk is { } percent ? Text(percent) : "", ""),
             "--nemesis", plan.Nemesis.IsEmpty ? "none" : string.Join(',', plan.Nemesis),
             "--time-limit", Text(plan.TimeLimitSeconds),
             .. Unless("--partition-targets", string.Join(',', plan.PartitionTargets), ""),

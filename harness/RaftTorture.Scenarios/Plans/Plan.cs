@@ -76,6 +76,9 @@ public sealed record Plan
     /// <summary>The part of all operations that must succeed, from 0 to 1.</summary>
     public double Availability { get; init; }
 
+    /// <summary>The percentage of operations that must succeed, or the run proves too little and is unknown; null for 10.</summary>
+    public double? MinOk { get; init; }
+
     /// <summary>
     /// The fault families and sequences to apply; empty for none. Default: <c>paced</c>; but partition, kill and pause in a plan file, and
     /// if the plan sets an interval, targets, triggers or an availability.

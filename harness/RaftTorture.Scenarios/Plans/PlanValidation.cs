@@ -41,6 +41,8 @@ public static class PlanValidation
             yield return $"the {plan.Workload} workload is for programs that speak Maelstrom's protocol: name one with --bin";
         if (ConsistencyLevel.Parse(plan.Consistency) is null)
             yield return $"unknown consistency level '{plan.Consistency}': choose one of {string.Join(", ", ConsistencyLevel.Names)}";
+        if (ConsistencyLevel.Parse(plan.Consistency) is { NeedsLists: true } && plan.Workload == TransactionWorkload.Register)
+            yield return $"{plan.Consistency} is decided only for lists: use the workload {TransactionWorkload.Append}";
         foreach (var problem in Messages(plan))
             yield return problem;
     }
@@ -96,6 +98,7 @@ public static class PlanValidation
             ("length of transactions", plan.MaxTransactionLength, 1, 128),
             ("number of reads per element", plan.ReadsPerElement ?? 1, 1, int.MaxValue),
             ("availability", plan.Availability, 0, 1),
+            ("share of successes (percent)", plan.MinOk ?? 0, 0, 100),
             ("check limit (seconds)", plan.CheckSeconds, double.Epsilon, MostSeconds),
             ("check memory (bytes)", plan.CheckBytes, 1, long.MaxValue),
         ];

@@ -115,4 +115,9 @@ public sealed class PlanValidationTests
     [TestCase("corruption", "corruption strikes none of these node targets: add one of one, minority, minority-third, primary, or leave corruption out of the nemeses")]
     public void A_family_that_none_of_the_targets_fits_is_refused(string family, string problem) =>
         Assert.That(PlanValidation.Problems(Sound with { World = "docker", Nemesis = [family], NodeTargets = ["all"] }), Is.EqualTo(new[] { problem }));
+
+    [Test]
+    public void A_level_that_only_lists_show_is_refused_for_registers() => Assert.That(
+        PlanValidation.Problems(Sound with { Workload = "txn-register", Consistency = "read-atomic" }),
+        Is.EqualTo(new[] { "read-atomic is decided only for lists: use the workload txn-append" }));
 }
