@@ -32,7 +32,9 @@ public sealed class StatsChecker : IChecker
         for (var position = 0; position < history.Count; position++)
         {
             var e = history[position];
-            if (e.Process.IsNemesis)
+
+            // The Kafka tests of Jepsen and Maelstrom restart a client by an operation that never succeeds.
+            if (e.Process.IsNemesis || e.F == "crash")
                 continue;
             var invokedAt = open.Accept(e, position, e.Index + 1);
             if (!functions.TryGetValue(e.F, out var function))

@@ -59,4 +59,10 @@ internal sealed class StatsCheckerTests
         var history = Story.Of(string.Join('\n', story)).Select(e => e.Process.Number == 9 ? e with { Process = ProcessId.Nemesis, Type = EventType.Info } : e);
         return new StatsChecker().Check([.. history], CheckLimits.None);
     }
+
+    [TestCase("crash", Validity.Valid)]
+    [TestCase("poll", Validity.Unknown)]
+    public void Only_the_restart_of_a_client_need_never_succeed(string f, Validity validity) => Assert.That(
+        new StatsChecker().Check(Story.Of($"1 invoke send k 7\n1 ok\n1 invoke {f} k\n1 info"), CheckLimits.None).Validity,
+        Is.EqualTo(validity));
 }
