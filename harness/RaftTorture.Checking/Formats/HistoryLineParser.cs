@@ -281,7 +281,7 @@ internal ref struct HistoryLineParser
     }
 
     /// <summary>Pairs of name and value, sorted, so that equal objects are equal.</summary>
-    private Value ReadMap()
+    private Value.Items ReadMap()
     {
         var fields = new List<(string Name, Value Value)>();
         while (_json.Read() && _json.TokenType == JsonTokenType.PropertyName)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Core;
 using RaftTorture.Checking.Histories;
@@ -79,7 +80,7 @@ internal sealed class TotalQueueChecker(Value? initial) : SinglePassChecker(Mode
         Counts CountsOf(Value value) => counts.TryGetValue(value, out var count) ? count : counts[value] = new Counts();
     }
 
-    private static IEnumerable<Value> Taken(Call call) => call.F == "dequeue" ? [call.Result]
+    private static ImmutableArray<Value> Taken(Call call) => call.F == "dequeue" ? [call.Result]
         : (Spellings.Require(call.Completion!, call.Result is Value.Nil or Value.Items, "a list").Value as Value.Items)?.Content ?? [];
 
     private sealed class Counts
