@@ -21,6 +21,23 @@ public sealed class LinkProxyTests
         Assert.That(wire.Proxy.Forward.Counters.SinceDelivery, Is.Not.Null);
     }
 
+    /// <summary>After the heal it would arrive at the port of its sink, which a later probe may have.</summary>
+    [Test]
+    public async Task The_connection_of_a_probe_that_has_ended_does_not_wait_for_the_heal()
+    {
+        await using var wire = await OpenAsync();
+        wire.Proxy.Reshape(LinkDirection.Forward, Blackhole);
+        using Socket sink = Sockets.Listen(), near = Sockets.Create();
+        using var end = new CancellationTokenSource();
+        near.Bind(new System.Net.IPEndPoint(System.Net.IPAddress.Loopback, 0));
+        wire.Proxy.Divert(near.LocalAddress.Port, sink.LocalAddress, end.Token);
+        await near.ConnectAsync(wire.Proxy.Address);
+
+        await end.CancelAsync();
+
+        await Eventually.IsTrue(() => near.Poll(0, SelectMode.SelectRead), "the proxy has ended the connection");
+    }
+
     [Test]
     public async Task A_megabyte_arrives_whole_and_in_order()
     {

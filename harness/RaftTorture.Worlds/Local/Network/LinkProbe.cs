@@ -13,6 +13,7 @@ internal sealed class LinkProbe : IDisposable
 {
     private readonly Socket _sink = Sockets.Listen();
     private readonly Socket _near = Sockets.Create();
+    private readonly CancellationTokenSource _end = new();
     private Socket? _far;
 
     private LinkProbe()
@@ -23,7 +24,7 @@ internal sealed class LinkProbe : IDisposable
     {
         var probe = new LinkProbe();
         probe._near.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        proxy.Divert(probe._near.LocalAddress.Port, probe._sink.LocalAddress);
+        proxy.Divert(probe._near.LocalAddress.Port, probe._sink.LocalAddress, probe._end.Token);
         try
         {
             await probe._near.ConnectAsync(proxy.Address, cancellation);
@@ -75,6 +76,9 @@ internal sealed class LinkProbe : IDisposable
 
     public void Dispose()
     {
+        if (!_end.IsCancellationRequested)
+            _end.Cancel();
+        _end.Dispose();
         _near.Dispose();
         _far?.Dispose();
         _sink.Dispose();

@@ -31,7 +31,7 @@ public sealed class LinkProxy : IAsyncDisposable
     private readonly Socket _listener;
     private readonly CancellationTokenSource _closing = new();
     private readonly ConcurrentDictionary<ProxyConnection, Task> _connections = new();
-    private readonly ConcurrentDictionary<int, IPEndPoint> _diversions = new();
+    private readonly ConcurrentDictionary<int, (IPEndPoint Sink, CancellationToken End)> _diversions = new();
     private readonly IPEndPoint _target;
     private readonly SeededRandom _random;
     private readonly Task _accepting;
@@ -93,7 +93,8 @@ public sealed class LinkProxy : IAsyncDisposable
     }
 
     /// <summary>Redirects the connection from a local port to another target than the node. The same shapes apply.</summary>
-    internal void Divert(int fromPort, IPEndPoint sink) => _diversions[fromPort] = sink;
+    /// <param name="end">Ends that connection. One that a cut holds would otherwise reach whoever has the sink's port at the heal.</param>
+    internal void Divert(int fromPort, IPEndPoint sink, CancellationToken end) => _diversions[fromPort] = (sink, end);
 
     private bool IsReset => Forward.Shape.Cut == CutMode.Reset || Backward.Shape.Cut == CutMode.Reset;
 
@@ -119,7 +120,7 @@ public sealed class LinkProxy : IAsyncDisposable
     private void Serve(Socket sender)
     {
         sender.NoDelay = true;
-        var probed = _diversions.TryRemove(((IPEndPoint)sender.RemoteEndPoint!).Port, out var sink);
+        var probed = _diversions.TryRemove(((IPEndPoint)sender.RemoteEndPoint!).Port, out var probe);
         var connection = probed
             ? new ProxyConnection(sender, Forward, Backward) { ForwardCounters = new(), BackwardCounters = new() }
             : new ProxyConnection(sender, Forward, Backward) { FrameCounter = new FrameCounter(Messages) };
@@ -132,7 +133,8 @@ public sealed class LinkProxy : IAsyncDisposable
 
         async Task ServeAsync()
         {
-            await connection.RunAsync(sink ?? _target, _random.Fork(_accepted++), _closing.Token);
+            using (var end = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, probe.End))
+                await connection.RunAsync(probe.Sink ?? _target, _random.Fork(_accepted++), end.Token);
             _connections.TryRemove(connection, out _);
             running.SetResult();
         }
