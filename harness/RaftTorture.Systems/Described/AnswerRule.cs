@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using RaftTorture.Running.Files;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
 
