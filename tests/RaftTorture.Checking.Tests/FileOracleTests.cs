@@ -128,7 +128,7 @@ internal sealed partial class FileOracleTests
         var began = before.FindLast(call => call.Process == culprit.Process)?.InvokedAt;
         var written = history.Where(e => e is { Type: EventType.Invoke, F: not ("read" or "get" or "dequeue" or "contains" or "remove") })
             .SelectMany(e => e.F == "cas" ? Items(e.Value)[1..] : [e.Value]);
-        if (!hasTimes && (Duration().IsMatch(sentence) || violation.StaleMs is not null))
+        if (!hasTimes && (Duration().IsMatch(sentence) || violation.StaleMs > 0))
             return "a duration";
         if (Says("yet took effect") && violation.Named.Concat(violation.Core)
             .All(one => one.Completion?.Type != EventType.Fail || one.Invocation.Index > culprit.Index))

@@ -39,7 +39,9 @@ public sealed record Violation(
     /// </summary>
     public int? LeastK { get; init; }
 
-    /// <summary>How long before the invocation an acknowledged write had replaced the value, in milliseconds; null if unknown.</summary>
+    /// <summary>
+    /// How long before the invocation an acknowledged write had replaced the value, in milliseconds; null if none had, and 0 without times.
+    /// </summary>
     public double? StaleMs { get; init; }
 
     /// <summary>

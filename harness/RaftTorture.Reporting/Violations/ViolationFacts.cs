@@ -30,7 +30,7 @@ public static class ViolationFacts
         yield return ("first impossible", $"event {first.Index}{(first.TimeNs == 0 ? "" : $", at {Duration.Moment(first.TimeNs)}")}");
         if (violation.LeastK is { } k)
             yield return ("k-atomicity", $"at least {k}: at best, reads return one of the last {k} values");
-        if (violation.StaleMs is { } staleMs)
+        if (violation.StaleMs is > 0 and var staleMs)
             yield return ("staleness", Duration.Of(staleMs * NsPerMs));
         if (violation.RulesOut is { } level)
             yield return ("rules out", $"{level} and all stronger levels");

@@ -104,9 +104,9 @@ internal sealed class KvReasons
             ? new Reason(ViolationClass.LostWrite, $"{Start}, but {why}, and no later get returned it: it is lost")
             {
                 Named = [second],
-                StaleMs = staleMs,
+                StaleMs = staleMs ?? 0,
             }
-            : new Reason(ViolationClass.StaleRead, $"{Start}, but {why}") { StaleMs = staleMs };
+            : new Reason(ViolationClass.StaleRead, $"{Start}, but {why}") { StaleMs = staleMs ?? 0 };
     }
 
     /// <summary>An earlier get alone contradicts the result: it returned what the text became later.</summary>

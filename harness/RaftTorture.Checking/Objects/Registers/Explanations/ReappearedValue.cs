@@ -47,7 +47,7 @@ internal sealed class ReappearedValue
         {
             Named = [_newest, .. named],
             LeastK = 1 + Math.Max(1, _overwriters.Select(call => call.Written()).Distinct().Count()),
-            StaleMs = acknowledged is null ? null : Milliseconds.Between(acknowledged.Completion!, _culprit.Invocation),
+            StaleMs = acknowledged is null ? null : Milliseconds.Between(acknowledged.Completion!, _culprit.Invocation) ?? 0,
         };
     }
 
