@@ -1,5 +1,5 @@
 name: RaftTorture
-description: Tortures a Raft cluster, or plays a campaign of many runs, and judges whether it stayed linearizable.
+description: Injects faults into a Raft cluster, in one run or in a campaign, and checks whether it stayed linearizable.
 branding:
   icon: zap
   color: red
@@ -11,8 +11,11 @@ inputs:
     description: The folder for the evidence, in the workspace.
     default: raft-torture-store
   artifact:
-    description: The name under which the evidence is uploaded; empty for none.
+    description: The name under which the evidence is uploaded; empty for none. In a matrix the default gets the job and its number.
     default: raft-torture
+  sudo:
+    description: Whether to run as root, which power cuts and disk faults need in the netns world.
+    default: "false"
 outputs:
   verdict:
     description: valid, invalid, unknown, or error.
@@ -20,42 +23,55 @@ outputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-dotnet@v5
+    - id: release
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.ci/action" download
+      env:
+        RELEASE: >-
+          ${{ github.action_ref && format('{0}/{1}/releases/download/{2}', github.server_url, github.action_repository, github.action_ref) }}
+    - id: cache
+      if: ${{ steps.release.outputs.found != 'true' }}
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ runner.temp }}/raft-torture-tool
+        key: ${{ steps.release.outputs.key }}
+    - if: ${{ steps.release.outputs.found != 'true' && steps.cache.outputs.cache-hit != 'true' }}
+      uses: actions/setup-dotnet@v5
       with:
         global-json-file: ${{ github.action_path }}/global.json
-    # In its own folder, because the SDK takes the global.json of the folder where it is called.
-    - shell: bash
-      working-directory: ${{ github.action_path }}
-      run: dotnet build -c Release harness/RaftTorture.Cli
+    - id: build
+      if: ${{ steps.release.outputs.found != 'true' && steps.cache.outputs.cache-hit != 'true' }}
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.ci/action" build
+    # Saved before the run, because a job that finds a bug fails, and would save nothing at its end.
+    - if: ${{ steps.build.outcome == 'success' }}
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ runner.temp }}/raft-torture-tool
+        key: ${{ steps.release.outputs.key }}
+    # Only on a machine that is thrown away after the job.
+    - if: ${{ runner.os == 'Linux' && runner.environment == 'github-hosted' && !job.container.id }}
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.ci/action" prepare-kernel
     - id: torture
       shell: bash
-      # Arguments are split into words as a shell does, but nothing in them is run: xargs knows quotes, and no substitutions.
-      run: |
-        code=0
-        listed=$(xargs -r printf '%s\n' <<< "$ARGUMENTS") || { echo "verdict=error" >> "$GITHUB_OUTPUT"; exit 254; }
-        mapfile -t words < <(printf '%s' "$listed")
-        dotnet "$ACTION/harness/RaftTorture.Cli/bin/Release/net10.0/raft-torture.dll" "${words[@]}" || code=$?
-        if [ -d "$RAFTTORTURE_STORE" ]; then
-          echo "evidence=true" >> "$GITHUB_OUTPUT"
-        elif [ "$code" -eq 0 ] && [[ "${words[0]:-}" =~ ^(run|campaign)$ ]]; then
-          echo "::error::there is no evidence in $RAFTTORTURE_STORE"
-          code=255
-        fi
-        case $code in 0) verdict=valid ;; 1) verdict=invalid ;; 2) verdict=unknown ;; *) verdict=error ;; esac
-        echo "verdict=$verdict" >> "$GITHUB_OUTPUT"
-        exit "$code"
+      run: bash "$GITHUB_ACTION_PATH/.ci/action" run
       env:
-        ACTION: ${{ github.action_path }}
         ARGUMENTS: ${{ inputs.arguments }}
+        AS_ROOT: ${{ inputs.sudo }}
         RAFTTORTURE_STORE: ${{ inputs.store }}
-    # The links to the newest runs are left out: they are followed, and each run would be uploaded several times.
-    - if: ${{ always() && inputs.artifact != '' && steps.torture.outputs.evidence == 'true' }}
+    - id: evidence
+      if: ${{ always() }}
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.ci/action" evidence
+      env:
+        ARTIFACT: ${{ inputs.artifact }}
+        JOB_INDEX: ${{ strategy.job-index }}
+        JOB_TOTAL: ${{ strategy.job-total }}
+        RAFTTORTURE_STORE: ${{ inputs.store }}
+    - if: ${{ always() && steps.evidence.outputs.path != '' }}
       uses: actions/upload-artifact@v6
       with:
-        name: ${{ inputs.artifact }}
-        path: |
-          ${{ inputs.store }}
-          !${{ inputs.store }}/latest
-          !${{ inputs.store }}/current
-          !${{ inputs.store }}/*/latest
+        name: ${{ steps.evidence.outputs.name }}
+        path: ${{ steps.evidence.outputs.path }}
         if-no-files-found: error

@@ -1,8 +1,8 @@
-# The harness, for campaigns on many machines. Publish it first, for there is nothing to compile with in here:
-#     dotnet publish harness/RaftTorture.Cli -c Release -o docker/harness
-#     docker build -f docker/harness.Dockerfile -t rafttorture/harness docker
+# The harness, for campaigns on many machines. Each archive for Linux has this file as its Dockerfile, with its own folder as FILES:
+#     docker build -t rafttorture/harness raft-torture-linux-x64
 ARG BASE_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
 FROM ${BASE_IMAGE}
+ARG FILES=harness
 WORKDIR /results
-COPY harness/ /app/
-ENTRYPOINT ["dotnet", "/app/raft-torture.dll"]
+COPY ${FILES}/ /app/
+ENTRYPOINT ["/app/raft-torture"]

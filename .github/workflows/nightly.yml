@@ -18,7 +18,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: ./
         with:
-          arguments: campaign harness/campaigns/nightly.yaml --shard ${{ matrix.shard }}/4
+          arguments: campaign nightly --shard ${{ matrix.shard }}/4
           artifact: simulated-${{ matrix.shard }}
 
   real:
@@ -48,7 +48,7 @@ jobs:
           dotnet build harness/targets/kommander
       - uses: ./
         with:
-          arguments: campaign harness/campaigns/nightly-rafts.yaml
+          arguments: campaign nightly-rafts
           artifact: rafts
 
   verdict:

@@ -13,9 +13,37 @@ public static partial class CommandLine
 {
     private static readonly Example[] Examples =
     [
-        new("raft-torture run", "Tests the included five-node cluster for a minute."),
+        new("raft-torture run --mutant Q02 --time-limit 10", "Finds a known bug in the included five-node cluster."),
         new("raft-torture target new my-raft.yaml", "Starts the description of your own Raft, in any language."),
-        new("raft-torture sim --test-count 1000", "Simulates a thousand clusters."),
+        new("raft-torture run --system my-raft.yaml", "Tests it for a minute."),
+    ];
+
+    private static readonly (string Heading, NamedCommand[] Commands)[] Groups =
+    [
+        ("Test real clusters",
+        [
+            new("run", RunCommand.Create), new("target", TargetCommand.Create), new("points", PointsCommand.Create),
+            new("campaign", CampaignCommand.Create), new("merge", MergeCommand.Create),
+        ]),
+        ("Check recordings",
+        [
+            new("check", CheckCommand.Create), new("trace", TraceCommand.Create),
+        ]),
+        ("Show results",
+        [
+            new("report", ReportCommand.Create), new("list", ListCommand.Create), new("compare", CompareCommand.Create),
+            new("serve", ServeCommand.Create),
+        ]),
+        ("Simulate the included node",
+        [
+            new("sim", SimCommand.Create), new("replay", ReplayCommand.Create), new("shrink", ShrinkCommand.Create),
+            new("cause", CauseCommand.Create), new("explore", ExploreCommand.Create), new("mutants", MutantsCommand.Create),
+        ]),
+        ("Prepare and clean this machine",
+        [
+            new("doctor", DoctorCommand.Create), new("images", ImagesCommand.Create), new("clean", CleanCommand.Create),
+            new("schema", SchemaCommand.Create), new("completion", CompletionCommand.Create),
+        ]),
     ];
 
     /// <summary>Parses and runs. A problem that the user can solve is one line on <paramref name="error"/>, without a stack trace.</summary>
@@ -55,7 +83,7 @@ public static partial class CommandLine
     /// <summary>How the program understands its arguments, before it does anything.</summary>
     internal static ParseResult Parse(IReadOnlyList<string> arguments)
     {
-        var program = Program(Commands());
+        var program = Program(CommandsFor(arguments));
         var parsed = program.Parse(arguments);
         return parsed.Errors.Count == 0 ? parsed : program.Parse(Typing.LastOfEach(arguments, parsed.CommandResult.Command));
     }
@@ -70,18 +98,20 @@ public static partial class CommandLine
     }
 
     private static (string Heading, Command[] Commands)[] Commands() =>
-    [
-        ("Test real clusters", [RunCommand.Create(), TargetCommand.Create(), PointsCommand.Create(), CampaignCommand.Create(), MergeCommand.Create()]),
-        ("Simulate clusters", [SimCommand.Create(), ReplayCommand.Create(), ShrinkCommand.Create(), CauseCommand.Create(), ExploreCommand.Create(), MutantsCommand.Create()]),
-        ("Check recordings", [CheckCommand.Create(), TraceCommand.Create()]),
-        ("Show results", [ReportCommand.Create(), ListCommand.Create(), CompareCommand.Create(), ServeCommand.Create()]),
-        ("Prepare and clean this machine", [DoctorCommand.Create(), ImagesCommand.Create(), CleanCommand.Create(), CompletionCommand.Create()]),
-    ];
+        [.. Groups.Select(group => (group.Heading, group.Commands.Select(command => command.Create()).ToArray()))];
 
-    private static RootCommand Program((string Heading, Command[] Commands)[] groups)
+    /// <summary>Only the command that the arguments name, because creating all of them is a large part of a short process.</summary>
+    private static IEnumerable<Command> CommandsFor(IReadOnlyList<string> arguments)
+    {
+        var all = Groups.SelectMany(group => group.Commands).Append(new("agent", AgentCommand.Create)).ToArray();
+        var named = Array.Find(all, command => command.Name != "completion" && arguments is [var first, ..] && command.Name == first);
+        return (named is null ? all : [named]).Select(command => command.Create());
+    }
+
+    private static RootCommand Program(IEnumerable<Command> commands)
     {
         var program = new RootCommand("Tests Raft implementations: starts a cluster, injects faults, and checks whether the clients' history is linearizable.");
-        foreach (var command in groups.SelectMany(group => group.Commands).Append(AgentCommand.Create()))
+        foreach (var command in commands)
             program.Add(command);
         RefuseCommas(program);
         return program;
@@ -123,6 +153,8 @@ public static partial class CommandLine
     private static partial Regex NoNumber();
 
     private static string HelpOf(Command command) => command is RootCommand
-        ? "raft-torture --help"
-        : $"raft-torture {string.Concat(command.Parents.OfType<Command>().Where(parent => parent is not RootCommand).Select(parent => $"{parent.Name} "))}{command.Name} --help";
+        ? $"{OwnProgram.Name} --help"
+        : $"{OwnProgram.Name} {string.Concat(command.Parents.OfType<Command>().Where(parent => parent is not RootCommand).Select(parent => $"{parent.Name} "))}{command.Name} --help";
+
+    private sealed record NamedCommand(string Name, Func<Command> Create);
 }

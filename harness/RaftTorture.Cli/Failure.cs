@@ -38,7 +38,7 @@ public static class Failure
     public static void Say(string problems, TextWriter error)
     {
         foreach (var line in problems.Split('\n', StringSplitOptions.RemoveEmptyEntries))
-            error.WriteLine($"raft-torture: {VisibleText.Sentence(line.TrimEnd())}");
+            error.WriteLine($"raft-torture: {VisibleText.Sentence(OwnProgram.InHints(line.TrimEnd()))}");
     }
 }
 

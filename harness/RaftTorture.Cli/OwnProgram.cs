@@ -1,4 +1,6 @@
+using System.Reflection;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Cli;
 
@@ -14,15 +16,40 @@ internal static class OwnProgram
             : [Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet", assembly.Location];
     }
 
-    /// <summary>What a person types for it, in any directory: its name if it is installed, and else the command that builds it or its file.</summary>
-    public static string ToType()
+    /// <summary>The program as the user has started it, for hints: <c>raft-torture</c>, <c>./raft-torture</c>, <c>dotnet run …</c>.</summary>
+    public static string Name => Assembly.GetEntryAssembly() == typeof(OwnProgram).Assembly ? ToType(Relative) : RepeatCommand.Installed;
+
+    /// <summary>What a person types for it in any directory: its name if it is installed, or else its file or what builds that.</summary>
+    public static string ToType() => IsTool ? RepeatCommand.Installed : ToType(path => path);
+
+    /// <summary>The text with <see cref="Name"/> in the commands that it quotes.</summary>
+    public static string InHints(string text) => text.Replace($"`{RepeatCommand.Installed} ", $"`{Name} ", StringComparison.Ordinal);
+
+    /// <summary><c>dotnet tool install</c> puts this file beside a tool.</summary>
+    private static bool IsTool => File.Exists(Path.Combine(AppContext.BaseDirectory, "DotnetToolSettings.xml"));
+
+    private static string ToType(Func<string, string> shorten)
     {
-        // `dotnet tool install` puts this file beside a tool.
-        if (File.Exists(Path.Combine(AppContext.BaseDirectory, "DotnetToolSettings.xml")))
+        var command = Command();
+        if (command is [var executable] && IsOnPath(executable))
             return RepeatCommand.Installed;
+        if (IsTool && command.Length > 1)
+            return $"dotnet {RepeatCommand.Installed}"; // A local tool.
         var sources = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../.."));
         return File.Exists(Path.Combine(sources, "RaftTorture.Cli.csproj"))
-            ? $"dotnet run -c Release --project {RepeatCommand.Quoted(sources)} --"
-            : string.Join(' ', Command().Select(RepeatCommand.Quoted));
+            ? $"dotnet run -c Release --project {Quoted(shorten(sources))} --"
+            : string.Join(' ', command[..^1].Append(shorten(command[^1])).Select(Quoted));
     }
+
+    private static bool IsOnPath(string executable) => Installation.Locate(Path.GetFileName(executable)) is { } found
+        && (File.ResolveLinkTarget(found, returnFinalTarget: true)?.FullName ?? Path.GetFullPath(found)) == executable;
+
+    /// <summary>A path below the current directory, as a shell takes it.</summary>
+    private static string Relative(string path) => Path.GetRelativePath(Environment.CurrentDirectory, path) is var relative
+        && (relative.StartsWith("..", StringComparison.Ordinal) || Path.IsPathRooted(relative))
+            ? path
+            : Path.Combine(".", relative);
+
+    /// <summary>The shells of Windows do not run a quoted path, and backslashes mean nothing to them.</summary>
+    private static string Quoted(string word) => OperatingSystem.IsWindows() && !word.Contains(' ') ? word : RepeatCommand.Quoted(word);
 }

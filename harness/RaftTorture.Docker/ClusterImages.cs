@@ -46,7 +46,7 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
                 return new ClusterImages(await ExistingAsync(engine, named, cancellation), null, kind, []);
             var place = new NodeEndpoint(plan.Nodes[0], IPAddress.Loopback, NodeContainerFactory.DataDirectory);
             var image = await InstalledSystem.EnsureAsync(new ImageBuilder(engine), system, system.LaunchOf(place, [place]).Program[0], cancellation);
-            return new ClusterImages(image.Name, null, kind, [$"the nodes' image is made of the {system.Name} that is installed here"]);
+            return new ClusterImages(image.Name, null, kind, [$"built the node image from the {system.Name} that is installed here"]);
         });
     }
 

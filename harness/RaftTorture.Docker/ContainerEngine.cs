@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Docker.DotNet;
 using Docker.DotNet.Handler.Abstractions;
 using Docker.DotNet.Models;
@@ -47,6 +48,13 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
 
     /// <summary>Podman's service implements Docker's API with differences.</summary>
     public bool IsPodman => About.Components?.Any(component => component.Name.StartsWith("Podman", StringComparison.Ordinal)) is true;
+
+    /// <summary>The platform of its containers, as .NET names it: <c>linux-x64</c>, <c>linux-arm64</c>.</summary>
+    public string Platform => $"linux-{(About.Arch == "amd64" ? "x64" : About.Arch)}";
+
+    /// <summary>Whether its containers can run the programs of this machine.</summary>
+    public bool IsLikeThisMachine =>
+        OperatingSystem.IsLinux() && Platform.Equals($"linux-{RuntimeInformation.ProcessArchitecture}", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>True if the endpoint is a socket or pipe. The engine is then on this machine, or in a virtual machine on it.</summary>
     public bool IsLocal => EngineEndpoint.IsLocal(Endpoint);

@@ -26,8 +26,8 @@ namespace RaftTorture.Engine;
 /// <remarks>
 /// The plan names the world, the system, the workload and the faults; a value given here takes the place of the name. The steps:
 /// <list type="number">
-/// <item>Validate the plan, open its world, and refuse faults that it lacks on this machine; <c>paced</c> alone takes those that it
-/// has. Nothing is written until then.</item>
+/// <item>Validate the plan, ask the system's program for its version, open the world, and refuse faults that it lacks on this
+/// machine; <c>paced</c> alone takes those that it has. Nothing is written until then.</item>
 /// <item>Create the run directory and the cluster.</item>
 /// <item><see cref="Runner"/> starts the cluster, runs load and faults, heals, and reads every key back.</item>
 /// <item>Take the cluster down. Only then have all worlds copied the nodes' files, with their traces, into the run directory.</item>
@@ -74,6 +74,9 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 
     /// <summary>Receives the failure if the cluster cannot be taken down. It is not thrown, because it must not hide the verdict.</summary>
     public required Action<Exception> CleanupFailed { get; init; }
+
+    /// <summary>What the system's program has reported as its version; null before it was asked, or if it is not known.</summary>
+    private string? SystemVersion { get; init; }
 
     /// <summary>The command that runs the same again, from any directory.</summary>
     public string Repeat => Program is null
@@ -183,8 +186,9 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         PlanValidation.Demand(Plan);
         Programs.DemandFor(Plan);
         var system = System ?? SystemCatalog.Find(Plan);
+        var version = system is null ? null : await system.VerifyInstalledAsync(Plan, interrupt);
         await using var world = World ?? await WorldSelector.OpenAsync(Plan, system, Programs, Container, interrupt);
-        var run = this with { Plan = PacedRun.WithFamilies(Plan, kind => world.WhyUnsupported(kind) is null) };
+        var run = this with { Plan = PacedRun.WithFamilies(Plan, kind => world.WhyUnsupported(kind) is null), SystemVersion = version };
         if (requiresFaults)
             ValidateFaults(run.Plan, world.WhyUnsupported);
         var directory = CreateDirectory();
@@ -203,6 +207,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         new("raft-torture", Version),
         new("command line", string.Join(' ', Environment.GetCommandLineArgs().Skip(1))),
         new("node", node),
+        .. SystemVersion is null ? [] : (KeyValuePair<string, string>[])[new(RunRecord.SystemVersion, SystemVersion)],
         new("started", DateTimeOffset.UtcNow.ToString("yyyy-MM-dd HH:mm:ss 'UTC'")),
         new("machine", $"{RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}, {Environment.ProcessorCount} cores"),
         new("runtime", RuntimeInformation.FrameworkDescription),
@@ -213,9 +218,18 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     /// <summary>Maelstrom's programs run where the harness does, so an argument may name a file: <c>--bin python3 -- raft.py</c>.</summary>
     private static Plan FromAnywhere(Plan plan) => plan with
     {
-        System = FullPath(plan.System),
+        System = plan.World == WorldCatalog.Maelstrom ? FullPath(plan.System) : SystemFromAnywhere(plan.System),
         NodeArguments = plan.World == WorldCatalog.Maelstrom ? [.. plan.NodeArguments.Select(FullPath)] : plan.NodeArguments,
     };
+
+    /// <summary>A shipped system keeps its name, unless that stands for the user's copy.</summary>
+    private static string SystemFromAnywhere(string system)
+    {
+        var name = SystemCatalog.FromAnywhere(system);
+        var file = SystemCatalog.TargetFileOf(name.Name);
+        var isShipped = ShippedFiles.Systems.Contains(name.Name) && file == ShippedFiles.TargetOf(name.Name);
+        return $"{(file is null || isShipped ? name : name with { Name = FullPath(file) })}";
+    }
 
     private static string FullPath(string word) => File.Exists(word) ? Path.GetFullPath(word) : word;
 }

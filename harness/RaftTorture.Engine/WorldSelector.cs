@@ -44,6 +44,7 @@ public static class WorldSelector
         if (plan.World != WorldCatalog.Netns && system?.Other is not null)
             throw new PlanException(
                 $"two versions of {SystemName.Parse(plan.System).Name} need --world netns: the {plan.World} world runs one");
+        programs = programs.For(plan);
         if (plan.World == WorldCatalog.Docker)
             return await PreparedDocker.OpenAsync(plan, system, programs, container, cancellationToken);
 

@@ -9,29 +9,35 @@ using RaftTorture.Systems.ZooKeeper;
 
 namespace RaftTorture.Systems;
 
-/// <summary>All built-in systems. A new one needs a file and a line here. The reference node is separate, because users can choose its program.</summary>
+/// <summary>
+/// The systems that have a name: built-in ones, which need a file and a line here, and <see cref="ShippedFiles.Systems"/>. The reference
+/// node is separate, because it has flags of its own.
+/// </summary>
 public static class SystemCatalog
 {
-    private static readonly ImmutableArray<SystemFactory> All = [EtcdSystem.Kind, RedisSentinelSystem.Kind, ZooKeeperSystem.Kind];
-
     /// <summary>The values of <c>--system</c>.</summary>
-    public static ImmutableArray<string> Names { get; } = [Plan.ReferenceSystem, .. All.Select(kind => kind.Name)];
+    public static ImmutableArray<string> Names => [Plan.ReferenceSystem, .. BuiltIn.Select(system => system.Name), .. ShippedFiles.Systems];
 
-    /// <summary>Names and options, one system per line.</summary>
-    public static IEnumerable<string> Forms => All.Select(kind => string.Join(' ', kind.Options.Select(option => option.ToString()).Prepend(kind.Name)));
+    /// <summary>Names and options of the built-in systems, one system per line.</summary>
+    public static IEnumerable<string> Forms =>
+        BuiltIn.Select(system => string.Join(' ', system.Options.Select(option => option.ToString()).Prepend(system.Name)));
+
+    internal static ImmutableArray<BuiltInSystem> BuiltIn { get; } = [EtcdSystem.Kind, RedisSentinelSystem.Kind, ZooKeeperSystem.Kind];
 
     /// <summary>The reference system with a given node binary. Runs the binary to find out its optional features.</summary>
     /// <exception cref="ClusterException">There is no such file.</exception>
     public static async Task<SystemFactory> ReferenceAsync(string nodeBinary) =>
         ReferenceSystem.KindOf(NodeBinary.ProgramOf(nodeBinary), await NodeAbilities.AskAsync(nodeBinary));
 
-    /// <summary>The built-in system that a plan names, or the one that its target file describes.</summary>
+    /// <summary>The system that a plan names, or the one that its target file describes.</summary>
     /// <exception cref="PlanException">There is no such system, the target file is invalid, or the system lacks an option that the plan sets.</exception>
     public static SystemFactory Of(Plan plan)
     {
-        var kind = All.FirstOrDefault(kind => kind.Name == plan.System)
-            ?? (IsFile(plan.System) ? VersionPlaceholder.KindOf(plan.System) : null)
-            ?? throw new PlanException($"unknown system '{plan.System}': choose one of {string.Join(", ", Names)}, or name a target file (.yaml)");
+        var name = FromAnywhere(plan.System);
+        var kind = Create(name.Name, name.Versions.FirstOrDefault()) with
+        {
+            Other = name.Versions is [_, var second] ? Create(name.Name, second) : null,
+        };
         kind.Demand(plan);
         return kind;
     }
@@ -41,5 +47,57 @@ public static class SystemCatalog
     public static SystemFactory? Find(Plan plan) =>
         plan.System == Plan.ReferenceSystem || plan.World == WorldCatalog.Maelstrom ? null : Of(plan);
 
-    private static bool IsFile(string system) => Path.GetExtension(SystemName.Parse(system).Name) is ".yaml" or ".yml" || File.Exists(system);
+    /// <summary>The target file of a system, by its name or path; null for a built-in or unknown system.</summary>
+    internal static string? TargetFileOf(string name) =>
+        name == Plan.ReferenceSystem || BuiltIn.Any(system => system.Name == name) ? null
+        : IsTargetFile(name) ? name
+        : ShippedFiles.FindTarget(name);
+
+    /// <summary>The value of <c>--system</c> with the full paths of its programs, because nodes start in other directories.</summary>
+    internal static SystemName FromAnywhere(string system)
+    {
+        var name = File.Exists(system) ? new SystemName(system, []) : SystemName.Parse(system);
+        return name with { Versions = [.. name.Versions.Select(each => SystemName.IsPath(each) ? Path.GetFullPath(each) : each)] };
+    }
+
+    private static SystemFactory Create(string name, string? version)
+    {
+        if (BuiltIn.FirstOrDefault(system => system.Name == name) is { } builtIn)
+            return builtIn.In(version);
+        if (TargetFileOf(name) is { } file)
+            return DescribedSystem.KindOf(name, new TargetSource(file, version));
+        throw new PlanException(name == Plan.ReferenceSystem
+            ? "the reference system has no versions: name its program with --node-binary"
+            : $"unknown system '{name}': choose one of {string.Join(", ", Names)}, or name a target file (.yaml)");
+    }
+
+    /// <summary>A file that has the name of a shipped system is more likely its program, such as <c>nats</c>.</summary>
+    private static bool IsTargetFile(string name) =>
+        Path.GetExtension(name) is ".yaml" or ".yml" || (File.Exists(name) && !ShippedFiles.Systems.Contains(name));
+}
+
+/// <summary>A system with C# code of its own, whose program the user can choose.</summary>
+/// <param name="Name">The name for <c>--system</c>.</param>
+/// <param name="Program">The program that runs by default.</param>
+/// <param name="Hint">How to install it.</param>
+/// <param name="Make">Creates the system with a program.</param>
+internal sealed record BuiltInSystem(string Name, string Program, string Hint, Func<SystemContext, string, ISystem> Make)
+{
+    public ImmutableArray<SystemOption> Options { get; init; } = [];
+
+    /// <summary>The command that prints the version of a program.</summary>
+    public Func<string, ImmutableArray<string>> VersionCommand { get; init; } = program => [program, "--version"];
+
+    /// <param name="version">
+    /// The path of a program; or a version, for a program with that in its name (<c>etcd-3.5</c>) or else the default one, which must
+    /// report it; or null.
+    /// </param>
+    public SystemFactory In(string? version)
+    {
+        var isPath = version is not null && SystemName.IsPath(version);
+        var versioned = Program.Insert(Program.Length - Path.GetExtension(Program).Length, $"-{version}");
+        var program = isPath ? version! : version is not null && Installation.Locate(versioned) is not null ? versioned : Program;
+        var installation = new Installation(Name, [program], VersionCommand(program), Hint) { Expected = isPath ? null : version };
+        return new SystemFactory(Name, context => Make(context, program)) { Options = Options, Installation = _ => installation };
+    }
 }

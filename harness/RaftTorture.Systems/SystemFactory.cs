@@ -18,6 +18,9 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>What a run with a plan demands of the logs and resources of the nodes.</summary>
     public Func<Plan, NodeChecks> Checks { get; init; } = _ => new NodeChecks();
 
+    /// <summary>What a run with a plan needs on this machine; null if nothing is known, or if an image has it all.</summary>
+    internal Func<Plan, Installation?> Installation { get; init; } = _ => null;
+
     /// <summary>The kind of a system that exists already, for one cluster. Only that cluster disposes it.</summary>
     public static SystemFactory Of(ISystem system) => new(system.Name, _ => system) { IsMadeAlready = true };
 
@@ -29,6 +32,15 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
         var system = Make(new SystemContext(plan));
         using (IsMadeAlready ? null : system as IDisposable)
             return await askAsync(system);
+    }
+
+    /// <summary>Checks that the system is installed, in both versions if it has two.</summary>
+    /// <returns>The versions; null if they cannot be told.</returns>
+    /// <exception cref="Running.Clusters.ClusterException">It is not installed. The message says how to install it.</exception>
+    internal async Task<string?> VerifyInstalledAsync(Plan plan, CancellationToken cancellationToken)
+    {
+        var own = Installation(plan) is { } installation ? await installation.VerifyAsync(cancellationToken) : null;
+        return Other is not null && await Other.VerifyInstalledAsync(plan, cancellationToken) is { } other ? $"{own}; and {other}" : own;
     }
 
     /// <summary>The same system in another version, which every second node runs at the start; null if all run the same.</summary>

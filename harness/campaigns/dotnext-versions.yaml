@@ -3,7 +3,7 @@
 #   for v in 6.6.5 6.7.2 6.8.1 6.9.0 6.10.0 6.11.1 6.12.2; do dotnet build harness/targets/dotnext -p:DotNextVersion=$v; done
 name: dotnext-versions
 seeds: 2
-systems: [harness/targets/dotnext/dotnext.yaml]
+systems: [dotnext]
 versions: [6.12.2, 6.11.1, 6.10.0, 6.9.0, 6.8.1, 6.7.2, 6.6.5]
 worlds: [netns]
 nemeses: [kill]

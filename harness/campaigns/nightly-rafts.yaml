@@ -3,9 +3,9 @@
 name: nightly-rafts
 seeds: 10
 systems:
-  - harness/targets/tiny-raft/tiny-raft.yaml
-  - harness/targets/dotnext/dotnext.yaml
-  - harness/targets/kommander/kommander.yaml
+  - tiny-raft
+  - dotnext
+  - kommander
 worlds: [local]
 workloads: [mixed]
 nemeses: [paced]

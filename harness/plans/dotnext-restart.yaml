@@ -2,7 +2,7 @@
 name: dotnext-restart
 seed: 1
 world: netns
-system: harness/targets/dotnext/dotnext.yaml
+system: dotnext
 nodes: [n1, n2, n3]
 node-arguments: [--start, join]
 nemesis: [kill]

@@ -3,7 +3,7 @@
 name: dotnext-stale-read
 seed: 1
 world: netns
-system: harness/targets/dotnext/dotnext.yaml
+system: dotnext
 node-arguments: [--reads, all]
 workload: reads
 key-count: 1

@@ -1,6 +1,7 @@
-# dqlite, SQLite replicated by Raft (C), as Debian's go-dqlite has it: apt-get install go-dqlite
+# dqlite, SQLite replicated by Raft (C), as Debian's go-dqlite has it.
 # It has no compare-and-set, so the register is read and written.
 name: dqlite
+install: apt-get install go-dqlite
 command: [dqlite-demo, --api, "{ip}:{port.client}", --db, "{ip}:{port.peer}", --dir, "{data}", --verbose]
 join: [--join, "{first.ip}:{port.peer}"]
 start: in-order
@@ -23,4 +24,4 @@ write:
   body: "{value}"
   answers:
     - {status: 200, matches: "^done", then: ok}
-    # Any error may come after the command was proposed: nobody knows. So there is no rule for it.
+    # Any error may come after the command was proposed. Its outcome is unknown, so it has no rule.

@@ -63,7 +63,7 @@ public partial class PurityTests
 
     private async Task<string> BuildAsync()
     {
-        var start = new ProcessStartInfo("dotnet", ["build", "--nologo", "-v", "q", "--disable-build-servers"])
+        var start = new ProcessStartInfo("dotnet", ["build", "--nologo", "-v", "q", "--disable-build-servers", "-p:Strict=true"])
         {
             WorkingDirectory = _project.FullName,
             RedirectStandardOutput = true,

@@ -47,7 +47,9 @@ internal sealed class CheckBatch(CheckOptions options, bool mustBeExpected, Text
         }
 
         var output = console.Profile.Out.Writer;
-        output.WriteLine($"{file.FormatWords}, {file.Operations:N0} operations{(file.Model!.SpansKeys ? "" : $", {file.Keys:N0} keys")}; {VisibleText.Sentence(file.Model.Words)}");
+        var keys = file.Model!.SpansKeys ? "" : $", {CheckTable.Counted(file.Keys, "key")}";
+        var operations = CheckTable.Counted(file.Operations, "operation");
+        output.WriteLine($"{file.FormatWords}, {operations}{keys}; {VisibleText.Sentence(file.Model.Words)}");
         output.WriteLine(file.Meaning!.Words);
         ConsoleSummary.WriteVerdict(console, verdict);
     }

@@ -30,7 +30,7 @@ internal static class CheckTable
     public static string Total(IReadOnlyList<CheckedFile> files)
     {
         var judging = files.Sum(file => file.Judging.TotalMilliseconds);
-        return $"{files.Count} files, {files.Sum(file => (long)file.Operations):N0} operations in {judging:N0} ms: "
+        return $"{Counted(files.Count, "file")}, {Counted(files.Sum(file => (long)file.Operations), "operation")} in {judging:N0} ms: "
             + $"{Count(Validity.Valid)} valid, {Count(Validity.Invalid)} invalid, {Count(Validity.Unknown)} unknown, {Count(null)} bad"
             + (files.Any(file => file.Target.Expected is not null) ? TotalExpected(files) : "");
 
@@ -48,7 +48,10 @@ internal static class CheckTable
         from file in files
         where file.Meaning is not null
         group file by $"{file.Model!.Words}; {file.Meaning!.Words}" into same
-        select $"{same.Count()} files: {VisibleText.Sentence(same.Key)}";
+        select $"{Counted(same.Count(), "file")}: {VisibleText.Sentence(same.Key)}";
+
+    /// <summary>Such as <c>1 key</c> and <c>1,000 keys</c>.</summary>
+    public static string Counted(long count, string noun) => $"{count:N0} {noun}{(count == 1 ? "" : "s")}";
 
     private static string Pad(string cell, int width, string head) => Numbers.Contains(head) ? cell.PadLeft(width) : cell.PadRight(width);
 

@@ -9,6 +9,8 @@ using RaftTorture.Replica;
 using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
+using RaftTorture.Systems;
+using RaftTorture.Systems.Reference;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -25,7 +27,13 @@ public sealed class CampaignCommand
         typeof(CampaignCommand),
     ];
 
-    private readonly Argument<string> _plan = new("plan") { HelpName = "PLAN-FILE", Description = "A YAML file that names systems, seeds and a time limit." };
+    private readonly Argument<string> _plan = new("plan")
+    {
+        HelpName = "PLAN-FILE",
+        Description = "A YAML file that names systems, seeds and a time limit, or a shipped campaign: "
+            + $"{string.Join(", ", ShippedFiles.NamesIn(ShippedFiles.Campaigns))}.",
+    };
+
     private readonly Option<string> _store = CommonOptions.Store();
     private readonly Option<string?> _out = new("--out")
     {
@@ -36,7 +44,7 @@ public sealed class CampaignCommand
     private readonly Option<string?> _shard = new("--shard")
     {
         HelpName = "K/N",
-        Description = $"Play only a part: 2/4 is the second of four. `raft-torture merge` joins the results. Default: ${ShardVariable}, or everything.",
+        Description = $"Run only a part: 2/4 is the second of four. `raft-torture merge` joins the results. Default: ${ShardVariable}, or everything.",
     };
 
     private readonly Option<bool> _bisect = new("--bisect")
@@ -56,8 +64,8 @@ public sealed class CampaignCommand
             "campaign", "Run many seeds on one or more systems within a time limit, and report each bug once. After an interruption, run the same command again to resume.")
         {
             flags._plan,
-            new Example("raft-torture campaign harness/campaigns/quick.yaml", "Simulates 200 seeds of the included node, and of known bugs that must be found."),
-            new Example("raft-torture campaign plan.yaml --shard 1/2 --out part-1", "Plays the first half, on one of two machines."),
+            new Example("raft-torture campaign quick", "Simulates 200 seeds of the included node, and of known bugs that must be found."),
+            new Example("raft-torture campaign plan.yaml --shard 1/2 --out part-1", "Runs the first half, on one of two machines."),
             { "Options", flags._store, flags._out, flags._shard, flags._bisect, trend },
         };
         command.SetAction(parsed => flags.PlayAsync(parsed, parsed.GetValue(trend)));
@@ -66,7 +74,7 @@ public sealed class CampaignCommand
 
     private Task<int> PlayAsync(ParseResult parsed, string? trend)
     {
-        var plan = CampaignYaml.Load(parsed.GetRequiredValue(_plan));
+        var plan = CampaignYaml.Load(ShippedFiles.Resolve(ShippedFiles.Campaigns, parsed.GetRequiredValue(_plan)));
         foreach (var system in plan.Worlds.Contains(CampaignPlan.SimulatedWorld) ? plan.Systems.Concat(plan.Controls) : [])
             SimulatedCases.Demand(system);
         return parsed.GetValue(_bisect)
@@ -103,6 +111,6 @@ public sealed class CampaignCommand
         world == CampaignPlan.SimulatedWorld ? new SimulatedCases() : new RealCases(plan, directory, OwnProgram.Command(), FlagsOf);
 
     private static string[] FlagsOf(string system) => MutantCatalog.Find(system) is { } mutant
-        ? ["--node-binary", Path.Combine(AppContext.BaseDirectory, "RaftTorture.MutantNode.dll"), "--node-arg=--mutant", $"--node-arg={mutant.Id}"]
+        ? ["--node-binary", NodeBinary.LocateMutant(), MutantArgument.Flag, mutant.Id]
         : system == Plan.ReferenceSystem ? [] : ["--system", system];
 }

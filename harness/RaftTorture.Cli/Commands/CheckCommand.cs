@@ -25,7 +25,7 @@ public sealed class CheckCommand
     private readonly Option<string?> _model = new("--model", "-m")
     {
         HelpName = "NAME",
-        Description = $"The object that the history is of: {string.Join(", ", ModelCatalog.Names)}. Registers are recognised without it.",
+        Description = $"The model of the history: {string.Join(", ", ModelCatalog.Names)}. Registers are recognised without it.",
     };
 
     private readonly Option<string?> _workload = new("--workload", "-w")
@@ -87,13 +87,13 @@ public sealed class CheckCommand
         ["miss", "never"],
         "What a failed compare-and-set without a reason means. miss: it found another value. never: it did not happen. Default: never.");
 
-    private readonly Option<double?> _deadline = new("--deadline")
+    private readonly Option<double?> _deadline = new("--deadline", "--check-time-limit")
     {
         HelpName = "S",
         Description = $"Seconds to read and check each file. Default: {CheckOptions.UsualDeadlineSeconds}; for a run, as its plan says.",
     };
 
-    private readonly Option<long?> _memory = new("--memory")
+    private readonly Option<long?> _memory = new("--memory", "--check-memory")
     {
         HelpName = "BYTES",
         Description = "Memory that one search may use, and the reading of a file if you give it. "
@@ -114,11 +114,11 @@ public sealed class CheckCommand
     public static Command Create()
     {
         var flags = new CheckCommand();
-        var command = new DocumentedCommand("check", "Judge recorded runs again, or histories of other tools.")
+        var command = new DocumentedCommand("check", "Check recorded runs again, or histories of other tools.")
         {
             flags._paths,
-            new Example("raft-torture check store/latest", "Judges the last run again, and rewrites its report."),
-            new Example("raft-torture check history.edn --model cas-register --report report.html", "Judges a history that Jepsen recorded, and explains the verdict in a page."),
+            new Example("raft-torture check store/latest", "Checks the last run again, and rewrites its report."),
+            new Example("raft-torture check history.edn --model cas-register --report report.html", "Checks a history that Jepsen recorded, and explains the verdict in a page."),
             { "Meaning of the history", flags._model, flags._workload, flags._consistency, flags._initial, flags._nullRead, flags._casFail },
             { "Meaning of the history", flags._total, flags._overdrafts, flags._minOk },
             { "Limits", flags._deadline, flags._memory },
@@ -176,7 +176,7 @@ public sealed class CheckCommand
 
     /// <summary>The command as it was typed, with the full paths of files, so that it can be typed in any directory.</summary>
     private static string Typed(ParseResult parsed) =>
-        string.Join(' ', parsed.Tokens.Select(token => RepeatCommand.Quoted(File.Exists(token.Value) ? Path.GetFullPath(token.Value) : token.Value)).Prepend(RepeatCommand.Installed));
+        string.Join(' ', parsed.Tokens.Select(token => RepeatCommand.Quoted(File.Exists(token.Value) ? Path.GetFullPath(token.Value) : token.Value)).Prepend(OwnProgram.Name));
 
     /// <exception cref="PlanException">An argument is wrong: which, and what it should be.</exception>
     private CheckOptions OptionsOf(ParseResult parsed) => new CheckOptions(

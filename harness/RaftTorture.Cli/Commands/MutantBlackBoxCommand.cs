@@ -14,6 +14,7 @@ using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.BlackBox;
+using RaftTorture.Systems.Reference;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -96,7 +97,7 @@ internal sealed class MutantBlackBoxCommand
         plan = plan with
         {
             Name = name,
-            System = WriteTarget(Path.Combine(store, name), row.Mutant is null ? "RaftTorture.Node" : "RaftTorture.MutantNode"),
+            System = WriteTarget(Path.Combine(store, name), row.Mutant is null ? NodeBinary.Locate() : NodeBinary.LocateMutant()),
             NodeArguments = row.Mutant is null ? [] : ["--mutant", row.Mutant.Id],
             StopAtViolation = true,
         };
@@ -112,8 +113,7 @@ internal sealed class MutantBlackBoxCommand
     private static string WriteTarget(string directory, string node)
     {
         using var template = new StreamReader(typeof(MutantBlackBoxCommand).Assembly.GetManifestResourceStream("mutant-node.yaml")!);
-        var host = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
-        var program = JsonSerializer.Serialize<string[]>([host, Path.Combine(AppContext.BaseDirectory, $"{node}.dll")]).TrimEnd(']');
+        var program = JsonSerializer.Serialize(NodeBinary.ProgramOf(node)).TrimEnd(']');
         var path = Path.Combine(Directory.CreateDirectory(directory).FullName, "mutant-node.yaml");
         File.WriteAllText(path, template.ReadToEnd().Replace("[PROGRAM", program, StringComparison.Ordinal));
         return path;

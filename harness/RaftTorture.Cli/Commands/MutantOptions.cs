@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RaftTorture.Mutants;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -10,10 +11,13 @@ internal static class MutantOptions
     public const string OldFlag = "--animal";
     public const string OldCommand = "zoo";
 
-    private const string Flag = "--mutant";
-
     /// <param name="usual">Whose nodes run without the option.</param>
-    public static Option<string?> One(string usual) => Create<string?>($"Run a mutant, which is a node with a known bug. docs/mutants.md lists all. Default: {usual}.");
+    public static Option<string?> One(string usual) =>
+        Create<string?>($"Run a mutant, which is a node with a known bug. `raft-torture mutants list` shows all. Default: {usual}.");
+
+    /// <exception cref="PlanException">There is no such mutant.</exception>
+    public static Mutant Find(string id) => MutantCatalog.Find(id.ToUpperInvariant())
+        ?? throw new PlanException($"unknown mutant '{id}': `raft-torture mutants list` shows all");
 
     public static Option<string[]> Several()
     {
@@ -27,7 +31,7 @@ internal static class MutantOptions
 
     private static Option<T> Create<T>(string description)
     {
-        var option = new Option<T>(Flag, OldFlag) { Description = description, HelpName = "ID" };
+        var option = new Option<T>(MutantArgument.Flag, OldFlag) { Description = description, HelpName = "ID" };
         option.AcceptOnlyFromAmong([.. MutantCatalog.All.Select(each => each.Id)]);
         return option;
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Mutants;
@@ -14,7 +15,7 @@ public static class MutantsCommand
         var runs = CommonOptions.AtLeastOne("--test-count", "The maximum number of seeds, each with a random run and a guided one of every mutant.", 100_000, "runs nothing");
         var enough = CommonOptions.AtLeastOne("--enough", "Stop running a mutant after so many findings of random runs, or of guided ones.", 5, "finds nothing");
         var seconds = CommonOptions.AtLeastOne("--time-limit", "Seconds after which no new round of 10 seeds starts.", 600, "leaves no time");
-        var randomOnly = new Option<bool>("--random-only") { Description = "Play no guided runs." };
+        var randomOnly = new Option<bool>("--random-only") { Description = "Do no guided runs." };
         var exploresNew = CommonOptions.Guided();
         exploresNew.Hidden = true; // Earlier versions played guided runs only with it.
         var chosen = MutantOptions.Several();
@@ -31,12 +32,37 @@ public static class MutantsCommand
             var matrix = new KillMatrixRunner(MutantOptions.Among(parsed.GetValue(chosen)), parsed.GetValue(seed), limits, isGuided: !parsed.GetValue(randomOnly));
             return Task.FromResult(Play(matrix, limits, parsed.InvocationConfiguration));
         });
+        command.Subcommands.Add(List());
         command.Subcommands.Add(MutantBlackBoxCommand.Create());
         command.Subcommands.Add(MutantShrinkCommand.Create());
         command.Subcommands.Add(MutantCauseCommand.Create());
         command.Subcommands.Add(MutantPointsCommand.Create());
         return command;
     }
+
+    private static DocumentedCommand List()
+    {
+        var command = new DocumentedCommand("list", "List the mutants by the guarantee that they break, each with its bug.")
+        {
+            new Example("raft-torture mutants list", "Prints the ids that --mutant takes."),
+        };
+        command.SetAction(parsed =>
+        {
+            var output = parsed.InvocationConfiguration.Output;
+            var page = new HelpPage(output, Terminal.WidthOf(output));
+            foreach (var group in MutantCatalog.All.GroupBy(mutant => mutant.Breaks).OrderBy(group => group.Key))
+                page.WriteList(Regex.Replace($"{group.Key}", "\\B[A-Z]", " $0"), group.Select(mutant => (mutant.Id, Describe(mutant))));
+            output.WriteLine();
+            output.WriteLine($"Try one: {OwnProgram.Name} run --mutant Q02 --time-limit 10");
+            return ExitCode.Valid;
+        });
+        return command;
+    }
+
+    private static string Describe(Mutant mutant) =>
+        mutant.Equivalent is not null ? $"{mutant.Bug} (No run can show it.)"
+        : MutantCatalog.WhyHidden(mutant) is not null ? $"{mutant.Bug} (Not expected to show in a default run.)"
+        : mutant.Bug;
 
     private static int Play(KillMatrixRunner matrix, KillLimits limits, InvocationConfiguration console)
     {

@@ -7,6 +7,7 @@ using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Scenarios.Workloads.Maelstrom;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -31,7 +32,12 @@ internal sealed class PlanArgumentParser
 
     private readonly Option<string> _name = new("--name") { HelpName = "NAME", Description = "The folder of the run in the store. Default: SYSTEM-WORKLOAD." };
 
-    private readonly Option<string?> _file = new("--plan") { HelpName = "FILE", Description = "Start from a plan file, such as the plan.yaml of an earlier run. Other options override it." };
+    private readonly Option<string?> _file = new("--plan")
+    {
+        HelpName = "FILE",
+        Description = "Start from a plan file, such as the plan.yaml of an earlier run, or from a shipped plan: "
+            + $"{string.Join(", ", ShippedFiles.NamesIn(ShippedFiles.Plans))}. Other options override it.",
+    };
 
     private readonly Argument<string[]> _arguments = new("arguments")
     {
@@ -62,7 +68,7 @@ internal sealed class PlanArgumentParser
     public Plan Read(ParseResult parsed, Func<long> drawSeed)
     {
         var usual = new Plan { Seed = 0, Concurrency = AsManyAsNodes };
-        var path = parsed.GetValue(_file);
+        var path = parsed.GetValue(_file) is { } named ? ShippedFiles.Resolve(ShippedFiles.Plans, named) : null;
         var file = path is null ? null : YamlFile.RootOf(PlanOptions.TextOf("--plan", path), path);
         var plan = Applied(parsed, file is null ? usual : PlanYaml.Parse(file, path!, usual));
         if (file is null)
@@ -74,6 +80,8 @@ internal sealed class PlanArgumentParser
             };
             if (parsed.CommandResult.IdentifierToken.Value == MaelstromCommand && plan.World == WorldCatalog.Maelstrom)
                 plan = WithMaelstromDefaults(plan, parsed);
+            if (OperatingSystem.IsWindows() && parsed.GetResult("--nemesis") is null && plan.Nemesis.Contains("pause"))
+                plan = plan with { Nemesis = plan.Nemesis.Remove("pause") }; // Windows cannot pause a process.
         }
 
         var afterDashes = AfterDashes(parsed, plan.World);

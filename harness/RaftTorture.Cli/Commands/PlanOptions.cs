@@ -32,7 +32,8 @@ internal static class PlanOptions
         const string heading = "Cluster";
         yield return Of<string>(
             heading, ["--system"], "NAME",
-            $"The system under test: {string.Join(", ", SystemCatalog.Names)}, or a target file (.yaml). Default: {Usual.System}.",
+            $"The system under test: {string.Join(", ", SystemCatalog.Names)}, or a target file (.yaml). "
+            + $"NAME@VERSION or NAME@/path/to/program chooses its program. Default: {Usual.System}.",
             (plan, system) => plan with { System = system });
         yield return Of<string[]>(
             heading, ["--system-option"], "NAME=VALUE",
@@ -66,9 +67,13 @@ internal static class PlanOptions
             heading, ["--node-arg"], "ARG",
             $"An argument for every node, such as --node-arg=--heartbeat-ms --node-arg=20. {NodeArgument.Data} stands for the node's data directory. Repeatable.",
             (plan, arguments) => plan with { NodeArguments = [.. arguments] });
+        yield return Of<string>(
+            heading, [MutantArgument.Flag], "ID",
+            "Give the reference node a known bug, such as Q02. `raft-torture mutants list` shows all.",
+            WithMutant);
         yield return Of<bool>(
             heading, ["--trace"], null,
-            "Let every node write a trace, which the report can play.",
+            "Let every node write a trace, which the report can replay.",
             (plan, traces) => traces ? plan with { NodeArguments = [.. plan.NodeArguments, .. NodeArgument.Trace] } : plan);
         yield return Of<int>(
             heading, ["--snapshot-threshold"], "N",
@@ -202,10 +207,16 @@ internal static class PlanOptions
             (plan, percent) => plan with { MinOk = percent });
         yield return Of<bool>(
             heading, ["--stop-at-violation"], null,
-            "Check during the run, and end it at the first violation: heal, judge and report.",
+            "Check during the run, and end it at the first violation: heal, check and report.",
             (plan, stops) => plan with { StopAtViolation = stops });
-        yield return Of<double>(heading, ["--check-time-limit"], "S", $"Seconds that the checkers may take. Default: {Usual.CheckSeconds}.", (plan, seconds) => plan with { CheckSeconds = seconds });
-        yield return Of<long>(heading, ["--check-memory"], "BYTES", $"Memory that one search of a checker may use. Default: {Usual.CheckBytes}.", (plan, bytes) => plan with { CheckBytes = bytes });
+        yield return Of<double>(
+            heading, ["--check-time-limit", "--deadline"], "S",
+            $"Seconds that the checkers may take. Default: {Usual.CheckSeconds}.",
+            (plan, seconds) => plan with { CheckSeconds = seconds });
+        yield return Of<long>(
+            heading, ["--check-memory", "--memory"], "BYTES",
+            $"Memory that one search of a checker may use. Default: {Usual.CheckBytes}.",
+            (plan, bytes) => plan with { CheckBytes = bytes });
     }
 
     private static IEnumerable<PlanOption> Maelstrom()
@@ -234,6 +245,10 @@ internal static class PlanOptions
         var option = new Option<T>(names[0], names[1..]) { Description = meaning, HelpName = value };
         return new PlanOption(heading, option, (parsed, plan) => parsed.GetResult(option) is { Implicit: false } ? set(plan, parsed.GetRequiredValue(option)) : plan);
     }
+
+    private static Plan WithMutant(Plan plan, string id) => plan.System == Plan.ReferenceSystem
+        ? MutantArgument.Set(plan, MutantOptions.Find(id).Id)
+        : throw new PlanException($"--mutant is for the reference system, not for {plan.System}");
 
     /// <summary>At least one name. An empty text most likely comes from a variable that was not set, and must mean neither "none" nor "all".</summary>
     private static ImmutableArray<string> Named(string flag, string names) =>

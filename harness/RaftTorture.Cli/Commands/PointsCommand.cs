@@ -27,7 +27,7 @@ public sealed class PointsCommand
 
     private readonly ImmutableArray<PlanOption> _options = [.. PlanOptions.Create().Where(option => option.Heading is "Cluster" or "Clients" && option.Option.Name != "--bin")];
     private readonly Option<string> _store = CommonOptions.Store();
-    private readonly Option<double> _budget = new("--budget") { HelpName = "MIN", Description = "Minutes for all strikes. The most telling ones come first. Default: 60.", DefaultValueFactory = _ => 60 };
+    private readonly Option<double> _budget = new("--budget") { HelpName = "MIN", Description = "Minutes for all strikes. The most promising come first. Default: 60.", DefaultValueFactory = _ => 60 };
     private readonly Option<long> _seed = new("--seed") { HelpName = "N", Description = "Decides what the clients do. Default: 1.", DefaultValueFactory = _ => 1 };
     private readonly Option<string?> _nodeBinary = new("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
     private readonly Option<bool> _stops = new("--stop-at-violation") { Description = "End at the first strike that shows a violation." };
@@ -40,7 +40,7 @@ public sealed class PointsCommand
             "points", "Find out at which points a node flushes, renames, creates and deletes files, and crash it at each of them. After an interruption, run the same command again to resume.")
         {
             new Example("raft-torture points", "Strikes every point of the included node."),
-            new Example("raft-torture points --system etcd --budget 10", "Strikes the most telling points of etcd, for ten minutes."),
+            new Example("raft-torture points --system etcd --budget 10", "Strikes the most promising points of etcd, for ten minutes."),
             { "Options", flags._budget, flags._stops, flags._list, flags._seed, flags._store, flags._nodeBinary },
         };
         foreach (var option in flags._options)
@@ -69,7 +69,7 @@ public sealed class PointsCommand
         var plan = _options.Aggregate(Usual with { Seed = parsed.GetValue(_seed) }, (plan, option) => option.Apply(parsed, plan));
         return plan with
         {
-            Name = $"points-{Path.GetFileNameWithoutExtension(plan.System)}",
+            Name = $"points-{SystemName.Parse(plan.System).Label}",
             World = parsed.GetResult("--world") is null ? UsualWorld : plan.World,
         };
     }

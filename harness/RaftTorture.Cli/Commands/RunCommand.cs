@@ -30,7 +30,8 @@ public static class RunCommand
         var otherNodeImage = new Option<string?>("--other-node-image") { HelpName = "NAME", Description = "Only with --world docker: an image of a second version of the node." };
         var command = new DocumentedCommand("run", "Start a cluster, inject faults on a seeded schedule, and check whether the clients' history is linearizable.")
         {
-            new Example("raft-torture run", "Tests the included node for a minute."),
+            new Example("raft-torture run --system my-raft.yaml", "Tests your own system for a minute."),
+            new Example("raft-torture run --mutant Q02 --time-limit 10", "Finds a known bug in the included node."),
             new Example("raft-torture run --seed 42 --nemesis kill,partition --time-limit 20", "Only kills and partitions, for 20 seconds, on a repeatable schedule."),
             new Example("raft-torture run --plan store/latest/plan.yaml", "Repeats the last run."),
             new Example(

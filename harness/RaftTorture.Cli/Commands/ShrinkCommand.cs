@@ -59,7 +59,7 @@ public static class ShrinkCommand
         if (FindingCause.Of(smallest, recorded.Hooks, ParallelFirst.Until(interrupt.Token)) is { } cause)
             output.WriteLine(cause.Sentence);
         output.WriteLine();
-        output.WriteLine($"repeat: raft-torture replay {path}");
+        output.WriteLine($"repeat: {OwnProgram.Name} replay {path}");
         return ExitCode.Invalid;
     }
 }

@@ -66,9 +66,9 @@ public static class SimCommand
             var path = $"{(run.Finding is null ? "unknown" : "found")}-{new RecordedRun(run.Plan, mutant, run.Hash).FileName}.yaml";
             File.WriteAllText(path, RecordedRunYaml.Write(run, mutant));
             output.WriteLine($"run {number}: {Describe(run)}");
-            output.WriteLine($"  repeat: raft-torture replay {path}");
+            output.WriteLine($"  repeat: {OwnProgram.Name} replay {path}");
             if (run.Finding is not null)
-                output.WriteLine($"  find the smallest such run: raft-torture shrink {path}");
+                output.WriteLine($"  find the smallest such run: {OwnProgram.Name} shrink {path}");
         }
 
         var (count, kinds) = (result.Count, result.Examples.Count(example => example.Run.Finding is not null));
@@ -108,8 +108,8 @@ public static class SimCommand
             + $"{results.Sum(result => result.Acknowledged)} commands acknowledged");
         if (results.FirstOrDefault(result => result.Found is not null) is { Seed: var first })
         {
-            output.WriteLine($"find the smallest such run: raft-torture shrink {first}{Flag(mutant)}");
-            output.WriteLine($"find what made it inevitable: raft-torture cause {first}{Flag(mutant)}");
+            output.WriteLine($"find the smallest such run: {OwnProgram.Name} shrink {first}{Flag(mutant)}");
+            output.WriteLine($"find what made it inevitable: {OwnProgram.Name} cause {first}{Flag(mutant)}");
         }
 
         if (results.Count < wanted)
@@ -134,7 +134,7 @@ public static class SimCommand
         }
 
         output.WriteLine($"hash {result.Hash:x16}");
-        output.WriteLine($"repeat: raft-torture replay {result.Plan.Seed}@{result.Hash:x16}{Flag(mutant)}");
+        output.WriteLine($"repeat: {OwnProgram.Name} replay {result.Plan.Seed}@{result.Hash:x16}{Flag(mutant)}");
         return Report([SeedResult.Of(result)], wanted: 1, mutant, output);
     }
 

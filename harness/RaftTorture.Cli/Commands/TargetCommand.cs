@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
@@ -19,26 +20,95 @@ public static class TargetCommand
     /// <summary>For each operation of the smoke test.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    public static Command Create() => new DocumentedCommand("target", "Describe your own Raft in a file, and test the description.") { New(), Check() };
+    public static Command Create() =>
+        new DocumentedCommand("target", "Describe your own Raft in a file, and test the description.") { New(), Check(), List() };
 
     private static DocumentedCommand New()
     {
         var path = new Argument<string>("file") { Description = "The file to write. Default: my-raft.yaml.", DefaultValueFactory = _ => "my-raft.yaml" };
-        var command = new DocumentedCommand("new", "Write a target file to start from. Its comments explain every field.")
+        var from = new Option<string?>("--from")
+        {
+            HelpName = "NAME",
+            Description = $"Copy a shipped target file, and the files that belong to it: {string.Join(", ", ShippedFiles.Systems)}.",
+        };
+        var command = new DocumentedCommand("new", "Write a target file to start from, and its schema for editors.")
         {
             path,
-            new Example("raft-torture target new my-raft.yaml", "Writes my-raft.yaml."),
+            new Example("raft-torture target new my-raft.yaml", "Writes my-raft.yaml, with comments that explain every field."),
+            new Example("raft-torture target new my-nats.yaml --from nats", "Copies the description of NATS."),
+            { "Options", from },
         };
         command.SetAction(parsed =>
         {
-            var file = parsed.GetRequiredValue(path);
-            if (File.Exists(file))
-                throw new PlanException($"{file} exists already: give another name");
-            File.WriteAllText(file, TargetSkeleton.Text);
-            parsed.InvocationConfiguration.Output.WriteLine($"Wrote {file}. Fill it in, then run `raft-torture target check {file}`.");
+            var (file, system) = (parsed.GetRequiredValue(path), parsed.GetValue(from));
+            var written = string.Join(", ", WriteNew(file, system));
+            var check = $"{OwnProgram.Name} target check {RepeatCommand.Quoted(file)}";
+            var next = system is null ? $"Fill it in, then run `{check}`." : $"Test it with `{check}`.";
+            parsed.InvocationConfiguration.Output.WriteLine(VisibleText.Of($"Wrote {written}. {next}"));
             return ExitCode.Valid;
         });
         return command;
+    }
+
+    /// <summary>Writes nothing if a file of the user would be replaced.</summary>
+    /// <returns>The target file, and the files that belong to it.</returns>
+    private static string[] WriteNew(string file, string? system)
+    {
+        if (system is not null && !ShippedFiles.Systems.Contains(system))
+            throw new PlanException($"no target file is shipped for '{system}': choose one of {string.Join(", ", ShippedFiles.Systems)}");
+        if (Path.Exists(file))
+            throw new PlanException($"{file} exists already: give another name");
+        var folder = Path.GetDirectoryName(file) ?? "";
+        var copies = (system is null ? [] : ShippedFiles.FilesOf(system))
+            .Select(source => (Source: source, Copy: Path.Combine(folder, Path.GetFileName(source))))
+            .Where(each => !File.Exists(each.Copy) || !File.ReadAllBytes(each.Copy).SequenceEqual(File.ReadAllBytes(each.Source)))
+            .ToArray();
+        if (copies.FirstOrDefault(each => Path.Exists(each.Copy)).Copy is { } taken)
+            throw new PlanException($"{taken} exists already, and differs from the shipped one: give a file in another folder");
+
+        Directory.CreateDirectory(Path.GetFullPath(Path.Combine(folder, ".")));
+        foreach (var (source, copy) in copies)
+            File.WriteAllBytes(copy, File.ReadAllBytes(source));
+        var schema = SchemaCommand.PathOf("target");
+        if (!Path.Exists(Path.Combine(folder, Path.GetFileName(schema))))
+            File.WriteAllText(Path.Combine(folder, Path.GetFileName(schema)), File.ReadAllText(schema));
+        var text = system is null ? TargetSkeleton.Text : File.ReadAllText(ShippedFiles.TargetOf(system));
+        File.WriteAllText(file, $"# yaml-language-server: $schema=./{Path.GetFileName(schema)}\n{text}");
+        return [file, .. copies.Select(each => each.Copy)];
+    }
+
+    private static DocumentedCommand List()
+    {
+        var command = new DocumentedCommand("list", "List the systems that --system knows by name, and what is installed of them.")
+        {
+            new Example("raft-torture target list", "Prints each system with its version, or with the command that installs it."),
+        };
+        command.Working = "asking the systems for their versions";
+        command.SetAction(async (parsed, cancellationToken) =>
+        {
+            var rows = await Task.WhenAll(SystemCatalog.Names.Select(async name => (name, await StateOfAsync(name, cancellationToken))));
+            var output = parsed.InvocationConfiguration.Output;
+            new HelpPage(output, Terminal.WidthOf(output)).WriteList("Systems", rows);
+            output.WriteLine();
+            output.WriteLine($"Test one: {OwnProgram.Name} run --system tiny-raft --node-count 3 --rate 50");
+            return ExitCode.Valid;
+        });
+        return command;
+    }
+
+    private static async Task<string> StateOfAsync(string name, CancellationToken cancellationToken)
+    {
+        var plan = SmokeTestPlan with { System = name };
+        if (SystemCatalog.Find(plan) is not { } system)
+            return "ready: the included node";
+        try
+        {
+            return VisibleText.Of($"ready: {await system.VerifyInstalledAsync(plan, cancellationToken)}");
+        }
+        catch (ClusterException)
+        {
+            return VisibleText.Of($"not installed: {OwnProgram.InHints(system.Installation(plan)?.Hint ?? "")}");
+        }
     }
 
     private static DocumentedCommand Check()
@@ -72,8 +142,9 @@ public static class TargetCommand
             if (SystemCatalog.Find(plan)?.Trace is { } file && TraceVerdictBuilder.Check(plan, directory.Value, file) is { } traces)
                 Print(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary));
             isRight = wrong == 0;
+            var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}";
             output.WriteLine(isRight
-                ? $"The description is right. Test the system with `raft-torture run --system {plan.System} --world {plan.World}`."
+                ? $"The description is right. Test the system with `{run}`."
                 : $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong. Correct {plan.System}, or the system.");
             return isRight ? Validity.Valid : Validity.Invalid;
         }

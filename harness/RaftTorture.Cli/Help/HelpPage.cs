@@ -37,6 +37,10 @@ internal sealed class HelpPage(TextWriter output, int width)
         WriteWrapped("raft-torture COMMAND --help shows examples and all options of a command. raft-torture --version prints the version.", indent: 0);
     }
 
+    /// <summary>Two columns below a heading, for commands that list what an option takes.</summary>
+    public void WriteList(string heading, IEnumerable<(string Name, string Meaning)> rows) =>
+        WriteSection(heading, rows, rows.Max(row => row.Name.Length) + 4);
+
     private void WriteExamples(IReadOnlyList<Example> examples)
     {
         if (examples.Count == 0)

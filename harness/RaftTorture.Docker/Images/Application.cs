@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Docker.Images;
@@ -10,6 +11,9 @@ internal sealed record Application(string Directory, string Program)
 {
     /// <summary>The agent in the test package. It lies among the files of a test, of which it needs few, so that not each build of the test makes an image.</summary>
     public const string OfTests = "RaftTorture.Testing.dll";
+
+    /// <summary>Names the archive for Linux where this program is for another system or processor.</summary>
+    public const string ArchiveVariable = "RAFTTORTURE_LINUX_ARCHIVE";
 
     private static readonly string[] PartsOfTests = [OfTests, "RaftTorture.Linux.dll", "RaftTorture.Scenarios.dll", "RaftTorture.Checking.dll"];
 
@@ -25,8 +29,29 @@ internal sealed record Application(string Directory, string Program)
         return new Application(directory, File.Exists(Path.Combine(directory, assembly)) ? assembly : name);
     }
 
+    /// <summary>Whether it needs the .NET runtime. An executable and a self-contained program do not.</summary>
+    public bool NeedsDotnet => IsAssembly && !IsSelfContained;
+
+    /// <summary>The same program in a build that containers of an engine can run.</summary>
+    /// <param name="platform">The engine's, such as <c>linux-arm64</c>.</param>
+    /// <param name="archive">The folder of an unpacked archive for that platform; null if the user has named none.</param>
+    /// <exception cref="ClusterException">It is compiled for another platform, and the archive is missing or does not fit.</exception>
+    public Application For(string platform, string? archive)
+    {
+        if (Platform is not { } own || own == platform)
+            return this;
+        var other = archive is null ? null : new Application(Path.GetFullPath(archive), Program);
+        return other?.Platform == platform ? other : throw new ClusterException(
+            $"the engine runs {platform} containers, but {Program} is built for {own}: unpack raft-torture-{platform}.tar.gz, "
+            + $"and set {ArchiveVariable} to its folder{(archive is null ? "" : $", which {archive} is not")}");
+    }
+
+    /// <inheritdoc cref="For(string, string?)"/>
+    public Application For(ContainerEngine engine) =>
+        For(engine.Platform, Environment.GetEnvironmentVariable(ArchiveVariable) is { Length: > 0 } folder ? folder : null);
+
     /// <summary>The command that starts it if its files are in <paramref name="place"/>.</summary>
-    public IReadOnlyList<string> CommandIn(string place) => IsAssembly ? ["dotnet", $"{place}/{Program}"] : [$"{place}/{Program}"];
+    public IReadOnlyList<string> CommandIn(string place) => NeedsDotnet ? ["dotnet", $"{place}/{Program}"] : [$"{place}/{Executable}"];
 
     /// <summary>Adds its files to a tree: those in its dependency list (<c>.deps.json</c>), or the whole directory if it has none.</summary>
     public void AddTo(FileTree tree, string place)
@@ -41,21 +66,34 @@ internal sealed record Application(string Directory, string Program)
             return;
         }
 
-        var list = Path.Combine(Directory, Path.ChangeExtension(Program, ".deps.json"));
-        if (!IsAssembly || !File.Exists(list))
+        if (!IsAssembly || !File.Exists(DependencyList))
         {
             tree.AddDirectory(place, Directory);
             return;
         }
 
-        string[] own = [Program, Path.GetFileName(list), Path.ChangeExtension(Program, ".runtimeconfig.json")];
-        foreach (var file in own.Concat(NamedIn(list)).Where(file => File.Exists(Path.Combine(Directory, file))))
+        string[] own = [Program, Path.GetFileName(DependencyList), Path.GetFileName(RuntimeConfig), NeedsDotnet ? Program : Executable];
+        foreach (var file in own.Concat(NamedIn(DependencyList)).Where(file => File.Exists(Path.Combine(Directory, file))))
             tree.AddFile($"{place}/{file}", Path.Combine(Directory, file));
     }
 
     private static string Bare(string name) => name.EndsWith(".exe", StringComparison.OrdinalIgnoreCase) ? name[..^4] : name;
 
     private bool IsAssembly => Program.EndsWith(".dll", StringComparison.OrdinalIgnoreCase);
+
+    private string Executable => IsAssembly ? Path.GetFileNameWithoutExtension(Program) : Program;
+
+    private string DependencyList => Path.Combine(Directory, Path.ChangeExtension(Program, ".deps.json"));
+
+    private string RuntimeConfig => Path.Combine(Directory, Path.ChangeExtension(Program, ".runtimeconfig.json"));
+
+    private bool IsSelfContained => File.Exists(RuntimeConfig)
+        && JsonNode.Parse(File.ReadAllBytes(RuntimeConfig))?["runtimeOptions"]?["includedFrameworks"] is not null;
+
+    /// <summary>The runtime identifier that it was published for; null if it runs everywhere, or is no .NET program.</summary>
+    private string? Platform => IsAssembly && File.Exists(DependencyList)
+        ? $"{JsonNode.Parse(File.ReadAllBytes(DependencyList))?["runtimeTarget"]?["name"]}".Split('/').ElementAtOrDefault(1)
+        : null;
 
     /// <summary>Each dependency with its two possible paths: beside the program, or in a subdirectory for its platform.</summary>
     private static IEnumerable<string> NamedIn(string list)

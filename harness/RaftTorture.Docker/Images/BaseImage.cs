@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
 using Docker.DotNet.Models;
 using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Docker.Images;
 
 /// <summary>The base image for .NET programs.</summary>
-/// <param name="Image">It has <c>dotnet</c> on its path.</param>
+/// <param name="Image">It has the libraries of the .NET runtime, and <c>dotnet</c> on its path if the program needs that.</param>
 /// <param name="Notice">Tells the user which base was used, and why.</param>
 internal sealed record BaseImage(BuiltImage Image, string Notice)
 {
@@ -24,39 +23,48 @@ internal sealed record BaseImage(BuiltImage Image, string Notice)
         "ENV DOTNET_RUNNING_IN_CONTAINER=true",
     ];
 
-    private const string Kind = "dotnet";
+    private const string DotnetKind = "dotnet", LibrariesKind = "base";
     private const string Vendors = $"{Repository}:{Tag}";
 
-    /// <summary>Microsoft's image, if the engine has it or a registry delivers it at once; otherwise one made of the installed runtime.</summary>
-    /// <exception cref="ClusterException">Neither is available.</exception>
-    public static async Task<BaseImage> EnsureAsync(ImageBuilder builder, CancellationToken cancellation)
+    /// <summary>
+    /// Microsoft's image if the engine has it. Otherwise one made of this machine's files, unless the program needs <c>dotnet</c> and a
+    /// registry delivers Microsoft's at once.
+    /// </summary>
+    /// <exception cref="ClusterException">None is available.</exception>
+    public static async Task<BaseImage> EnsureAsync(ImageBuilder builder, Application program, CancellationToken cancellation)
     {
         if (await builder.FindAsync(Vendors, cancellation) is { } there)
-            return new BaseImage(there, $"the nodes' image stands upon {Vendors}");
+            return new BaseImage(there, $"built the node image on {Vendors}");
+        if (!builder.Engine.IsLikeThisMachine)
+            return new BaseImage(await HelperImage.PrebuiltBaseAsync(builder, cancellation), $"built the node image on {HelperImage.PeoplesBase}");
+        var runtime = InstalledRuntime.Find();
+        if (runtime is null && !program.NeedsDotnet)
+            return await OwnAsync(builder, cancellation);
+
         // If this machine has made its own base before, no registry is asked again.
-        if (await OwnTreeAsync(builder.Engine, cancellation) is var (runtime, tree) && await builder.FindAsync(Kind, TagOf(runtime, tree), cancellation) is { } known)
+        if (runtime is not null
+            && await builder.FindAsync(DotnetKind, TagOf(runtime, await runtime.TreeAsync(cancellation)), cancellation) is { } known)
             return new BaseImage(known, NoticeOf(runtime));
         if (await PullAsync(builder, cancellation) is { } pulled)
-            return new BaseImage(pulled, $"the nodes' image stands upon {Vendors}, just pulled");
-        return await OwnAsync(builder, cancellation);
+            return new BaseImage(pulled, $"built the node image on {Vendors}, just pulled");
+        return runtime is not null
+            ? await OwnAsync(builder, cancellation)
+            : throw new ClusterException($"{program.Program} needs the .NET runtime: docker pull {Vendors}, or publish it self-contained");
     }
 
-    /// <summary>A base made of the installed runtime.</summary>
-    /// <exception cref="ClusterException">No runtime for the engine's architecture is installed.</exception>
+    /// <summary>
+    /// A base made of the runtime that this process uses, or only of its libraries if the harness is self-contained. The engine's
+    /// machine must be like this one.
+    /// </summary>
     public static async Task<BaseImage> OwnAsync(ImageBuilder builder, CancellationToken cancellation)
     {
-        var (runtime, tree) = await OwnTreeAsync(builder.Engine, cancellation) ?? throw new ClusterException(
-            $"no registry answers, and no runtime of .NET for linux/{builder.Engine.About.Arch} is installed here to make a base image of: docker pull {Vendors}, or load it");
-        var image = await builder.ImportAsync(Kind, TagOf(runtime, tree), tree, Settings, cancellation);
-        // Builds with docker/Dockerfile use this name.
-        await builder.TagAsync(image, Kind, Tag, cancellation);
-        return new BaseImage(image, NoticeOf(runtime));
-    }
-
-    private static async Task<(InstalledRuntime Runtime, FileTree Tree)?> OwnTreeAsync(ContainerEngine engine, CancellationToken cancellation)
-    {
         var runtime = InstalledRuntime.Find();
-        return runtime is null || engine.About.Arch != OwnArchitecture ? null : (runtime, await runtime.TreeAsync(cancellation));
+        var tree = await (runtime?.TreeAsync(cancellation) ?? InstalledRuntime.LibrariesAsync(cancellation));
+        var (kind, tag) = runtime is null ? (LibrariesKind, tree.Hash()) : (DotnetKind, TagOf(runtime, tree));
+        var image = await builder.ImportAsync(kind, tag, tree, Settings, cancellation);
+        // Builds with the files in docker/ use this name.
+        await builder.TagAsync(image, kind, Tag, cancellation);
+        return new BaseImage(image, runtime is null ? "built the node image on the C and C++ libraries of this machine" : NoticeOf(runtime));
     }
 
     /// <returns>Null if no registry delivers it in time.</returns>
@@ -79,12 +87,5 @@ internal sealed record BaseImage(BuiltImage Image, string Notice)
     private static string TagOf(InstalledRuntime runtime, FileTree tree) => $"{runtime.Version}-{tree.Hash()}";
 
     private static string NoticeOf(InstalledRuntime runtime) =>
-        $"the nodes' image stands upon a base made of the .NET {runtime.Version} that is installed here, for the engine has no {Vendors}";
-
-    /// <summary>The architecture with Go's name, as the engine reports it.</summary>
-    private static string OwnArchitecture => RuntimeInformation.OSArchitecture switch
-    {
-        Architecture.X64 => "amd64",
-        var other => other.ToString().ToLowerInvariant(),
-    };
+        $"built the node image on the .NET {runtime.Version} that is installed here, because the engine has no {Vendors}";
 }

@@ -1,4 +1,5 @@
 using RaftTorture.Running.Clusters;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Docker.Images;
 
@@ -31,12 +32,27 @@ internal static class HelperImage
     /// <exception cref="ClusterException">Tools are missing. The message has the command that installs them.</exception>
     public static async Task<(BuiltImage Image, IReadOnlyList<string> Command)> EnsureAsync(ImageBuilder builder, Application harness, CancellationToken cancellation)
     {
-        var tools = await builder.FindAsync(PeoplesBase, cancellation) ?? await ToolsAsync(builder, cancellation);
+        harness = harness.For(builder.Engine);
+        var tools = builder.Engine.IsLikeThisMachine
+            ? await builder.FindAsync(PeoplesBase, cancellation) ?? await ToolsAsync(builder, cancellation)
+            : await PrebuiltBaseAsync(builder, cancellation);
         var context = new FileTree();
         harness.AddTo(context, "harness");
         var image = await builder.BuildAsync("helper", tools, HelperDockerfile, context, cancellation);
         return (image, harness.CommandIn(Place));
     }
+
+    /// <summary>The command that builds <see cref="PeoplesBase"/>, with the file that comes with the tool.</summary>
+    public static string BuildCommand => File.Exists(ShippedFiles.PathOf("docker", "helper.Dockerfile"))
+        ? $"docker build -t {PeoplesBase} -f \"{ShippedFiles.PathOf("docker", "helper.Dockerfile")}\" \"{ShippedFiles.PathOf("docker")}\""
+        : $"docker build -t {PeoplesBase} -f docker/helper.Dockerfile docker";
+
+    /// <summary>The base of all images for an engine that cannot run this machine's files.</summary>
+    /// <exception cref="ClusterException">The user has not built it. The message has the command.</exception>
+    public static async Task<BuiltImage> PrebuiltBaseAsync(ImageBuilder builder, CancellationToken cancellation) =>
+        await builder.FindAsync(PeoplesBase, cancellation) ?? throw new ClusterException(
+            $"the engine runs {builder.Engine.Platform} containers, which cannot be made of this machine's files. "
+            + $"Build their base once: {BuildCommand}");
 
     /// <summary>The tools and the .NET runtime of this machine, because both need the same C library.</summary>
     private static async Task<BuiltImage> ToolsAsync(ImageBuilder builder, CancellationToken cancellation)

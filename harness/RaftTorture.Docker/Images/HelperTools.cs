@@ -50,8 +50,8 @@ internal static class HelperTools
         if (missing.Length == 0)
             return;
         throw new ClusterException(
-            $"the helper container wants {string.Join(", ", missing.Select(tool => tool.Program))}, not installed here: "
-            + $"{CommandFor(missing.Select(tool => tool.Package).Distinct())}; or build its base with docker/helper.Dockerfile");
+            $"the helper container needs {string.Join(", ", missing.Select(tool => tool.Program))}, not installed here: "
+            + $"{CommandFor(missing.Select(tool => tool.Package).Distinct())}; or build its base: {HelperImage.BuildCommand}");
     }
 
     /// <summary>The plug-ins that iptables loads for matches and targets.</summary>

@@ -36,19 +36,30 @@ internal sealed record InstalledRuntime(string Root, string Version)
         tree.AddFile($"{Place}/dotnet", Path.Combine(Root, "dotnet"));
         tree.AddLink("/usr/bin/dotnet", "../share/dotnet/dotnet");
         tree.AddBareRoot();
-        await AddLibrariesAsync(tree, parts, cancellation);
+        await AddLibrariesAsync(tree, Root, Path.Combine(Root, "dotnet"), parts, cancellation);
         return tree;
     }
 
-    private async Task AddLibrariesAsync(FileTree tree, string[] parts, CancellationToken cancellation)
+    /// <summary>A root file system with only the libraries that this process needs, for programs that bring their runtime.</summary>
+    public static async Task<FileTree> LibrariesAsync(CancellationToken cancellation)
     {
-        string[] natives = [Path.Combine(Root, "dotnet"), .. parts.SelectMany(part => Directory.EnumerateFiles(part, "*.so"))];
+        var tree = new FileTree();
+        tree.AddBareRoot();
+        await AddLibrariesAsync(tree, AppContext.BaseDirectory, Environment.ProcessPath!, [AppContext.BaseDirectory], cancellation);
+        return tree;
+    }
+
+    /// <param name="root">The directory of the runtime, whose own libraries are left out.</param>
+    /// <param name="host">The executable that loads the runtime.</param>
+    private static async Task AddLibrariesAsync(FileTree tree, string root, string host, string[] parts, CancellationToken cancellation)
+    {
+        string[] natives = [host, .. parts.SelectMany(part => Directory.EnumerateFiles(part, "*.so"))];
         var needed = await SharedLibraries.NeededByAsync(natives, cancellation);
         var directory = Path.GetDirectoryName(needed.First(library => Path.GetFileName(library).StartsWith("libc.so", StringComparison.Ordinal)))!;
         var later = OpenedLater.Select(name => Path.Combine(directory, name)).Where(File.Exists).ToArray();
         foreach (var library in needed.Concat(later).Concat(await SharedLibraries.NeededByAsync(later, cancellation)))
         {
-            if (!library.StartsWith(Root, StringComparison.Ordinal))
+            if (!library.StartsWith(root, StringComparison.Ordinal))
                 tree.AddInPlace(library);
         }
     }

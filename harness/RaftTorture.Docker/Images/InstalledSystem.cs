@@ -18,6 +18,13 @@ internal static partial class InstalledSystem
     /// <exception cref="ClusterException">A part of the system is not installed.</exception>
     public static async Task<BuiltImage> EnsureAsync(ImageBuilder builder, ISystem system, string program, CancellationToken cancellation)
     {
+        if (!builder.Engine.IsLikeThisMachine)
+        {
+            throw new ClusterException(
+                $"the engine runs {builder.Engine.Platform} containers, which cannot be made of the {system.Name} of this machine: "
+                + "use a target file that names an image");
+        }
+
         var tree = new FileTree();
         tree.AddBareRoot();
         var parts = system.Image.Needs.Prepend(program).Select(Located).ToArray();
@@ -29,10 +36,7 @@ internal static partial class InstalledSystem
         return await builder.ImportAsync(KindOf(system), tree.Hash(), tree, Settings, cancellation);
     }
 
-    /// <summary>Finds a program as a shell does.</summary>
-    private static string Located(string part) =>
-        (part.Contains('/') ? [Path.GetFullPath(part)] : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Select(place => Path.Combine(place, part)))
-            .FirstOrDefault(Path.Exists)
+    private static string Located(string part) => Installation.Locate(part)
         ?? throw new ClusterException($"{part} is not installed here, so that no image can be made of it: install it, or name an image");
 
     private static string KindOf(ISystem system) => $"system-{Strange().Replace(system.Name.ToLowerInvariant(), "-").Trim('-')}";

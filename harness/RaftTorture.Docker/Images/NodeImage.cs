@@ -19,8 +19,8 @@ internal sealed record NodeImage(BuiltImage Image, ImmutableArray<string> Entryp
     /// <exception cref="ClusterException">The program or a base image is missing.</exception>
     public static async Task<NodeImage> EnsureAsync(ImageBuilder builder, string binary, CancellationToken cancellation)
     {
-        var node = Application.At(binary);
-        var onto = await BaseImage.EnsureAsync(builder, cancellation);
+        var node = Application.At(binary).For(builder.Engine);
+        var onto = await BaseImage.EnsureAsync(builder, node, cancellation);
         var context = new FileTree();
         node.AddTo(context, Place);
         var image = await builder.BuildAsync("node", onto.Image, Dockerfile(), context, cancellation);

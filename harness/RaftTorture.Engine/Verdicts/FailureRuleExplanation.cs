@@ -18,26 +18,28 @@ internal static class FailureRuleExplanation
     /// <param name="directory">A recorded run may have its target file beside its plan.</param>
     public static Verdict Add(Verdict verdict, Plan plan, RunDirectory directory)
     {
-        var path = new[] { plan.System, Path.Combine(directory.Path, plan.System) }.FirstOrDefault(File.Exists);
-        return path is null || SystemCatalog.Names.Contains(plan.System) ? verdict : Add(verdict, path);
+        var name = SystemName.Parse(plan.System);
+        var file = SystemCatalog.TargetFileOf(name.Name) ?? (SystemCatalog.Names.Contains(name.Name) ? null : name.Name);
+        var path = file is null ? null : Array.Find([file, Path.Combine(directory.Path, file)], File.Exists);
+        return path is null ? verdict : Add(verdict, new TargetSource(path, name.Versions.FirstOrDefault()));
     }
 
     /// <summary>The summary of an invalid verdict is about its first violation.</summary>
-    private static Verdict Add(Verdict verdict, string path)
+    private static Verdict Add(Verdict verdict, TargetSource source)
     {
         if (verdict.Violations().FirstOrDefault() is not { } first)
             return verdict;
         return verdict with
         {
-            Summary = verdict.Summary + RuleOf(first, path),
-            Violation = verdict.Violation is { } own ? own with { Sentence = own.Sentence + RuleOf(own, path) } : null,
-            Parts = [.. verdict.Parts.Select(part => Add(part, path))],
+            Summary = verdict.Summary + RuleOf(first, source),
+            Violation = verdict.Violation is { } own ? own with { Sentence = own.Sentence + RuleOf(own, source) } : null,
+            Parts = [.. verdict.Parts.Select(part => Add(part, source))],
         };
     }
 
-    private static string? RuleOf(Violation violation, string path) =>
+    private static string? RuleOf(Violation violation, TargetSource source) =>
         violation.Named.FirstOrDefault(operation => operation.Completion?.Type == EventType.Fail) is { Completion: { } failed }
-        && AppliedRuleFinder.Find(path, failed) is var (line, text)
-            ? $"; line {line} of {Path.GetFileName(path)} makes it a failure: {text}"
+        && AppliedRuleFinder.Find(source, failed) is var (line, text)
+            ? $"; line {line} of {Path.GetFileName(source.File)} makes it a failure: {text}"
             : null;
 }

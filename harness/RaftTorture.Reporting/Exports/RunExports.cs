@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats.Edn;
 using RaftTorture.Checking.Results;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Plans;
@@ -62,11 +63,12 @@ public static class RepeatScript
     public static string Render(RunRecord record)
     {
         var (program, arguments) = RepeatCommand.Parts(record);
+        var version = record.Environment.FirstOrDefault(entry => entry.Key == RunRecord.SystemVersion).Value;
         return $$"""
             #!/bin/sh
             # Repeats this run: the same operations and faults at the same times. The timing of real processes differs from run to run,
             # so a rare failure may need several attempts: ./repro.sh --test-count 10
-            # On another machine, install raft-torture or run this script in a checkout of RaftTorture.
+            # On another machine, install raft-torture or run this script in a checkout of RaftTorture.{{VersionComment(version)}}
             raft_torture() {
               if command -v raft-torture > /dev/null; then raft-torture "$@"
               elif [ -d harness/RaftTorture.Cli ]; then {{RepeatCommand.FromSources}} "$@"
@@ -78,6 +80,9 @@ public static class RepeatScript
 
             """.ReplaceLineEndings("\n");
     }
+
+    private static string VersionComment(string? version) =>
+        version is null ? "" : $"\n# The version that ran: {VisibleText.Of(version.ReplaceLineEndings(" "))}";
 }
 
 /// <summary>The result of a run as test cases, one for each checker.</summary>

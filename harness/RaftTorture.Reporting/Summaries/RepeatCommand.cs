@@ -30,8 +30,14 @@ public static class RepeatCommand
     /// <param name="plan">The plan.</param>
     /// <param name="program">One of the two above, or another command that starts the program.</param>
     /// <param name="more">Arguments that are not in the plan, such as the path of the node's program.</param>
-    public static string For(Plan plan, string program, params IEnumerable<string> more) =>
-        $"{program} run {string.Join(' ', Arguments(plan).Concat(more).Select(Quoted))}";
+    public static string For(Plan plan, string program, params IEnumerable<string> more)
+    {
+        // Another program may have a flag of the same name, with other values.
+        var arguments = !more.Any() && MutantArgument.Find(plan) is { } mutant
+            ? [.. Arguments(MutantArgument.Set(plan, null)), MutantArgument.Flag, mutant]
+            : Arguments(plan).Concat(more);
+        return $"{program} run {string.Join(' ', arguments.Select(Quoted))}";
+    }
 
     /// <summary>The arguments after <c>run</c>, without quotes.</summary>
     public static IEnumerable<string> Arguments(Plan plan)
@@ -90,7 +96,7 @@ public static class RepeatCommand
 
     /// <summary>Quotes for a POSIX shell, if necessary.</summary>
     public static string Quoted(string argument) =>
-        argument.Length > 0 && argument.All(c => char.IsAsciiLetterOrDigit(c) || "-_.,:/=+".Contains(c))
+        argument.Length > 0 && argument.All(c => char.IsAsciiLetterOrDigit(c) || "-_.,:/=+@".Contains(c))
             ? argument
             : $"'{argument.Replace("'", "'\\''")}'";
 }

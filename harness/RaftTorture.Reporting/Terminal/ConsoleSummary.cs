@@ -57,7 +57,8 @@ public static class ConsoleSummary
         foreach (var part in verdict.Parts.Count == 0 ? [verdict] : verdict.Parts)
         {
             var word = $"{VerdictWords.Symbol(part.Validity)} {VerdictWords.Word(part.Validity)}";
-            table.AddRow(Words(part.Checker), new Text(word, StyleOf(part.Validity)), Words(part.Summary));
+            var why = part.Summary == verdict.Summary ? "see above" : part.Summary;
+            table.AddRow(Words(part.Checker), new Text(word, StyleOf(part.Validity)), Words(why));
         }
 
         return table;

@@ -31,7 +31,7 @@ internal static class ViolationSummary
         {
             var rows = CoreRow.Of(violation);
             if (index == 0 || rows.Count <= MostOfOthers)
-                Write(console, violation, rows, summary is null ? null : ViolationContext.Of(summary, violation));
+                Write(console, verdict, violation, rows, summary is null ? null : ViolationContext.Of(summary, violation));
             else
                 console.Write(new Paragraph().Append(ViolationWords.Name(violation.Class), Wrong).Append($"  {rows.Count} operations show it; results.json and the report have them\n\n"));
         }
@@ -43,11 +43,12 @@ internal static class ViolationSummary
             console.Write(new Text($"  and {violations.Length - MostShown} more in results.json and in the report\n", Dim));
     }
 
-    private static void Write(IAnsiConsole console, Violation violation, IReadOnlyList<CoreRow> rows, string? moment)
+    private static void Write(IAnsiConsole console, Verdict verdict, Violation violation, IReadOnlyList<CoreRow> rows, string? moment)
     {
+        var isInHeadline = verdict.Summary.Contains(violation.Sentence, StringComparison.Ordinal);
         console.Write(new Paragraph()
             .Append($"{ViolationWords.Name(violation.Class)}", Wrong)
-            .Append($"  {VisibleText.Sentence(violation.Sentence)}\n"));
+            .Append(isInHeadline ? "\n" : $"  {VisibleText.Sentence(violation.Sentence)}\n"));
         if (moment is not null)
             console.Write(new Text($"  {VisibleText.Sentence(moment)}\n"));
         console.Write(Core(rows));

@@ -27,7 +27,10 @@ public sealed record RunRecord(
     /// </summary>
     public const string ClockStart = "monotonic clock at 0 s, ns";
 
-    /// <summary>The value of that entry; null if there is none.</summary>
+    /// <summary>The environment entry with the version of the system under test, as its program reports it, or the hash of that.</summary>
+    public const string SystemVersion = "system version";
+
+    /// <summary>The value of <see cref="ClockStart"/>; null if there is none.</summary>
     public long? ClockStartNs => long.TryParse(Environment.FirstOrDefault(entry => entry.Key == ClockStart).Value, out var ns) ? ns : null;
 }
 

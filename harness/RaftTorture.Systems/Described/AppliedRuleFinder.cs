@@ -9,15 +9,15 @@ namespace RaftTorture.Systems.Described;
 /// <summary>Finds the rule of a target file by which an operation failed or missed, from what the history says about its answer.</summary>
 internal static class AppliedRuleFinder
 {
-    /// <param name="path">The target file of the run.</param>
+    /// <param name="source">The target file of the run.</param>
     /// <param name="failed">The completion of the operation.</param>
     /// <returns>The line and its text; null if the file cannot be read any more, or if no single rule can be told from the history.</returns>
-    public static (long Line, string Text)? Find(string path, HistoryEvent failed)
+    public static (long Line, string Text)? Find(TargetSource source, HistoryEvent failed)
     {
         try
         {
-            return TargetYaml.Read(path).Operations.GetValueOrDefault(failed.F) is { } form && RuleOf(form, failed) is { } rule
-                ? (rule.Line, File.ReadLines(path).ElementAt((int)rule.Line - 1).Trim(' ', '-'))
+            return source.Read().Operations.GetValueOrDefault(failed.F) is { } form && RuleOf(form, failed) is { } rule
+                ? (rule.Line, File.ReadLines(source.File).ElementAt((int)rule.Line - 1).Trim(' ', '-'))
                 : null;
         }
         catch (Exception unreadable) when (unreadable is PlanException or IOException or RegexMatchTimeoutException)

@@ -2,10 +2,12 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
 using TriggerCondition = RaftTorture.Scenarios.Faults.Triggers.Condition;
@@ -25,17 +27,20 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private readonly NodeQuestions _questions = new();
     private readonly NodeQuestions _longQuestions = new(TimeSpan.FromSeconds(3));
 
-    /// <exception cref="Scenarios.Plans.PlanException">The file cannot be read, or is not a valid target file.</exception>
-    public static SystemFactory KindOf(string path)
+    /// <param name="name">As the user has named the system.</param>
+    /// <exception cref="PlanException">The file cannot be read, or is not a valid target file.</exception>
+    public static SystemFactory KindOf(string name, TargetSource source)
     {
-        var target = TargetYaml.Read(path);
-        var options = TargetYaml.OptionsOf(path);
-        return new SystemFactory(path, setting => new DescribedSystem(options.IsEmpty ? target : TargetYaml.Read(path, setting.Plan), setting.Plan.NodeArguments))
+        var (target, options) = (source.Read(), source.ReadOptions());
+        return new SystemFactory(name, setting => new DescribedSystem(TargetOf(setting.Plan), setting.Plan.NodeArguments))
         {
             Options = options,
             Trace = target.Trace,
-            Checks = plan => (options.IsEmpty ? target : TargetYaml.Read(path, plan)).Checks,
+            Checks = plan => TargetOf(plan).Checks,
+            Installation = plan => target.Image is not null && plan.World == WorldCatalog.Docker ? null : InstallationOf(TargetOf(plan)),
         };
+
+        TargetFile TargetOf(Plan plan) => options.IsEmpty ? target : source.Read(plan);
     }
 
     public string Name => target.Name;
@@ -191,6 +196,15 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         _longQuestions.Dispose();
         foreach (var client in _roles.Values)
             client.Dispose();
+    }
+
+    /// <summary>The second word of the command belongs to the program if it is beside the target file, as a script is.</summary>
+    private static Installation InstallationOf(TargetFile target)
+    {
+        var node = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
+        var files = NodeWords.Fill(target.Command, target, node, [node]).Take(2)
+            .Where((word, index) => index == 0 || word.StartsWith($"{target.Here}/", StringComparison.Ordinal));
+        return new Installation(target.Name, [.. files], [.. NodeWords.Fill(target.VersionCommand, target, node, [node])], target.Install);
     }
 
     /// <summary>The path of a program is relative to the directory of the harness, wherever the node starts.</summary>

@@ -57,7 +57,12 @@ internal static class OperatorCommands
 
     /// <summary>Runs a command of the user to its end.</summary>
     /// <returns>Null if it exited with 0, or else the reason, with the last line that it wrote.</returns>
-    public static async Task<string?> WhyFailedAsync(ImmutableArray<string> command, TimeSpan patience, CancellationToken cancellation)
+    public static async Task<string?> WhyFailedAsync(ImmutableArray<string> command, TimeSpan patience, CancellationToken cancellation) =>
+        (await RunAsync(command, patience, cancellation)).WhyFailed;
+
+    /// <summary>The same, with the command's output followed by its error output.</summary>
+    public static async Task<(string? WhyFailed, string Output)> RunAsync(
+        ImmutableArray<string> command, TimeSpan patience, CancellationToken cancellation)
     {
         using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         soon.CancelAfter(patience);
@@ -75,18 +80,19 @@ internal static class OperatorCommands
                 var said = await Task.WhenAll(program.StandardOutput.ReadToEndAsync(soon.Token), program.StandardError.ReadToEndAsync(soon.Token));
                 await program.WaitForExitAsync(soon.Token);
                 var last = string.Concat(said).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault();
-                return program.ExitCode == 0 ? null : $"{command[0]} ended with code {program.ExitCode}{(last is null ? "" : $": {last}")}";
+                var why = $"{command[0]} ended with code {program.ExitCode}{(last is null ? "" : $": {last}")}";
+                return (program.ExitCode == 0 ? null : why, string.Join('\n', said));
             }
             catch (OperationCanceledException)
             {
                 program.Kill(entireProcessTree: true);
                 cancellation.ThrowIfCancellationRequested();
-                return $"{command[0]} did not end within {patience.TotalSeconds} s";
+                return ($"{command[0]} did not end within {patience.TotalSeconds} s", "");
             }
         }
         catch (Win32Exception missing)
         {
-            return $"{command[0]} cannot be run: {missing.Message}";
+            return ($"{command[0]} cannot be run: {missing.Message}", "");
         }
     }
 }

@@ -26,6 +26,12 @@ internal sealed record TargetFile
 
     public ImmutableArray<Argument> Arguments { get; init; } = [];
 
+    /// <inheritdoc cref="Installation.Hint"/>
+    public string? Install { get; init; }
+
+    /// <inheritdoc cref="Installation.VersionCommand"/>
+    public ImmutableArray<Argument> VersionCommand { get; init; } = [];
+
     /// <summary>Additional arguments for all nodes except the first.</summary>
     public ImmutableArray<Argument> Join { get; init; } = [];
 

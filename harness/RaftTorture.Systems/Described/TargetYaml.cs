@@ -17,33 +17,12 @@ internal static class TargetYaml
     [
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
-        "local-read",
+        "local-read", "install", "version-command",
     ];
 
-    /// <param name="path">The path of the file.</param>
-    /// <param name="plan">Sets the options of the file; null for their defaults.</param>
-    /// <exception cref="PlanException">The file cannot be read, or is invalid. The message has the line and the problem.</exception>
-    public static TargetFile Read(string path, Plan? plan = null) => Parse(OptionPlaceholder.Fill(TextOf(path), plan), SystemName.Parse(path).Name);
-
-    /// <summary>The options that a file has.</summary>
-    /// <inheritdoc cref="Read"/>
-    public static ImmutableArray<SystemOption> OptionsOf(string path) => OptionPlaceholder.In(TextOf(path), path);
-
-    private static string TextOf(string path)
-    {
-        try
-        {
-            var (file, versions) = SystemName.Parse(path);
-            return VersionPlaceholder.Fill(YamlFile.Read(file), file, versions.FirstOrDefault());
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            throw new PlanException($"the target file {path} cannot be read: {failure.Message}", failure);
-        }
-    }
-
-    /// <inheritdoc cref="Read"/>
     /// <param name="yaml">The content of the file.</param>
+    /// <param name="path">The path of the file.</param>
+    /// <exception cref="PlanException">The file is invalid. The message has the line and the problem.</exception>
     public static TargetFile Parse(string yaml, string path)
     {
         var stream = YamlFile.Load(yaml, path);
@@ -73,6 +52,8 @@ internal static class TargetYaml
         {
             Command = words.Arguments("command"),
             Arguments = words.Arguments("arguments"),
+            Install = fields.Text("install"),
+            VersionCommand = words.Arguments("version-command"),
             Join = words.Arguments("join"),
             Directory = words.Template(fields, "directory"),
             Client = words.Arguments("client"),
@@ -107,7 +88,7 @@ internal static class TargetYaml
         var named = fields.Fields("ports") ?? throw fields.Refusal("a target file needs 'ports', such as ports: {client: 8000, peer: 8001}");
         var ports = named.Names.ToImmutableSortedDictionary(
             name => name,
-            name => named.Number(name) is { } port and > 0 and < 65536 ? port : throw named.Refusal(name, "is no port"));
+            name => named.Number(name) is { } port and > 0 and < 65536 ? port : throw named.Refusal(name, "is not a port"));
         return ports.TryGetValue(TargetFile.ClientPort, out var client)
             ? ports.ContainsKey(TargetFile.PeerPort) ? ports : ports.Add(TargetFile.PeerPort, client)
             : throw named.Refusal("ports needs a 'client': the one on which a node is read and written");

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 
@@ -16,13 +17,14 @@ internal static class EtcdCatchUpFlag
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
-    /// <summary>Its name in the installed version; null if there is no such flag.</summary>
-    private static readonly Lazy<string?> Installed = new(() => FlagOf(Ask));
+    /// <summary>Its name in each program; null if there is no such flag.</summary>
+    private static readonly ConcurrentDictionary<string, string?> ByProgram = new();
 
     /// <param name="snapshotThreshold">The number of entries between snapshots; 0 for etcd's default.</param>
     /// <param name="userArguments">The arguments that the user has set. They are not overridden.</param>
-    public static string[] Arguments(int snapshotThreshold, IReadOnlyList<string> userArguments) =>
-        snapshotThreshold > 0 && !userArguments.Any(argument => Names.Any(argument.StartsWith)) && Installed.Value is { } flag
+    public static string[] Arguments(string program, int snapshotThreshold, IReadOnlyList<string> userArguments) =>
+        snapshotThreshold > 0 && !userArguments.Any(argument => Names.Any(argument.StartsWith))
+        && ByProgram.GetOrAdd(program, _ => FlagOf(arguments => Ask(program, arguments))) is { } flag
             ? [$"{flag}={Math.Max(1, snapshotThreshold / 10)}"]
             : [];
 
@@ -35,11 +37,12 @@ internal static class EtcdCatchUpFlag
     }
 
     /// <summary>If etcd cannot be started, the start of the cluster will report it.</summary>
-    private static (int ExitCode, string Output) Ask(string[] arguments)
+    private static (int ExitCode, string Output) Ask(string program, string[] arguments)
     {
         try
         {
-            using var etcd = Process.Start(new ProcessStartInfo("etcd", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+            var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+            using var etcd = Process.Start(start)!;
             var output = Task.WhenAll(etcd.StandardOutput.ReadToEndAsync(), etcd.StandardError.ReadToEndAsync());
             if (etcd.WaitForExit(Patience))
                 return (etcd.ExitCode, string.Concat(output.GetAwaiter().GetResult()));

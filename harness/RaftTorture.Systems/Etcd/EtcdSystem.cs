@@ -9,7 +9,7 @@ namespace RaftTorture.Systems.Etcd;
 
 /// <summary>etcd 3.4 or later, as installed from a package. Uses the JSON gateway of its v3 API.</summary>
 /// <remarks>Serializable reads are stale by design: a node answers from its applied state, however long it has been cut off.</remarks>
-internal sealed class EtcdSystem(SystemContext setting) : IOperatedSystem, IDisposable
+internal sealed class EtcdSystem(SystemContext setting, string program) : IOperatedSystem, IDisposable
 {
     internal const int ClientPort = 2379;
 
@@ -22,7 +22,8 @@ internal sealed class EtcdSystem(SystemContext setting) : IOperatedSystem, IDisp
     /// <summary>Administrative requests must be committed before etcd answers.</summary>
     private readonly NodeQuestions _requests = new(TimeSpan.FromSeconds(2));
 
-    public static SystemFactory Kind { get; } = new("etcd", setting => new EtcdSystem(setting)) { Options = [Reads] };
+    public static BuiltInSystem Kind { get; } =
+        new("etcd", "etcd", "apt-get install etcd-server", (setting, program) => new EtcdSystem(setting, program)) { Options = [Reads] };
 
     public string Name => "etcd";
 
@@ -47,7 +48,7 @@ internal sealed class EtcdSystem(SystemContext setting) : IOperatedSystem, IDisp
     public ImmutableArray<string> DataFiles => ["etcd/member/wal/*.wal", "etcd/member/snap/*.snap"];
 
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false) => new(
-        ["etcd"],
+        [program],
         [
             "--name", endpoint.Node,
             "--data-dir", $"{endpoint.DataDirectory}/etcd",
@@ -60,7 +61,7 @@ internal sealed class EtcdSystem(SystemContext setting) : IOperatedSystem, IDisp
             "--logger", "zap",
             "--log-outputs", "stderr",
             .. setting.Plan.SnapshotThreshold > 0 ? ["--snapshot-count", $"{setting.Plan.SnapshotThreshold}"] : Array.Empty<string>(),
-            .. EtcdCatchUpFlag.Arguments(setting.Plan.SnapshotThreshold, setting.Plan.NodeArguments),
+            .. EtcdCatchUpFlag.Arguments(program, setting.Plan.SnapshotThreshold, setting.Plan.NodeArguments),
             .. setting.Plan.NodeArguments,
         ]);
 

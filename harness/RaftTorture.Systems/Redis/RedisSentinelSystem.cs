@@ -13,7 +13,7 @@ namespace RaftTorture.Systems.Redis;
 /// There is no consensus on writes: those that a master acknowledges just before it is replaced are lost. It is included as a system in which the harness must
 /// find errors.
 /// </remarks>
-internal sealed class RedisSentinelSystem(SystemContext setting) : ISystem
+internal sealed class RedisSentinelSystem(SystemContext setting, string program) : ISystem
 {
     private const int ServerPort = 6379, SentinelPort = 26379;
 
@@ -22,12 +22,12 @@ internal sealed class RedisSentinelSystem(SystemContext setting) : ISystem
 
     /// <summary>
     /// Starts both programs. They rewrite their configuration files when the master changes, so the script creates these only once. Arguments: data directory,
-    /// own address, first master, quorum, first replicas, and arguments for the server.
+    /// own address, first master, quorum, first replicas, the program, and arguments for the server.
     /// </summary>
     /// <remarks>A sentinel that is not told of the replicas may need 10 s to discover them. Until then it cannot replace the master.</remarks>
     private const string Script =
         """
-        data=$1 own=$2 first=$3 quorum=$4 replicas=$5; shift 5; cd "$data"
+        data=$1 own=$2 first=$3 quorum=$4 replicas=$5 server=$6; shift 6; cd "$data"
         [ -e redis.conf ] || {
           printf 'bind %s\nport 6379\ndir %s\nreplica-announce-ip %s\n' "$own" "$data" "$own"
           printf 'appendonly yes\nsave ""\nprotected-mode no\nrepl-diskless-sync-delay 0\n'
@@ -38,15 +38,19 @@ internal sealed class RedisSentinelSystem(SystemContext setting) : ISystem
           printf 'sentinel monitor rt %s 6379 %s\nsentinel down-after-milliseconds rt 1500\nsentinel failover-timeout rt 3000\n' "$first" "$quorum"
           for replica in $replicas; do printf 'sentinel known-replica rt %s 6379\n' "$replica"; done
         } > sentinel.conf
-        setpriv --pdeathsig KILL redis-server sentinel.conf --sentinel &
-        exec redis-server redis.conf "$@"
+        setpriv --pdeathsig KILL "$server" sentinel.conf --sentinel &
+        exec "$server" redis.conf "$@"
         """;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300);
 
     private static readonly SystemOption Writes = new("writes", "fast", "wait");
 
-    public static SystemFactory Kind { get; } = new("redis", setting => new RedisSentinelSystem(setting)) { Options = [Writes] };
+    public static BuiltInSystem Kind { get; } =
+        new("redis", "redis-server", "apt-get install redis-server", (setting, program) => new RedisSentinelSystem(setting, program))
+        {
+            Options = [Writes],
+        };
 
     public string Name => "redis";
 
@@ -56,7 +60,7 @@ internal sealed class RedisSentinelSystem(SystemContext setting) : ISystem
 
     public ImmutableArray<string> Operations => [Functions.Read, Functions.Write, Functions.Cas, Functions.Append, Functions.Add, Functions.Increment];
 
-    public SystemImage Image => new() { Needs = ["redis-server", "setpriv"] };
+    public SystemImage Image => new() { Needs = [program, "setpriv"] };
 
     /// <summary>A sentinel that cannot reach the master when it starts would begin with an election.</summary>
     public bool StartsInOrder => true;
@@ -65,7 +69,7 @@ internal sealed class RedisSentinelSystem(SystemContext setting) : ISystem
         ["sh"],
         [
             "-c", Script, "sh", endpoint.DataDirectory, $"{endpoint.Address}", $"{all[0].Address}", $"{(all.Count / 2) + 1}", string.Join(' ', all.Skip(1).Select(replica => replica.Address)),
-            .. setting.Plan.NodeArguments,
+            program, .. setting.Plan.NodeArguments,
         ]);
 
     public async Task<bool> IsReadyAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>

@@ -7,18 +7,27 @@ namespace RaftTorture.Systems.Reference;
 /// <summary>Locates node binaries and builds their command lines.</summary>
 public static class NodeBinary
 {
+    internal const string MutantName = "RaftTorture.MutantNode";
+
     private const string Name = "RaftTorture.Node";
 
     /// <summary>Finds the reference node next to the harness.</summary>
     /// <exception cref="ClusterException">The reference node is missing.</exception>
     public static string Locate() => Locate(AppContext.BaseDirectory);
 
-    /// <summary>Finds the reference node in a directory. Prefers its executable to its assembly.</summary>
+    /// <summary>Finds the reference node in a directory.</summary>
     /// <exception cref="ClusterException">The reference node is missing.</exception>
-    public static string Locate(string directory)
+    public static string Locate(string directory) => Locate(directory, Name);
+
+    /// <summary>Finds the node that can have a known bug next to the harness.</summary>
+    /// <exception cref="ClusterException">It is missing.</exception>
+    internal static string LocateMutant() => Locate(AppContext.BaseDirectory, MutantName);
+
+    /// <summary>Prefers the executable to the assembly, which needs <c>dotnet</c>.</summary>
+    private static string Locate(string directory, string name)
     {
-        var executable = Path.Combine(directory, OperatingSystem.IsWindows() ? Name + ".exe" : Name);
-        var assembly = Path.Combine(directory, Name + ".dll");
+        var executable = Path.Combine(directory, OperatingSystem.IsWindows() ? name + ".exe" : name);
+        var assembly = Path.Combine(directory, name + ".dll");
         return File.Exists(executable) ? executable
             : File.Exists(assembly) ? assembly
             : throw new ClusterException($"no node binary in {directory}: build it there with `dotnet build`, or name one");

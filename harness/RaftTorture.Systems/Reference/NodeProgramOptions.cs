@@ -14,6 +14,10 @@ public sealed record NodeProgramOptions(string? Binary = null, string? OtherBina
     /// <summary>Whether restarts can switch between two versions.</summary>
     public bool HasOther => OtherBinary is not null || OtherImage is not null;
 
+    /// <summary>The same with the mutant node, if the plan names a mutant and the user names no program.</summary>
+    internal NodeProgramOptions For(Plan plan) =>
+        MutantArgument.Find(plan) is null || (Binary ?? Image) is not null ? this : this with { Binary = NodeBinary.LocateMutant() };
+
     /// <summary>Checks that the plan fits these programs.</summary>
     /// <exception cref="PlanException">
     /// A program is named although the plan tests another system; or the reference node would reject a node's name, because it identifies servers by number.
@@ -53,8 +57,8 @@ public sealed record NodeProgramOptions(string? Binary = null, string? OtherBina
 
     /// <summary>The same, and the mutant that an environment variable selects for all nodes, so that the command works without it.</summary>
     public IEnumerable<string> FlagsToRepeat(Plan plan) =>
-        Path.GetFileNameWithoutExtension(Binary) == "RaftTorture.MutantNode"
-        && !plan.NodeArguments.Contains("--mutant")
+        Path.GetFileName(Binary)?.StartsWith(NodeBinary.MutantName, StringComparison.Ordinal) == true
+        && !plan.NodeArguments.Contains(MutantArgument.Flag)
         && Environment.GetEnvironmentVariable("RAFTTORTURE_MUTANT") is { Length: > 0 } mutant
             ? [.. Flags, "--node-arg=--mutant", $"--node-arg={mutant}"]
             : Flags;

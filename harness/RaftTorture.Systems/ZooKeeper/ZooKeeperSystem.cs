@@ -9,16 +9,18 @@ namespace RaftTorture.Systems.ZooKeeper;
 
 /// <summary>Apache ZooKeeper 3.8 as packaged by Debian. It replicates with the ZAB protocol.</summary>
 /// <remarks>A server answers reads from its own state, which may be stale. Reads are linearizable only after a write of the same session.</remarks>
-internal sealed partial class ZooKeeperSystem(SystemContext setting) : ISystem
+/// <param name="program">The jar, or the folder of an unpacked release.</param>
+internal sealed partial class ZooKeeperSystem(SystemContext setting, string program) : ISystem
 {
     private const int ClientPort = 2181;
     private const string Jars = "/usr/share/java";
 
-    /// <summary>Arguments: data directory, server number, configuration, and JVM arguments.</summary>
+    /// <summary>Arguments: data directory, server number, configuration, class path, and JVM arguments.</summary>
     private const string Script =
-        $"""
-        data=$1; mkdir -p "$data/zookeeper"; printf '%s\n' "$2" > "$data/zookeeper/myid"; printf '%s' "$3" > "$data/zoo.cfg"; shift 3
-        exec java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$@" -cp {Jars}/zookeeper.jar:{Jars}/slf4j-simple.jar \
+        """
+        data=$1 jars=$4
+        mkdir -p "$data/zookeeper"; printf '%s\n' "$2" > "$data/zookeeper/myid"; printf '%s' "$3" > "$data/zoo.cfg"; shift 4
+        exec java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$@" -cp "$jars" \
           org.apache.zookeeper.server.quorum.QuorumPeerMain "$data/zoo.cfg"
         """;
 
@@ -26,7 +28,12 @@ internal sealed partial class ZooKeeperSystem(SystemContext setting) : ISystem
 
     private static readonly SystemOption Reads = new("reads", "sync", "local");
 
-    public static SystemFactory Kind { get; } = new("zookeeper", setting => new ZooKeeperSystem(setting)) { Options = [Reads] };
+    public static BuiltInSystem Kind { get; } =
+        new("zookeeper", $"{Jars}/zookeeper.jar", "apt-get install zookeeper", (setting, program) => new ZooKeeperSystem(setting, program))
+        {
+            Options = [Reads],
+            VersionCommand = program => ["java", "-cp", ClassPathOf(program), "org.apache.zookeeper.version.VersionInfoMain"],
+        };
 
     public string Name => "zookeeper";
 
@@ -35,10 +42,15 @@ internal sealed partial class ZooKeeperSystem(SystemContext setting) : ISystem
     public ImmutableArray<int> ServedPorts => [ClientPort];
 
     /// <summary>Debian keeps JVM settings below <c>/etc</c>.</summary>
-    public SystemImage Image => new() { Needs = ["java", "mkdir", "/usr/lib/jvm", Jars, .. Directory.GetDirectories("/etc", "java*")] };
+    public SystemImage Image =>
+        new() { Needs = ["java", "mkdir", "/usr/lib/jvm", Jars, program, .. Directory.GetDirectories("/etc", "java*")] };
 
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false) => new(
-        ["sh"], ["-c", Script, "sh", endpoint.DataDirectory, $"{NumberOf(endpoint, all)}", ConfigurationOf(endpoint, all), .. setting.Plan.NodeArguments]);
+        ["sh"],
+        [
+            "-c", Script, "sh", endpoint.DataDirectory, $"{NumberOf(endpoint, all)}", ConfigurationOf(endpoint, all), ClassPathOf(program),
+            .. setting.Plan.NodeArguments,
+        ]);
 
     /// <remarks>A server answers <c>imok</c> without a quorum too.</remarks>
     public async Task<bool> IsReadyAsync(NodeEndpoint endpoint, CancellationToken cancellation) => await AskAsync(endpoint, "ruok", cancellation) == "imok";
@@ -55,6 +67,9 @@ internal sealed partial class ZooKeeperSystem(SystemContext setting) : ISystem
 
     public IClient OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all) =>
         new ZooKeeperClient(all.Single(endpoint => endpoint.Node == node).ReachOf(ClientPort), Reads.In(setting.Plan) == "sync");
+
+    private static string ClassPathOf(string program) =>
+        Directory.Exists(program) ? $"{program}/lib/*" : $"{program}:{Jars}/slf4j-simple.jar";
 
     private static string ConfigurationOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
         $"""

@@ -1,7 +1,6 @@
 # A key-value store on the Raft of DotNext.Net.Cluster.
-#   dotnet build harness/targets/dotnext
-#   raft-torture run --system harness/targets/dotnext/dotnext.yaml --rate 50
 name: dotnext
+install: "`raft-torture target new dotnext/dotnext.yaml --from dotnext`, then `dotnet build dotnext -p:DotNextVersion={version:6.12.2}`"
 command: [dotnet, "{here}/bin/{version:6.12.2}/DotNextStore.dll", --address, "{ip}:{port.peer}", --client-port, "{port.client}", --data, "{data}", --members, "{peers}"]
 directory: "{data}"
 ports: {client: 8080, peer: 3262}

@@ -1,6 +1,9 @@
-# A key-value store on hashicorp/raft, as Debian has it: apt-get install curl golang-go golang-github-hashicorp-raft-boltdb-dev
-#   cd harness/targets/hashicorp-raft && GO111MODULE=off GOPATH=/usr/share/gocode go build -o bin/store .
+# A key-value store on hashicorp/raft, as Debian has it.
 name: hashicorp-raft
+install: >-
+  `apt-get install curl golang-go golang-github-hashicorp-raft-boltdb-dev`,
+  `raft-torture target new hashicorp-raft/hashicorp-raft.yaml --from hashicorp-raft`,
+  then in that folder `GO111MODULE=off GOPATH=/usr/share/gocode go build -o bin/store .`
 command: ["{here}/bin/store", -address, "{ip}:{port.peer}", -client-port, "{port.client}", -data, "{data}", -members, "{peers}"]
 directory: "{data}"
 data-files: ["{data}/raft.db", "{data}/snapshots/**"]

@@ -1,7 +1,7 @@
 # A key-value store on the Raft of Kommander.
-#   dotnet build harness/targets/kommander
-#   raft-torture run --system harness/targets/kommander/kommander.yaml --rate 50
 name: kommander
+install: >-
+  `raft-torture target new kommander/kommander.yaml --from kommander`, then `dotnet build kommander -p:KommanderVersion={version:1.12.3}`
 command: [dotnet, "{here}/bin/{version:1.12.3}/KommanderStore.dll", --address, "{ip}:{port.peer}", --client-port, "{port.client}", --data, "{data}", --others, "{others}", --haste, "4"]
 directory: "{data}"
 ports: {client: 8080, peer: 8082}

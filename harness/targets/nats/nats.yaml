@@ -1,6 +1,8 @@
-# A key-value bucket with three replicas in NATS JetStream: apt-get install nats-server
-# For another version name its program: nats.yaml@/opt/nats/nats-server
+# A key-value bucket with three replicas in NATS JetStream.
+# For another version name its program: --system nats@/opt/nats/nats-server
 name: nats
+install: apt-get install nats-server python3
+version-command: ["{version:nats-server}", --version]
 command: ["{version:nats-server}", --server_name, "{node}", --addr, "{ip}", --port, "{port.client}", --http_port, "{port.monitor}",
   --jetstream, --store_dir, "{data}", --config, "{here}/sync-{option:sync=default|always}.conf",
   --cluster_name, test, --cluster, "nats://{ip}:{port.peer}", --routes, "{peers}"]

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts a member of the cluster: node.sh DATA-DIRECTORY IP IP-OF-FIRST-NODE
+# Starts a member of the cluster: node.sh DATA-DIRECTORY IP IP-OF-FIRST-NODE [OVSDB-SERVER]
 set -e
 here=$(dirname "$(readlink -f "$0")")
 database=$1/test.db
@@ -14,4 +14,4 @@ if [ ! -e "$database" ]; then
     mv "$database.new" "$database"
     sync "$1"
 fi
-exec ovsdb-server -vconsole:info -vsyslog:off -vfile:off --unixctl=none --remote="ptcp:6640:$2" "$database"
+exec "${4:-ovsdb-server}" -vconsole:info -vsyslog:off -vfile:off --unixctl=none --remote="ptcp:6640:$2" "$database"

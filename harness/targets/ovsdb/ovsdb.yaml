@@ -1,6 +1,8 @@
-# Open vSwitch's clustered database: apt-get install openvswitch-common
+# Open vSwitch's clustered database.
 name: ovsdb
-command: ["{here}/node.sh", "{data}", "{ip}", "{first.ip}"]
+install: apt-get install openvswitch-common python3
+version-command: ["{version:ovsdb-server}", --version]
+command: [sh, "{here}/node.sh", "{data}", "{ip}", "{first.ip}", "{version:ovsdb-server}"]
 directory: "{data}"
 ports: {client: 6640, peer: 6644}
 start: in-order

@@ -1,5 +1,7 @@
-# A key-value store on PySyncObj: apt-get install python3-pysyncobj
+# A key-value store on PySyncObj.
 name: pysyncobj
+install: apt-get install python3-pysyncobj
+version-command: [/usr/bin/python3, -c, "from pysyncobj.version import VERSION; print('PySyncObj', VERSION)"]
 command: [/usr/bin/python3, "{here}/store.py", --address, "{ip}:{port.peer}", --listen, "{ip}:{port.client}", --others, "{others}", --data, "{data}"]
 directory: "{data}"
 ports: {client: 8080, peer: 4321}

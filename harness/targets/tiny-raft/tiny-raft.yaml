@@ -1,7 +1,6 @@
-# The Raft of tiny_raft.py, which needs nothing but Python 3:
-#   raft-torture run --system harness/targets/tiny-raft/tiny-raft.yaml --node-count 3 --rate 50
-#   raft-torture run --system harness/targets/tiny-raft/tiny-raft.yaml --node-count 3 --rate 50 --node-arg=--reads --node-arg=local
-# With --trace its nodes also write down what they do, and that is held against the guarantees of Raft.
+# The Raft of tiny_raft.py, which needs nothing but Python 3. With --node-arg=--reads --node-arg=local it has a bug.
+# With --trace its nodes also record what they do, which is checked against the guarantees of Raft.
+install: apt-get install python3
 command: [python3, "{here}/tiny_raft.py", --name, "{node}", --listen, "{ip}:{port.client}", --data, "{data}", --peers, "{others}"]
 peer: "{node}={ip}:{port.client}"
 directory: "{data}"
@@ -23,7 +22,7 @@ write:
   answers:
     - {status: 200, then: ok}
     - {status: 307, then: redirect}
-    # It says so before it has written anything. Of a 504 nobody knows: there is no rule for it, so it is info.
+    # It says so before it has written anything. The outcome of a 504 is unknown, so it has no rule.
     - {status: 503, matches: no leader, then: fail}
 
 cas:

@@ -32,7 +32,7 @@ public sealed class ImageTests
     public async Task A_node_of_the_image_runs_and_has_what_TLS_needs()
     {
         var node = await NodeImage.EnsureAsync(_shop, NodeBinary.Locate(), None);
-        Assert.That(node.Notice, Does.StartWith("the nodes' image stands upon "));
+        Assert.That(node.Notice, Does.StartWith("built the node image on "));
         string[] arguments =
         [
             "--id", "n1", "--data", "/data/n1", "--client-port", "8001", "--peer-port", "7001",

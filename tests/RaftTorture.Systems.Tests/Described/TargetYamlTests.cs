@@ -123,9 +123,9 @@ public sealed class TargetYamlTests
     {
         var file = Path.GetTempFileName();
         File.WriteAllText(file, Small.Replace("status: 200", "matches: 'clé'"), Encoding.Latin1);
-        Assert.That(() => TargetYaml.Read(file), Throws.TypeOf<PlanException>().With.Message.EqualTo($"{file}, line 5: this is not valid UTF-8: save the file in that encoding"));
+        Assert.That(() => new TargetSource(file, null).Read(), Throws.TypeOf<PlanException>().With.Message.EqualTo($"{file}, line 5: this is not valid UTF-8: save the file in that encoding"));
         File.WriteAllText(file, Small, Encoding.Unicode);
-        Assert.That(TargetYaml.Read(file).Ports["peer"], Is.EqualTo(81));
+        Assert.That(new TargetSource(file, null).Read().Ports["peer"], Is.EqualTo(81));
         File.Delete(file);
     }
 

@@ -18,5 +18,5 @@ public sealed class EtcdCatchUpFlagTests
 
     [Test]
     public void It_is_not_set_against_the_users_will() =>
-        Assert.That(EtcdCatchUpFlag.Arguments(1000, ["--experimental-snapshot-catchup-entries=7"]), Is.Empty);
+        Assert.That(EtcdCatchUpFlag.Arguments("etcd", 1000, ["--experimental-snapshot-catchup-entries=7"]), Is.Empty);
 }

@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>
+/// A target file in the version that <c>--system FILE@1.3</c> names. In the file, <c>{version:1.4}</c> stands for that version, and for
+/// 1.4 if none is named; <c>{version}</c> has no default. In a file without either, the path of a program replaces that of its command.
+/// </summary>
+/// <param name="File">The path of the file.</param>
+/// <param name="Version">A version, the path of a program, or null for the default.</param>
+internal sealed partial record TargetSource(string File, string? Version)
+{
+    /// <param name="plan">Sets the options of the file; null for their defaults.</param>
+    /// <exception cref="PlanException">The file cannot be read, or is invalid. The message has the line and the problem.</exception>
+    public TargetFile Read(Plan? plan = null)
+    {
+        var yaml = ReadText();
+        var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File);
+        return Version is null || Place().IsMatch(yaml) ? target : WithProgram(target, Version);
+    }
+
+    /// <summary>The options that the file has.</summary>
+    /// <inheritdoc cref="Read"/>
+    public ImmutableArray<SystemOption> ReadOptions() => OptionPlaceholder.In(Fill(ReadText()), File);
+
+    private string ReadText()
+    {
+        try
+        {
+            return YamlFile.Read(File);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new PlanException($"the target file {File} cannot be read: {failure.Message}", failure);
+        }
+    }
+
+    private string Fill(string yaml) => Place().Replace(yaml, place => (Version, place.Groups["default"].Value) switch
+    {
+        ({ } version, _) when version.AsSpan().ContainsAny("\"'\\{}\n") =>
+            throw new PlanException($"the version '{version}' cannot be put into {File}: it has a quote, a backslash or a brace"),
+        ({ } version, _) => version,
+        (_, "") when IsInComment(yaml, place.Index) => place.Value,
+        (_, "") => throw new PlanException($"{File} has no default version: name one, as in {File}@1.4, or write it into {place.Value}"),
+        (_, var byDefault) => byDefault,
+    });
+
+    /// <summary>The version command gets the program too, if it runs the same one as the nodes.</summary>
+    private TargetFile WithProgram(TargetFile target, string program)
+    {
+        if (!SystemName.IsPath(program) || target.Command is not [{ Words: [var before] }, ..])
+        {
+            throw new PlanException(
+                $"{File} has no versions: name the path of a program after the @, "
+                + "or write {version:1.4} where the file names the version, 1.4 being the default");
+        }
+
+        if (program.AsSpan().ContainsAny('{', '}'))
+            throw new PlanException($"the path {program} has a brace, which would begin a placeholder: rename it, or name a link to it");
+        var argument = new Argument([new TextTemplate(program)], IsForEachOther: false);
+        var isSameProgram = target.VersionCommand is [{ Words: [var first] }, ..] && first == before;
+        return target with
+        {
+            Command = target.Command.SetItem(0, argument),
+            VersionCommand = isSameProgram ? target.VersionCommand.SetItem(0, argument) : [],
+        };
+    }
+
+    /// <summary>Whether a comment begins before this place in its line.</summary>
+    private static bool IsInComment(string yaml, int place) =>
+        $" {yaml[(yaml.LastIndexOf('\n', place) + 1)..place]}".Contains(" #", StringComparison.Ordinal);
+
+    [GeneratedRegex(@"\{version(:(?<default>[^{}]*))?\}", RegexOptions.ExplicitCapture)]
+    private static partial Regex Place();
+}
