@@ -20,6 +20,29 @@ public class PlanArgumentParserTests
         Assert.That(plan.Name, Is.EqualTo("reference-register"), "scripts know this folder");
     }
 
+    [Test]
+    public void A_mutant_is_part_of_the_plan_and_of_the_command_that_repeats_it()
+    {
+        var plan = Read("--mutant", "q02", "--node-arg=--heartbeat-ms", "--node-arg=20", "--trace");
+
+        Assert.That(MutantArgument.Find(PlanYaml.Parse(PlanYaml.Write(plan))), Is.EqualTo("Q02"));
+        Assert.That(RepeatCommand.For(plan, "rt"), Does.EndWith(" --mutant Q02").And.Not.Contain("--node-arg=--mutant"));
+        Assert.That(MutantArgument.Set(plan, "D01").NodeArguments, Has.One.EqualTo("--mutant").And.No.Member("Q02"));
+    }
+
+    [TestCase("--mutant X99", "mutants list")]
+    [TestCase("--mutant Q02 --system etcd", "is for the reference system")]
+    public void A_mutant_that_cannot_run_is_refused(string line, string reason) =>
+        Assert.That(() => Read(line.Split(' ')), Throws.TypeOf<PlanException>().With.Message.Contains(reason));
+
+    [Test]
+    public void A_shipped_plan_is_found_by_its_name() =>
+        Assert.That(Read("--plan", "quick") is { Name: "quick", TimeLimitSeconds: 20 });
+
+    [Test]
+    public void The_limits_of_the_checkers_also_have_the_names_that_check_uses() =>
+        Assert.That(Read("--deadline", "5", "--memory", "1000") is { CheckSeconds: 5, CheckBytes: 1000 });
+
     [TestCase("--concurrency 2n --node-count 3", 6)]
     [TestCase("--concurrency 7", 7)]
     [TestCase("--nodes a,b,c", 24)]

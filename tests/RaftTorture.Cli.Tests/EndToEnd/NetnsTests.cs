@@ -9,13 +9,14 @@ public class NetnsTests
     [OneTimeSetUp]
     public void NeedNamespaces() => Need.Namespaces();
 
+    /// <remarks>The families take turns, which wait for each family's effect. Slow restarts could otherwise leave no time for one.</remarks>
     [TestCase(Privileges.Own)]
     [TestCase(Privileges.OfUser)]
     public async Task The_reference_node_is_valid_whatever_is_done_to_it(string privileges)
     {
         using var run = TortureRun.StartUnder(
             Privileges.Under(privileges), "--world", "netns", "--nemesis", "kill,transfer,snapshot,membership", "--db-node-targets", "one,primary",
-            "--nemesis-interval", "1", "--time-limit", "12", "--seed", "5");
+            "--nemesis-interval", "1", "--nemesis-stable-period", "6", "--time-limit", "12", "--seed", "5");
 
         var (exitCode, output, error) = await run.EndAsync();
 

@@ -15,7 +15,7 @@ public sealed class TargetCommandTests
     public void Remove() => _folder.Delete(recursive: true);
 
     [TestCase("etcd", "etcd")]
-    [TestCase("dqlite-demo", "dqlite.yaml")]
+    [TestCase("dqlite-demo", "dqlite")]
     [TestCase("python3", "tiny-raft/tiny-raft.yaml")]
     public async Task A_system_that_is_described_here_does_everything_right(string program, string system)
     {

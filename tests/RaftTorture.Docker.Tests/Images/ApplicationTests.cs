@@ -33,6 +33,40 @@ public sealed class ApplicationTests
     }
 
     [Test]
+    public void A_self_contained_program_starts_by_its_executable_and_brings_its_runtime()
+    {
+        using var directory = new TemporaryDirectory();
+        var program = SelfContained(directory.Path, "linux-x64").For("linux-x64", archive: null);
+        var tree = new FileTree();
+        program.AddTo(tree, "/app");
+        Assert.That(program.CommandIn("/app"), Is.EqualTo(new[] { "/app/node" }));
+        Assert.That(tree.Holds("/app/node") && tree.Holds("/app/libcoreclr.so"));
+    }
+
+    [Test]
+    public void An_engine_of_another_platform_gets_the_program_from_the_archive_for_it()
+    {
+        using TemporaryDirectory mac = new(), linux = new();
+        var (own, other) = (SelfContained(mac.Path, "osx-arm64"), SelfContained(linux.Path, "linux-arm64"));
+
+        Assert.That(own.For("linux-arm64", linux.Path), Is.EqualTo(other));
+        Assert.That(() => own.For("linux-arm64", null), Throws.Exception.With.Message.Contains("unpack raft-torture-linux-arm64.tar.gz"));
+        Assert.That(() => own.For("linux-x64", linux.Path), Throws.Exception.With.Message.Contains($"which {linux.Path} is not"));
+    }
+
+    private static Application SelfContained(string directory, string platform)
+    {
+        foreach (var file in new[] { "node", "node.dll", "libcoreclr.so" })
+            File.WriteAllText(Path.Combine(directory, file), "");
+        File.WriteAllText(Path.Combine(directory, "node.runtimeconfig.json"), """{"runtimeOptions": {"includedFrameworks": []}}""");
+        File.WriteAllText(Path.Combine(directory, "node.deps.json"), $$"""
+            { "runtimeTarget": { "name": ".NETCoreApp,Version=v10.0/{{platform}}" },
+              "targets": { "target": { "runtimepack": { "native": { "libcoreclr.so": { } } } } } }
+            """);
+        return Application.At(Path.Combine(directory, "node"));
+    }
+
+    [Test]
     public void A_program_that_is_not_there_is_named() =>
         Assert.That(() => Application.At("/no/such.dll"), Throws.TypeOf<ClusterException>().With.Message.Contains("/no/such.dll is missing"));
 
