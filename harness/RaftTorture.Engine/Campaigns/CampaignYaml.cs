@@ -10,7 +10,7 @@ public static class CampaignYaml
     /// <exception cref="PlanException">The file cannot be read, or is wrong: line and reason.</exception>
     public static CampaignPlan Load(string path) => Parse(TextOf(path), path).InVersions();
 
-    private static CampaignPlan Parse(string yaml, string file)
+    internal static CampaignPlan Parse(string yaml, string file)
     {
         var plan = (CampaignPlan)new YamlRecordReader(file).Read(typeof(CampaignPlan), YamlFile.RootOf(yaml, file));
         var problems = string.Join('\n', plan.Problems().Select(problem => $"{file}: {problem}"));

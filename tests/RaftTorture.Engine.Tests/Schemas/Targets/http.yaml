@@ -1,0 +1,58 @@
+# Every field of a system that is read and written over HTTP.
+name: my-raft
+command: [my-raft, --id, "{node}", --heartbeat-ms, 50, [--peer, "{peer}"]]
+ports: {client: 8000, peer: 8001, admin: 8002}
+peer: "{node}={ip}:{port.peer}"
+directory: "{data}"
+environment: {LOG_LEVEL: debug, THREADS: 2}
+join: [--join, "{first.ip}"]
+start: in-order
+ready: {port: admin, path: /health, within: 60}
+after-start: {each: [ctl, join, "{ip}"], once: [ctl, create-bucket]}
+files: [/usr/lib/my-raft]
+read:
+  request: GET /keys/{key}
+  answers:
+    - {status: [200, 203], then: ok, value: /value, decode: base64}
+    - {json: /error, is: not-found, then: absent}
+write:
+  request: PUT /keys/{key}
+  port: admin
+  headers: {Content-Type: text/plain}
+  body: "{value}"
+  answers: [{status: 200, then: ok}, {matches: no leader, then: fail}]
+cas:
+  keys: existing
+  request: POST /keys/{key}
+  port: admin
+  headers: {If-Match: "{expected}"}
+  body: "{value}"
+  answers: {status: 200, then: ok}
+txn: {request: POST /txn, body: "{value}", answers: [{status: 200, then: ok}]}
+leader:
+  port: admin
+  path: /status
+  when: {status: 200, json: /leader, is: true, matches: healthy}
+  term: /term
+  applied: /applied
+  snapshot: /snapshot
+  voters: /voters
+  learners: /learners
+voters: 3
+durable: false
+clock: {port: admin, path: /status, time: /now}
+operator:
+  transfer: [ctl, lead, "{member}"]
+  snapshot: [ctl, snapshot]
+  remove: [ctl, remove, "{member.number}"]
+  add: [ctl, add, "{member.peer}"]
+  promote: [ctl, promote, "{member.ip}"]
+  join: [--join-existing]
+  removed: runs
+data-files: ["{data}/wal/*.log"]
+digest: {port: admin, path: /status, value: /hash, applied: /applied}
+local-read: {request: "GET /keys/{key}?stale", answers: [{status: 200, then: ok}]}
+log: {port: admin, path: /log, entries: /entries, index: /index, key: /key, value: /value, decode: base64}
+trace: "{data}/trace.ndjson"
+log-patterns: {fail: [apply failed], ignore: debug, defaults: false}
+resources: {memory-mib: 500, disk-mib: 200, open-files: 300}
