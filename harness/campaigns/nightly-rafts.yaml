@@ -1,5 +1,5 @@
-# raft-torture campaign harness/campaigns/nightly-rafts.yaml
-# The Rafts of others: docs/systems.md says how they are built, and docs/findings.md what they are known to break. This needs no privileges.
+# raft-torture campaign nightly-rafts
+# Other Raft implementations. docs/systems.md says how to build them, and docs/findings.md lists their known bugs. This needs no privileges.
 name: nightly-rafts
 seeds: 10
 systems:

@@ -1,5 +1,5 @@
-# raft-torture campaign harness/campaigns/nightly.yaml
-# As many simulated seeds as an hour has room for. The controls are broken nodes that must be found; how soon they are is the trend.
+# raft-torture campaign nightly
+# As many simulated seeds as fit into an hour. The controls are mutants that must be found; the trend shows how quickly they are.
 name: nightly
 seeds: 20000
 systems: [reference]

@@ -1,5 +1,5 @@
-# raft-torture campaign harness/campaigns/quick.yaml
-# Simulated seeds of the reference node. Three broken nodes play along and must be found: they prove that the net has no holes.
+# raft-torture campaign quick
+# Simulated seeds of the reference node. The controls are three mutants that must be found, which shows that the checks work.
 name: quick
 seeds: 200
 systems: [reference]

@@ -1,4 +1,4 @@
-# Wall clocks jump, flicker and drift, in the processes of the nodes only. Nothing in Raft may depend on them.
+# Wall clocks jump, strobe and drift, only in the processes of the nodes. Nothing in Raft may depend on them.
 name: clock
 seed: 1
 world: netns

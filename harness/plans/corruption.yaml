@@ -1,5 +1,5 @@
-# Durable data are damaged while a node is down: a flipped bit, a missing end, an empty disk.
-# Never on more than a strict minority at a time: the rest must be able to restore it.
+# Stored data is damaged while a node is down: a flipped bit, a truncated file, an empty disk.
+# Only a strict minority is damaged at a time, so that the other nodes can restore the data.
 name: corruption
 seed: 1
 world: netns

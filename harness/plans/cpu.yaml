@@ -1,4 +1,4 @@
-# A few percent of a processor are left, for nodes that run and for nodes that must start.
+# Nodes are limited to a few percent of a processor, while they run or while they start.
 name: cpu
 seed: 1
 world: netns

@@ -1,16 +1,16 @@
-# RocketMQ DLedger as it comes (DLedgerConfig.java), on the reference node: its timing, and its asynchronous flush. It acknowledges what
-# a majority holds in memory, so it must be invalid here, and valid when nodes are only killed: run it again with `--nemesis kill`.
+# The reference node with the default timing and asynchronous flush of RocketMQ DLedger (DLedgerConfig.java). It acknowledges what a
+# majority has in memory, so this run must be invalid. With `--nemesis kill` instead of power cuts it must be valid.
 #
-# What is mapped, and how:
-#   heartBeatTimeIntervalMs 2000               --heartbeat-ms 2000
-#   maxHeartBeatLeak 3, then a wait of         --election-timeout-ms 6300-7000: three heartbeats that were missed, and then the wait. This node draws
-#   minVoteIntervalMs 300-maxVoteIntervalMs 1000   the sum; a campaign that fails is tried again after as long, where DLedger waits only for the rest.
-#   flushFileInterval 10                       --flush-interval-ms 10: the log is flushed in the background. Here votes wait as long, for they are in the log.
-# What is not: DLedger has no pre-vote, no check of its quorum, no empty entry at an election and no index for reads. This node keeps them, so that
-# what is found is the flush and nothing else.
+# How the settings are mapped:
+#   heartBeatTimeIntervalMs 2000    --heartbeat-ms 2000
+#   maxHeartBeatLeak 3,             --election-timeout-ms 6300-7000: three missed heartbeats plus the wait before a vote. After a failed
+#   minVoteIntervalMs 300,            election this node waits for the whole sum again, and DLedger only for the vote interval.
+#   maxVoteIntervalMs 1000
+#   flushFileInterval 10            --flush-interval-ms 10: the log is flushed in the background. Here that includes votes, which are in the log.
+# DLedger has no pre-vote, check-quorum, no-op entry or read index. This node keeps them, so that only the flush can cause a finding.
 #
-# Power is cut on all nodes at once, under a load that always has something unflushed. What is lost is what no later leader holds, so that a cut
-# shows with luck only, and an election takes 7 s: it takes minutes, and about ten cuts.
+# Power is cut on all nodes at once, under a load that always leaves something unflushed. A write is lost only if no later leader has it,
+# and an election takes 7 s, so a finding takes minutes and about ten cuts.
 name: dledger
 seed: 1
 world: netns

@@ -1,5 +1,5 @@
-# A follower of DotNext.Net.Cluster 6.12.2 returns a value that was overwritten, though it asked for a read barrier: see docs/findings.md.
-# The leader is cut off while its last writes are acknowledged and the messages that tell the others of their commitment are still under way.
+# A follower of DotNext.Net.Cluster 6.12.2 returns an overwritten value although it used a read barrier: see docs/findings.md.
+# The leader is cut off after it has acknowledged writes, and before the followers learn that they are committed.
 name: dotnext-stale-read
 seed: 1
 world: netns

@@ -1,4 +1,4 @@
-# SIGKILL, from one node to all of them: what was not flushed by the node is still in the kernel, so nothing is lost.
+# SIGKILL for one node or more, up to all. Writes that were not flushed are still in the kernel, so nothing is lost.
 name: kill
 seed: 1
 world: local

@@ -1,4 +1,4 @@
-# Members leave and come back, with their data or, where disks can be wiped, with nothing.
+# Members are removed and added again: with their data or, where disks can be wiped, with an empty disk.
 name: membership
 seed: 1
 world: netns

@@ -1,4 +1,4 @@
-# No more memory than is in use: the kernel ends who asks for more.
+# Memory is limited to about what a node uses, so the kernel kills it when it allocates more.
 name: memory
 seed: 1
 world: docker

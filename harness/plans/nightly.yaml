@@ -1,5 +1,5 @@
-# Everything that a world can break, ten minutes of it, about four families at a time, each mixture for half a minute or less.
-# Give it another seed each night: --plan harness/plans/nightly.yaml --seed "$(date +%Y%m%d)"
+# All faults of the docker world for ten minutes, about four families at a time, each mixture for up to half a minute.
+# Use another seed each night: raft-torture run --plan nightly --seed "$(date +%Y%m%d)"
 name: nightly
 seed: 1
 world: docker

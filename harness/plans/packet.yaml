@@ -1,4 +1,4 @@
-# Packets are late, lost, doubled, overtaken, damaged or throttled, several of these at once.
+# Packets are delayed, lost, duplicated, reordered, corrupted or throttled, several of these at once.
 name: packet
 seed: 1
 world: netns

@@ -1,4 +1,4 @@
-# Who hears whom: halves, rings, bridges, one-way cuts. The kernel drops packets, or only what one side asks of the other.
+# Network partitions: halves, rings, bridges and one-way cuts. A one-way cut drops all packets, or only requests.
 name: partition
 seed: 1
 world: netns

@@ -1,4 +1,4 @@
-# SIGSTOP: a node that wakes up does not know that time has passed.
+# SIGSTOP and SIGCONT: a node that resumes does not know that time has passed.
 name: pause
 seed: 1
 world: local

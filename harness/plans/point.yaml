@@ -1,4 +1,4 @@
-# Crashes at exact points: before or after a flush, a rename or a deletion that a node has asked its kernel for.
+# Crashes at exact points: before or after the system call for a flush, a rename or a deletion.
 name: point
 seed: 1
 world: netns

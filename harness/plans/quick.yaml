@@ -1,4 +1,4 @@
-# Half a minute of what breaks most often, with nothing but the .NET SDK: for a look, and for every change.
+# Half a minute of the faults that find most bugs. It needs no privileges and no other programs.
 name: quick
 seed: 1
 world: local

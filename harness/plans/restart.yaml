@@ -1,5 +1,5 @@
-# Short lives: storms of restarts, and one node after the other as in an upgrade.
-# With a second image or binary of the node it goes there and back.
+# Bursts of restarts, and rolling restarts as in an upgrade.
+# With a second image or binary of the node, also rolling upgrades and downgrades.
 name: restart
 seed: 1
 world: netns

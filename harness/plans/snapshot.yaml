@@ -1,4 +1,4 @@
-# Snapshots are asked for at random moments, and taken often by themselves.
+# Snapshots are requested at random moments, and nodes also take them often on their own.
 name: snapshot
 seed: 1
 world: local

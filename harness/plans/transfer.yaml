@@ -1,4 +1,4 @@
-# The leader is asked to hand over, to a named successor or to whom it finds fit.
+# The leader is asked to transfer its leadership, to a given node or to one of its choice.
 name: transfer
 seed: 1
 world: local

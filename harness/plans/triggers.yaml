@@ -1,5 +1,5 @@
-# Faults that wait for a moment instead of a timer: in place of one chance in a hundred, each time.
-# A transfer now and then sees to it that leaders are elected, and small logs to it that snapshots are sent.
+# Faults that wait for a condition instead of a timer, so that they hit rare moments every time.
+# Leadership transfers cause the elections, and short logs cause snapshots to be sent.
 name: triggers
 seed: 1
 world: local

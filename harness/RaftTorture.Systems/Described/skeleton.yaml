@@ -10,7 +10,7 @@
 #   {peers} {others}    all nodes, separated by commas, in the format of `peer`; the same without this node
 #   {first.ip}          the address of the first node
 #   {here}              the directory of this file
-# docs/test-your-own-raft.md explains two more, for versions and options.
+# docs/target-files.md is the reference of all fields and placeholders.
 
 # --- How to start a node -------------------------------------------------------------------------------------------
 # The program and its arguments. It must be the node itself, not a script that starts it in the background. A nested list is repeated
@@ -33,6 +33,8 @@ ports: {client: 8000, peer: 8001}
 #   each: [my-raft-ctl, join, "{ip}"]         # for each node, once it is ready
 #   once: [my-raft-ctl, create-bucket]        # once all nodes are ready
 # durable: false                              # acknowledged writes are lost when processes end, so raft-torture kills none
+# install: apt-get install my-raft            # shown if the program is missing
+# version-command: [my-raft, --version]       # its first line is recorded as the version that ran
 
 # For --world docker: an existing image. Without it, an image is built from the program installed here and these files.
 # image: my-raft:latest
@@ -44,21 +46,21 @@ ports: {client: 8000, peer: 8001}
 # ready: {port: peer}
 # ready: {path: /health, within: 60}          # ready when this path returns 200; `within` is the time limit in seconds, by default 20
 
-# --- Who leads -----------------------------------------------------------------------------------------------------
+# --- The leader ----------------------------------------------------------------------------------------------------
 # Optional. Lets faults target the leader, and checks that every node catches up after the faults.
 # leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied}
 # leader: {path: /status, when: {json: /leader, is: "{node}"}}      # if nodes answer with the leader's name
 # A node's wall clock, for clock faults: a number since 1970 or ISO 8601. Without `time` it is the Date header of the answer.
 # clock: {path: /status, time: /now}
-# Commands for transfer, snapshot and membership faults. docs/test-your-own-raft.md explains them.
+# Commands for transfer, snapshot and membership faults. docs/target-files.md explains them.
 # operator: {transfer: [my-raft-ctl, --at, "{ip}:{port.client}", lead, "{member}"]}
-# The files in which --nemesis corruption flips bits and cuts off ends, on a minority of nodes. ** matches across directories.
+# The files in which --nemesis corruption flips bits, or which it truncates, on a minority of nodes. ** matches across directories.
 # data-files: ["{data}/wal/*.log", "{data}/**/*.snapshot"]
 # If only some nodes vote and the others stand by: how many. A majority of them must serve clients while the rest is down.
 # voters: 3
 
 # --- Additional checks ---------------------------------------------------------------------------------------------
-# At the end each node is made the leader and read. A hash of its state, or a read that it answers alone, is faster and needs no `leader`.
+# At the end each node is made the leader and read. A hash of its state, or a local read, is faster and needs no `leader`.
 # digest: {path: /status, value: /hash, applied: /applied}
 # local-read: {request: "GET /keys/{key}?stale", answers: [{status: 200, then: ok, value: body}, {status: 404, then: absent}]}
 # If nodes expose their committed log as a JSON list from the first entry on, it is compared with what clients observed.
@@ -70,15 +72,15 @@ ports: {client: 8000, peer: 8001}
 # A panic, a failed assertion or a report of a race detector or sanitizer in a node's output makes the run invalid. `fail` adds regular
 # expressions, `ignore` exempts lines, and `defaults: false` leaves only yours.
 # log-patterns: {fail: ['apply failed', 'state hash differs'], ignore: ['panic serving .* /debug']}
-# The most that a node may use. It is sampled once a second.
+# Upper bounds for each node. Usage is sampled once a second.
 # resources: {memory-mib: 500, disk-mib: 200, open-files: 300}
 
 # --- How to read and write -----------------------------------------------------------------------------------------
-# {key} and {value} are texts such as amber-otter-17. {value.base64}, {value.json} and {key.url} are encoded forms.
+# {key} and {value} are strings such as amber-otter-17. {value.base64}, {value.json} and {key.url} are encoded forms.
 #
 # The first matching answer applies. Conditions:
 #   status: 200             or a list of status codes
-#   json: /error            this place in the JSON has a value; with `is: text`, exactly this value
+#   json: /error            this JSON pointer has a value; with `is: text`, exactly this value
 #   matches: "^Error"       a regular expression matches somewhere in the body
 # Meanings (then):
 #   ok        the operation happened. For a read, `value` locates the value: body, a JSON pointer, or a regular expression, of which it is
@@ -127,7 +129,7 @@ write:
 #   T [["r", "x", null]]    OK [["r", "x", 3]]     only with txn: client; see the JSON of txn above
 #   any of them             FAIL why | INFO why    it certainly did not happen; the outcome is unknown
 #   L                       LEADER [term [applied]] | FOLLOWER [term [applied]]    only with leader: client
-# It should connect to its own node, and exit at the end of its input. It needs no time limits: the harness ends it if it does not answer.
+# It should connect to its own node, and exit at the end of its input. It needs no time limits: the harness kills it if it does not answer.
 # client: [python3, "{here}/client.py", "{ip}:{port.client}"]
 # cas: {keys: none}             # if it has no C; keys: existing if C cannot create a key
 # leader: client
