@@ -89,7 +89,7 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
             if (NodeExit.IsCrash(await process.Ended))
                 return;
             throw new ClusterException(
-                $"the harness killed {node.Id} before the load, to see that it can, and it did not start again: {failed.Message}", failed);
+                $"the harness killed {node.Id} before the load, as a test, and it did not start again: {failed.Message}", failed);
         }
 
         // The start of client programs is timed next, and an election must not be part of that.

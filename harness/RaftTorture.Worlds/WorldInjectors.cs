@@ -17,7 +17,8 @@ internal static class WorldInjectors
     private static readonly Ability Operator = new(true, "the node's operator port");
 
     private static readonly Ability NoOperator = Ability.Missing(
-        $"the node's --help names no {NodeAbilities.AdminPort} for such requests", "leave it out of --nemesis, or use another --node-binary");
+        $"the node's --help does not list {NodeAbilities.AdminPort} for such requests",
+            "leave it out of --nemesis, or use another --node-binary");
 
     /// <summary>In the order of <see cref="FaultKind"/>.</summary>
     public static ImmutableArray<InjectorFamily> All { get; } =
@@ -60,7 +61,7 @@ internal static class WorldInjectors
 
     private static Func<AbilityProbeContext, CancellationToken, Task<Ability>> IfAsked(FaultKind kind) => (machine, _) => Task.FromResult(
         machine.System is not IOperatedSystem operated || (operated.HasOperator && !operated.Takes(kind))
-            ? Ability.Missing($"{machine.System.Name} has no operator that could be asked for it", "leave it out of --nemesis")
+            ? Ability.Missing($"{machine.System.Name} has no administrative command for it", "leave it out of --nemesis")
         : operated.HasOperator ? Operator
         : NoOperator);
 }

@@ -16,14 +16,14 @@ public class BadInputTests
         + "point, pause-kill, partition-kill, none, all")]
     [TestCase("run --partition-targets thirds", "unknown partition target 'thirds'")]
     [TestCase("run --db-node-targets some", "unknown node target 'some'")]
-    [TestCase("run --nemesis pause --db-node-targets all", "a pause never strikes all nodes")]
+    [TestCase("run --nemesis pause --db-node-targets all", "a pause never hits all nodes")]
     [TestCase("run --nemesis membership --db-node-targets all", "one node leaves at a time")]
     [TestCase("run --node-count 1 --nemesis membership", "one node cannot leave its cluster")]
-    [TestCase("run --node-count 1 --nemesis transfer", "one node has nobody to hand over to")]
-    [TestCase("run --nemesis none,kill", "the nemesis 'none' stands beside others")]
+    [TestCase("run --node-count 1 --nemesis transfer", "one node has nobody to transfer its leadership to")]
+    [TestCase("run --nemesis none,kill", "the nemesis 'none' cannot be combined with others")]
     [TestCase("run --test-count 0", "--test-count 0 runs nothing")]
-    [TestCase("run --node-count 1 --nemesis partition,kill", "1 nodes cannot be parted")]
-    [TestCase("run --node-count 3 --partition-targets majorities-ring", "3 nodes cannot be parted")]
+    [TestCase("run --node-count 1 --nemesis partition,kill", "1 nodes cannot be partitioned")]
+    [TestCase("run --node-count 3 --partition-targets majorities-ring", "3 nodes cannot be partitioned")]
     [TestCase("run --initial-quiet-period 1e8", "must be at most 86400")]
     [TestCase("run --nodes a,b,c", "the reference node cannot be called 'a'")]
     [TestCase("run --workload chess", "unknown workload 'chess': choose one of mixed, "
@@ -33,8 +33,9 @@ public class BadInputTests
     [TestCase("run --system etcd --system-option reads=fast", "etcd does not know 'reads=fast': write reads=linearizable|serializable")]
     [TestCase("run --system etcd --system-option speed=high", "etcd has no option 'speed=high': there are reads=linearizable|serializable")]
     [TestCase("run --system etcd --world local --workload append", "the append workload needs append, which etcd has not")]
-    [TestCase("run --system etcd --world local --nemesis partition", "the local world cannot do partition here: processes on loopback have no network, clock or disk of their own: take --world netns")]
-    [TestCase("run --system redis --world local --nemesis transfer", "redis has no operator that could be asked for it")]
+    [TestCase("run --system etcd --world local --nemesis partition",
+        "the local world cannot do partition here: processes on loopback have no network, clock or disk of their own: use --world netns")]
+    [TestCase("run --system redis --world local --nemesis transfer", "redis has no administrative command for it")]
     [TestCase("run --system etcd --world local --node-binary x", "--node-binary is for the reference system, not for etcd")]
     [TestCase("run --system no-such-target.yaml", "the target file no-such-target.yaml cannot be read")]
     [TestCase("target check no-such-target.yaml", "the target file no-such-target.yaml cannot be read")]
@@ -60,7 +61,7 @@ public class BadInputTests
     [TestCase("serve --port eighty", "--port eighty is not a number")]
     [TestCase("sim --test-count many", "--test-count many is not a number")]
     [TestCase("explore --nodes few", "--nodes few is not a number")]
-    [TestCase("cause .", ". is a folder: only simulated runs can be played again exactly")]
+    [TestCase("cause .", ". is a folder: only simulated runs can be replayed exactly")]
     [TestCase("serve --port 0 --store no-such-store", "there is no store no-such-store")]
     [TestCase("list --store no-such-store", "there is no store no-such-store")]
     [TestCase("check no-such-history", "neither a run directory nor a history")]
@@ -112,7 +113,9 @@ public class BadInputTests
         var answer = await Invocation.OfAsync("run", "--node-binary", "/bin/true", "--nemesis", "kill,membership", "--store", In("store"));
 
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.BadArguments));
-        Assert.That(answer.Error, Does.StartWith("raft-torture: the local world cannot do membership here: the node's --help names no --admin-port"));
+        Assert.That(
+            answer.Error,
+            Does.StartWith("raft-torture: the local world cannot do membership here: the node's --help does not list --admin-port"));
         Assert.That(Directory.Exists(In("store")), Is.False);
     }
 

@@ -125,7 +125,7 @@ public class CampaignTests
         Assert.That(File.Exists(In("cut.svg")), Is.True);
     }
 
-    [TestCase("seeds: 0", "0 seeds from 1 are none")]
+    [TestCase("seeds: 0", "seeds must be at least 1")]
     [TestCase("seed: 3", "line 1: unknown field 'seed': did you mean seeds?")]
     [TestCase("systems: [unicorn]", "the system unicorn cannot be simulated")]
     [TestCase("worlds: [moon]", "unknown world 'moon'")]

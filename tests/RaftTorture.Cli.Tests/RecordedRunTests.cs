@@ -72,11 +72,13 @@ public class RecordedRunTests
     [TestCase("seed: 1\nfaults:\n- {at-ms: 9000, fault: blackout, for-ms: 9}", "line 3: a fault at 9000 ms would not begin within the 8000 ms")]
     [TestCase("seed: 1\nread-mode: guess", "line 2: read-mode: must be one of read-index, lease, not guess")]
     [TestCase("seed: 1\noperations:\n- {at-us: 1, client: 9, operation: read, key: x}", "line 3: there is no client 9")]
-    [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: flush, for-ms: 9}", "line 3: strike: 'flush' is no strike: write, for example, power before flush /log-* 2")]
+    [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: flush, for-ms: 9}",
+        "line 3: strike: 'flush' is not a strike: write, for example, power before flush /log-* 2")]
     [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: kill before read log, for-ms: 9}", "line 3: strike: 'kill before read log' names the point 'read log'")]
     [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: kill before flush log during start, for-ms: 9}", "line 3: strike: 'kill before flush log during start' says more than kill,")]
     [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: eio before flush log, for-ms: 9}", "line 3: strike: 'eio before flush log' strikes with 'eio': choose from kill, power, lose, wipe, repeat, late")]
-    [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: late before flush log, for-ms: 9}", "line 3: strike: 'late before flush log' strikes what is no message")]
+    [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: late before flush log, for-ms: 9}",
+        "line 3: strike: 'late before flush log' can only strike a message")]
     [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: repeat after send VoteReply, for-ms: 9}", "line 3: strike: 'repeat after send VoteReply' changes when a message arrives after it was sent: write before")]
     [TestCase("seed: 1\nfaults:\n- {at-ms: 5, fault: strike-point, aim: n1, strike: kill before flush log, with: n7, for-ms: 9}", "line 3: there is no n7")]
     [TestCase("seed: [", "line 1: a [ is not closed")]

@@ -51,7 +51,7 @@ public sealed class RunFilesTests
 
         var notices = new List<string>();
         var loaded = RunDirectory.Load(latest.Path, notices.Add);
-        Assert.That(notices[0], Does.Contain("half a line"));
+        Assert.That(notices[0], Does.Contain("an incomplete line"));
         Assert.That(notices[1], Does.Contain("ended before it was checked"));
         Assert.That(loaded.Verdict.Validity, Is.EqualTo(Validity.Unknown));
         Assert.That(loaded.History, Is.Not.Empty);
@@ -70,7 +70,8 @@ public sealed class RunFilesTests
         var loaded = RunDirectory.Load(latest.Path, notices.Add);
         Assert.That(loaded.Receipts, Is.EqualTo(run.Receipts));
         Assert.That(loaded.Leaders, Is.EqualTo(run.Leaders));
-        Assert.That(notices, Is.EqualTo(new[] { latest.Faults, latest.Leaders }.Select(file => $"{file} ends in half a line, which was left out: the harness was killed while it wrote")));
+        Assert.That(notices, Is.EqualTo(new[] { latest.Faults, latest.Leaders }.Select(file =>
+            $"{file} ends in an incomplete line, which was ignored: the harness was killed while it wrote")));
     }
 
     [TestCase("faults.jsonl", "oops\n{}\n", ", line 1: damaged at byte 1")]

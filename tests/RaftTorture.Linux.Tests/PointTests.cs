@@ -136,7 +136,7 @@ public sealed class PointTests : IAsyncDisposable
     {
         File.WriteAllText(In("witness"), "");
         var (reached, _) = await StrikeAsync($"kill after {point}", Perl($"open(LOG, '+>', 'log'); {call}; utime(0, 0, 'witness')"));
-        Assert.That(reached.Words, Does.EndWith("was carried out and never returned"));
+        Assert.That(reached.Words, Does.EndWith("was executed and never returned"));
         Assert.That(File.GetLastWriteTimeUtc(In("witness")), Is.Not.EqualTo(DateTime.UnixEpoch));
     }
 

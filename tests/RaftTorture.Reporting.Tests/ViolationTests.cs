@@ -91,10 +91,13 @@ public class ViolationTests
     [TestCase("n2 90, n3 50, n4 20", "", ExpectedResult = "The answer came through n2, which had been the leader until n3 was elected 50 ms earlier. There had been no fault yet.")]
     [TestCase("n2 9000, n3 5000", "", ExpectedResult = "The answer came through n2, a follower; n3 was the leader. There had been no fault yet.")]
     [TestCase("n3 90", "kill 70 -1", ExpectedResult = "The answer came through n2, a follower; the last leader was n3. At that moment n1 and n3 were down.")]
-    [TestCase("", "partition 70 60", ExpectedResult = "The answer came through n2. No fault was in force; the last one had ended 57 ms earlier: no message from n1 reached n2 and n3.")]
+    [TestCase("", "partition 70 60", ExpectedResult = "The answer came through n2. No fault was active; "
+        + "the last one had ended 57 ms earlier: no message from n1 reached n2 and n3.")]
     [TestCase("", "kill 70 -1, partition 50 -1", ExpectedResult = "The answer came through n2. At that moment n1 and n3 were down, and no message from n1 reached n2 and n3.")]
-    [TestCase("", "power 70 60", ExpectedResult = "The answer came through n2. No fault was in force; the last one had ended 57 ms earlier: all nodes were without power.")]
-    [TestCase("", "power 8 5", ExpectedResult = "The answer came through n2. After the write had been acknowledged, all nodes were without power (57.495 s to 57.498 s). When the answer came, no fault was in force.")]
+    [TestCase("", "power 70 60", ExpectedResult = "The answer came through n2. No fault was active; "
+        + "the last one had ended 57 ms earlier: all nodes were without power.")]
+    [TestCase("", "power 8 5", ExpectedResult = "The answer came through n2. After the write had been acknowledged, "
+        + "all nodes were without power (57.495 s to 57.498 s). When the answer came, no fault was active.")]
     [TestCase("", "power 8 5, pause 4 -1", ExpectedResult = "The answer came through n2. After the write had been acknowledged, all nodes were without power (57.495 s to 57.498 s). When the answer came, n1 was paused.")]
     [TestCase("", "pause 70 2", ExpectedResult = "The answer came through n2. At that moment n1 was paused.")]
     [TestCase("", "kill -5 -9", ExpectedResult = "The answer came through n2. There had been no fault yet.")]
@@ -156,7 +159,9 @@ public class ViolationTests
         HistoryEvent[] evidence = [read with { Index = 1, Type = EventType.Invoke, Value = Value.Of("final") }, read];
         var run = SyntheticRun.Of(operations: 50, seconds: 18) with { Leaders = [], Verdict = Verdict.Compose("run", [new Verdict("g-counter", Validity.Invalid, "3 of 4") { Evidence = evidence }]) };
 
-        Assert.That(ViolationContext.Of(RunSummary.Of(run)), Is.EqualTo("The answer came through n2. During the run, n1 was cut off from n2 and n3 (5.000 s to 10.041 s). When the answer came, no fault was in force."));
+        Assert.That(ViolationContext.Of(RunSummary.Of(run)), Is.EqualTo(
+            "The answer came through n2. During the run, n1 was cut off from n2 and n3 (5.000 s to 10.041 s). "
+            + "When the answer came, no fault was active."));
     }
 
     [Test]
@@ -172,7 +177,8 @@ public class ViolationTests
 
         var moment = ViolationContext.Of(RunSummary.Of(Run with { Receipts = [.. receipts] }), Violation with { Class = ViolationClass.ImpossibleSum });
 
-        Assert.That(moment, Does.EndWith("After the last right read of this key, n3 was down (at 57.499 s). When the answer came, no fault was in force."));
+        Assert.That(moment, Does.EndWith(
+            "After the last correct read of this key, n3 was down (at 57.499 s). When the answer came, no fault was active."));
     }
 
     [Test]
@@ -189,7 +195,8 @@ public class ViolationTests
     {
         var run = Run with { Plan = Run.Plan with { Nodes = [] }, Verdict = new Verdict("queue", Validity.Invalid, "7 came twice") { Evidence = [Violation.FirstImpossible with { Node = null }] } };
 
-        Assert.That(ViolationContext.Of(RunSummary.Of(run)), Is.EqualTo("The history does not say which node answered, or which faults were in force."));
+        Assert.That(ViolationContext.Of(RunSummary.Of(run)), Is.EqualTo(
+            "The history does not say which node answered, or which faults were active."));
     }
 
     [Test]

@@ -126,7 +126,7 @@ public sealed class PlanYamlTests
     [TestCase("seed: 1\nrate-hz: 1,5", "plan, line 2: rate-hz: must be a number, such as 1.5, not 1,5")]
     [TestCase("seed: 1\nconcurrency: 9999999999", "plan, line 2: concurrency: must be a whole number up to 2147483647, not 9999999999")]
     [TestCase("seed: 1\nname: [a]", "plan, line 2: name must be one value")]
-    [TestCase("seed: 1\nname:", "plan, line 2: name must be a text")]
+    [TestCase("seed: 1\nname:", "plan, line 2: name must be a string")]
     [TestCase("seed: 1\n\nnemesis: kill", "plan, line 3: nemesis must be a list: write [kill]")]
     [TestCase("seed: 1\nnemesis: {kill: yes}", "plan, line 2: nemesis must be a list: write [one, two]")]
     [TestCase("seed: 1\nnemesis: [[kill]]", "plan, line 2: nemesis must be one value")]
@@ -220,10 +220,10 @@ public sealed class PlanYamlTests
     [TestCase("seed: 1\nname: \"a\nworld: local\n", "plan, line 2: a quote is not closed")]
     [TestCase("seed: 1\nname: \"C:\\data\"\n", "plan, line 2: in double quotes a backslash")]
     [TestCase("seed: 1\nname: \"\\U99999999\"\n", "plan, line 2: in double quotes a backslash")]
-    [TestCase("seed: 1\nname: @home\n", "plan, line 2: a text that begins with a sign")]
+    [TestCase("seed: 1\nname: @home\n", "plan, line 2: a text that begins with a character")]
     [TestCase("seed: 1\nname: a: b\nworld: local\n", "plan, line 2: this is not valid YAML")]
     [TestCase("seed: 1\nnodes: &all [a, *all]", "plan, line 2: the alias *all needs a complete &all before it")]
-    [TestCase("seed: 1\n? [a]\n: 1", "plan, line 2: the name of a field must be a text")]
+    [TestCase("seed: 1\n? [a]\n: 1", "plan, line 2: the name of a field must be a string")]
     public void A_text_that_is_no_yaml_is_refused_in_one_line_that_says_where(string yaml, string message)
     {
         var refusal = Assert.Throws<PlanException>(() => PlanYaml.Parse(yaml));

@@ -20,7 +20,11 @@ public static class CauseCommand
     public static Command Create()
     {
         var run = new SimulatedRunArgument();
-        var page = new Option<string?>("--out") { HelpName = "FILE", Description = "The page that plays the run from this event. Default: cause-SEED.html, or cause-SEED-MUTANT.html." };
+        var page = new Option<string?>("--out")
+        {
+            HelpName = "FILE",
+            Description = "The HTML page that plays the run from this event. Default: cause-SEED.html, or cause-SEED-MUTANT.html.",
+        };
         var command = new DocumentedCommand(
             "cause", "Find the last event without which a simulated run has no finding: a message, an election or a fault. The run of a seed is shrunk first, a plan file is taken as it is.")
         {

@@ -12,7 +12,8 @@ public static class CleanCommand
     {
         var images = new Option<bool>("--images")
         {
-            Description = "Also remove images that raft-torture made and replaced by newer ones. Images that a container uses stay, and all images while a run has containers.",
+            Description = "Also remove images that raft-torture built and replaced by newer ones. "
+                + "Images that a container uses stay, and all images while a run has containers.",
         };
         var command = new DocumentedCommand("clean", "Remove what killed runs left: processes, containers, networks, volumes, firewall rules, disks. Active runs are not touched.")
         {

@@ -21,14 +21,15 @@ internal static class CommonOptions
     /// <exception cref="PlanException">It does not exist.</exception>
     public static string ExistingStore(this ParseResult parsed, Option<string> store) => parsed.GetRequiredValue(store) is var folder && Directory.Exists(folder)
         ? folder
-        : throw new PlanException($"there is no store {folder}: `raft-torture run` makes one, and --store names another");
+        : throw new PlanException($"there is no store {folder}: `raft-torture run` creates one, and --store names another");
 
     /// <summary>Of campaigns: results over many nights.</summary>
     /// <param name="usual">The file without the option.</param>
     public static Option<string?> Trend(string usual) => new("--trend")
     {
         HelpName = "FILE",
-        Description = $"Add a line for this campaign to a file, compare it with the lines before, and draw a chart beside it. Default: {usual}.",
+        Description = "Add a line for this campaign to a file, compare it with the lines before, and draw a chart next to it. "
+            + $"Default: {usual}.",
     };
 
     public static Option<ulong> FirstSeed() => new("--seed") { HelpName = "N", Description = "The first seed. Default: 1.", DefaultValueFactory = _ => 1 };
@@ -36,7 +37,7 @@ internal static class CommonOptions
     /// <summary>Whether a guided search chooses half of the simulated runs.</summary>
     public static Option<bool> Guided() => new("--explore-new")
     {
-        Description = "Let every other run be led to states of the protocol that no run has reached. The first seed decides all plans.",
+        Description = "Guide every second run towards protocol states that no run has reached. The first seed decides all plans.",
     };
 
     /// <param name="name">Of the option.</param>

@@ -35,7 +35,7 @@ public static class ExploreCommand
             var hooks = MutantCatalog.HooksOf(MutantCatalog.Find(parsed.GetValue(mutant)));
             var models = ModelBoundsCatalog.All.Where(model => parsed.GetValue(name) is not { } wanted || model.Name == wanted);
             var search = new ModelSearch(hooks, TimeSpan.FromSeconds(parsed.GetValue(seconds)), parsed.GetValue(depth), parsed.InvocationConfiguration.Output);
-            using var interrupt = new Interrupt("Stopping, and printing how far the search came. Press Ctrl-C again to quit at once.");
+            using var interrupt = new Interrupt("Stopping, and printing the progress of the search. Press Ctrl-C again to quit at once.");
             return Task.FromResult(search.All(models.Select(model => bounds.Aggregate(model, (bounded, bound) => bound.Set(bounded, parsed))), interrupt.Token));
         });
         return command;

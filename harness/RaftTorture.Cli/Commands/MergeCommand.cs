@@ -11,7 +11,12 @@ public static class MergeCommand
     public static Command Create()
     {
         var parts = new Argument<string[]>("directories") { HelpName = "DIR", Description = "The directories of the shards, in any order.", Arity = ArgumentArity.OneOrMore };
-        var target = new Option<string>("--out") { HelpName = "DIR", Description = "Where the joint results go. Default: merged.", DefaultValueFactory = _ => "merged" };
+        var target = new Option<string>("--out")
+        {
+            HelpName = "DIR",
+            Description = "The directory for the merged results. Default: merged.",
+            DefaultValueFactory = _ => "merged",
+        };
         var trend = CommonOptions.Trend("none");
         var command = new DocumentedCommand("merge", "Join the results of a campaign's shards. They equal those of a campaign on one machine.")
         {

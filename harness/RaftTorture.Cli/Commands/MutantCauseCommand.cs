@@ -19,7 +19,8 @@ public static class MutantCauseCommand
         var seed = CommonOptions.FirstSeed();
         var count = CommonOptions.AtLeastOne("--test-count", "The maximum number of seeds for each mutant.", 200, "runs nothing");
         var chosen = MutantOptions.Several();
-        var command = new DocumentedCommand("cause", "Name the event that made each mutant's finding inevitable, and test that the run is saved without it.")
+        var command = new DocumentedCommand(
+            "cause", "Name the event that made each mutant's finding inevitable, and test that the run no longer fails without it.")
         {
             new Example("raft-torture mutants cause --mutant C01 E04", "Names it for two mutants."),
             { "Options", seed, count, chosen },
@@ -34,9 +35,9 @@ public static class MutantCauseCommand
 
     private static int Explain(Mutant[] mutants, ulong first, int count, InvocationConfiguration console)
     {
-        using var interrupt = new Interrupt("Stopping, with the mutants so far. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt("Stopping, and printing the results so far. Press Ctrl-C again to quit at once.");
         var progress = new Throttle(console.Error, TimeSpan.FromSeconds(5));
-        console.Output.WriteLine("| mutant | seed | finding | inevitable when | saved without this | took |");
+        console.Output.WriteLine("| mutant | seed | finding | inevitable when | passes without it | took |");
         console.Output.WriteLine("|---|---|---|---|---|---|");
         var (found, saved) = (0, 0);
         foreach (var mutant in mutants)

@@ -12,7 +12,8 @@ public static class MutantPointsCommand
     {
         var seed = CommonOptions.FirstSeed();
         var count = CommonOptions.AtLeastOne("--test-count", "The maximum number of strikes, and of random runs, for each mutant.", 2_000, "runs nothing");
-        var enough = CommonOptions.AtLeastOne("--enough", "Find each mutant so many times, with other seeds, and print the mean.", 5, "finds nothing");
+        var enough = CommonOptions.AtLeastOne(
+            "--enough", "Find each mutant this many times, with other seeds, and print the mean.", 5, "finds nothing");
         var chosen = MutantOptions.Several();
         var command = new DocumentedCommand("points", "Compare strikes at points (`sim --points`) with random runs: how many crashes find each mutant.")
         {
@@ -30,7 +31,7 @@ public static class MutantPointsCommand
 
     private static int Compare(Mutant[] mutants, ulong seed, int enough, int most, TextWriter output)
     {
-        using var interrupt = new Interrupt("Stopping, with the mutants so far. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt("Stopping, and printing the results so far. Press Ctrl-C again to quit at once.");
         var firstOf = ParallelFirst.Until(interrupt.Token);
         output.WriteLine("| mutant | strikes | crashes in their runs | crashes in random runs | bug |");
         output.WriteLine("|---|---|---|---|---|");

@@ -33,7 +33,7 @@ public static class MutantShrinkCommand
 
     private static int Shrink(Mutant[] mutants, ulong first, int count, TextWriter output)
     {
-        using var interrupt = new Interrupt("Stopping, with the mutants so far. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt("Stopping, and printing the results so far. Press Ctrl-C again to quit at once.");
         output.WriteLine("| mutant | seed | finding | first run | shrunk run | bug |");
         output.WriteLine("|---|---|---|---|---|---|");
         var (tried, found) = (0, new List<ShrunkMutant>());

@@ -22,14 +22,14 @@ public static class SimCommand
         {
             new Example("raft-torture sim --seed 42", "Simulates one cluster, and prints its finding."),
             new Example("raft-torture sim --test-count 1000", "Simulates 1000 clusters, and prints the findings."),
-            new Example("raft-torture sim --test-count 1000 --explore-new", "Does the same, led to what it has not seen."),
+            new Example("raft-torture sim --test-count 1000 --explore-new", "Does the same with a coverage-guided search."),
             new Example("raft-torture sim --points", "Strikes the nodes of a cluster at every point of their work."),
             { "Options", seed, count, exploresNew, points, mutant, verbose },
         };
         command.Validators.Add(result =>
         {
             if (result.GetValue(points) && result.GetValue(exploresNew))
-                result.AddError("--points plays a recorded run, and --explore-new makes others: give one of them");
+                result.AddError("--points and --explore-new cannot be combined: give one of them");
         });
         command.SetAction((parsed, _) =>
         {

@@ -15,7 +15,11 @@ internal sealed class SimulatedRunArgument
 {
     private const string Simulated = "A simulated run: its seed, such as 42; its seed and hash, 42@0123456789abcdef; or its plan file";
 
-    private readonly Option<string?> _strike = new("--strike") { HelpName = "TEXT", Description = "Of the points of a seed, the strike that `sim --points` has printed." };
+    private readonly Option<string?> _strike = new("--strike")
+    {
+        HelpName = "TEXT",
+        Description = "A strike that `sim --points` printed for this seed.",
+    };
     private readonly Option<string?> _mutant = MutantOptions.One("the one in the plan, or correct nodes");
 
     /// <param name="orRecorded">The argument may also be the path of a recording, or be left out. The command must then look at <see cref="Name"/> first.</param>
@@ -67,7 +71,8 @@ internal sealed class SimulatedRunArgument
     private static string TextOf(string path)
     {
         if (Directory.Exists(path))
-            throw new PlanException($"{path} is a folder: only simulated runs can be played again exactly, so give a seed or a plan file of one");
+            throw new PlanException(
+                $"{path} is a folder: only simulated runs can be replayed exactly, so give a seed or a plan file of one");
         try
         {
             return YamlFile.Read(path);

@@ -19,10 +19,10 @@ public static class TraceCommand
             Description = "The traces of all nodes of one cluster, or folders that contain them, such as a run directory.",
             Arity = ArgumentArity.OneOrMore,
         };
-        var check = new DocumentedCommand("check", "Test the traces of a cluster's nodes against Raft's guarantees.")
+        var check = new DocumentedCommand("check", "Check the traces of a cluster's nodes against Raft's guarantees.")
         {
             paths,
-            new Example("raft-torture trace check store/latest", "Tests the traces that `run --trace` left."),
+            new Example("raft-torture trace check store/latest", "Checks the traces that `run --trace` wrote."),
         };
         check.Working = "checking the traces";
         check.SetAction(parsed => Check(parsed.GetRequiredValue(paths), parsed.InvocationConfiguration));

@@ -28,7 +28,7 @@ public sealed class Bisection(ImmutableArray<string> versions, Func<string, Task
         if (!await FailsAsync(versions[bad]))
             return Tell(_unsure.Count > 0 ? ExitCode.Unknown : ExitCode.Valid, $"{versions[bad]}, the last one, did not fail");
         if (bad == 0 || await FailsAsync(versions[good]))
-            return Tell(ExitCode.Invalid, $"{versions[good]}, the first one, fails already");
+            return Tell(ExitCode.Invalid, $"{versions[good]}, the first one, already fails");
         while (bad - good > 1)
         {
             var middle = (good + bad) / 2;

@@ -131,7 +131,9 @@ public sealed class PointSweep
         foreach (var result in results.OrderBy(result => result.Trigger, StringComparer.Ordinal))
             _output.WriteLine($"{Words(result)} {result.Trigger}{(result.Validity == Validity.Valid ? "" : $"\n    {result.Sentence}\n    {result.Repeat}")}");
         var (invalid, unknown) = (results.Count(result => result.Validity == Validity.Invalid), results.Count(result => result.Validity == Validity.Unknown));
-        var rest = isInterrupted ? "; interrupted, run the same command again to resume" : results.Count < total ? "; not all were played, run the same command again for the rest" : "";
+        var rest = isInterrupted ? "; interrupted, run the same command again to resume"
+            : results.Count < total ? "; not all were run, run the same command again for the rest"
+            : "";
         if (total > 0)
             _output.WriteLine($"\n{results.Count} of {total} strikes: {invalid} invalid, {unknown} unknown{rest}");
         List<Trial> trials = [.. results.Select(result => result.ToTrial())];

@@ -10,7 +10,7 @@ namespace RaftTorture.Linux.Clocks;
 internal static class ClockAbility
 {
     /// <summary>Advice for users who insist on the vDSO method where process memory is not writable.</summary>
-    public const string Fallback = "use --clock-method auto, which falls back on libfaketime";
+    public const string Fallback = "use --clock-method auto, which falls back to libfaketime";
 
     /// <summary>Probes the chosen method. With <see cref="ClockMethod.Auto"/>, falls back on libfaketime if the vDSO cannot be patched.</summary>
     /// <param name="kernel">The machine on which the nodes will run.</param>

@@ -45,7 +45,8 @@ internal sealed class SkewBlob
     /// <summary>Why this machine is not supported, or null if it is.</summary>
     public static string? WhyMissing =>
         !OperatingSystem.IsLinux() ? "the clock of one process can be skewed on Linux only"
-        : RuntimeInformation.ProcessArchitecture is var architecture and not Architecture.X64 ? $"skewing the clock of one process is written for x86-64, and this is {architecture}"
+        : RuntimeInformation.ProcessArchitecture is var architecture and not Architecture.X64
+            ? $"skewing the clock of one process is implemented only for x86-64, and this is {architecture}"
         : null;
 
     /// <exception cref="KernelException">This machine is not supported.</exception>

@@ -71,7 +71,7 @@ internal sealed class LoopDevice : IDisposable
         using var device = SystemCalls.OpenForWriting(path);
         if (SystemCalls.Control(device, Configure, ConfigOf(image)) >= 0)
             return true;
-        return Marshal.GetLastPInvokeError() == SystemCalls.Busy ? false : throw SystemCalls.Failure($"make a disk of the image on {path}");
+        return Marshal.GetLastPInvokeError() == SystemCalls.Busy ? false : throw SystemCalls.Failure($"attach the disk image to {path}");
     }
 
     /// <summary>A <c>struct loop_config</c> with the file's descriptor and the flag that releases the device after its last use.</summary>

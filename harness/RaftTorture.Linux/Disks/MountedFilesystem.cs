@@ -31,5 +31,5 @@ internal sealed record MountedFilesystem(string Root, string Device)
     public static MountedFilesystem ThatMayBeHarmed(string path) =>
         SystemCalls.DeviceOf(path).Major == LoopMajor
             ? Of(path)
-            : throw new KernelException($"{path} is not on a loop device: only those may be harmed");
+            : throw new KernelException($"{path} is not on a loop device: only those may be damaged");
 }

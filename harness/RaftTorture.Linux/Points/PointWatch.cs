@@ -167,7 +167,7 @@ internal sealed class PointWatch(
                 Hold();
                 if (call.ProcessId != process.Pid)
                     Signal.Kill.SendTo(call.ProcessId); // A child of the node. It would stay for ever.
-                return strike.IsAfter ? "was carried out and never returned" : "was never carried out";
+                return strike.IsAfter ? "was executed and never returned" : "was never executed";
             case PointFaultKind.Shorten:
                 var written = call.WriteHalf();
                 call.Return(written);

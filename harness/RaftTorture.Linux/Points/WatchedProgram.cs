@@ -16,7 +16,8 @@ internal static class WatchedProgram
     /// <summary>Why this machine is not supported, or null if it is.</summary>
     public static string? WhyMissing =>
         !OperatingSystem.IsLinux() ? "system calls can be held on Linux only"
-        : RuntimeInformation.ProcessArchitecture is var architecture and not Architecture.X64 ? $"the launcher of watched programs is written for x86-64, and this is {architecture}"
+        : RuntimeInformation.ProcessArchitecture is var architecture and not Architecture.X64
+            ? $"the launcher of watched programs is implemented only for x86-64, and this is {architecture}"
         : null;
 
     /// <summary>The command that starts a program under the watch. The process waits until <see cref="WatchPoints"/> names it.</summary>

@@ -17,7 +17,7 @@ public sealed record TraceLine(string? Tag, long Ts, TraceHeader? Header, TraceE
     public static TraceLine Parse(ReadOnlySpan<byte> json) =>
         JsonSerializer.Deserialize<TraceLine>(json, Web) is { } line && (line.Tag ?? (object?)line.Header ?? line.Event) is not null
             ? line
-            : throw new JsonException("no line of a trace: it has no tag, no header and no event");
+            : throw new JsonException("not a line of a trace: it has no tag, no header and no event");
 }
 
 public sealed record TraceHeader(string Format, int Version, string Nid);

@@ -22,13 +22,13 @@ internal static class FaultWords
             FaultKind.Corruption => $"{who} {were} down, with damaged data",
             FaultKind.Membership => $"{who} {were} not a member",
             FaultKind.Snapshot => $"{who} {were} asked for a snapshot",
-            FaultKind.Transfer => $"the leader was asked to hand over {details}",
+            FaultKind.Transfer => $"the leader was asked to transfer its leadership {details}",
             FaultKind.Partition => Cut(details),
             FaultKind.Packet => $"packets were disturbed ({details})",
             FaultKind.Clock => $"clocks were wrong ({details})",
             FaultKind.Cpu => $"processor time was limited ({details})",
             FaultKind.Memory => $"memory was limited ({details})",
-            _ => $"a {fault.Kind.Word()} fault was in force ({details})",
+            _ => $"a {fault.Kind.Word()} fault was active ({details})",
         };
     }
 

@@ -54,7 +54,7 @@ public static class ViolationContext
     {
         var verdict = summary.Record.Verdict;
         if (!summary.HasRun && WrongAnswer.Of(verdict) is { Answer.Node: null })
-            return "The history does not say which node answered, or which faults were in force.";
+            return "The history does not say which node answered, or which faults were active.";
         if (verdict.Violations().FirstOrDefault() is { } first)
             return Of(summary, first);
         if (WrongAnswer.Of(verdict) is { } wrong)
@@ -163,7 +163,7 @@ public static class ViolationContext
         for (var i = Math.Min(asked.Index, history.Length) - 1; i >= 0; i--)
         {
             if (history[(int)i] is { Type: EventType.Ok, F: "read" } read && read.Key == asked.Key)
-                return (read.TimeNs, $"After the last right read of {(asked.Key is null ? "it" : "this key")}");
+                return (read.TimeNs, $"After the last correct read of {(asked.Key is null ? "it" : "this key")}");
         }
 
         return null;
@@ -184,13 +184,13 @@ public static class ViolationContext
         if (since.Length > 0)
         {
             return $"{right!.Value.Words}, {(since.Length > MostSince ? "among other faults, " : "")}{FaultWords.Joined(since[^Math.Min(since.Length, MostSince)..])}. "
-                + $"When the answer came, {(inForce.Length > 0 ? FaultWords.Joined(inForce) : "no fault was in force")}.";
+                + $"When the answer came, {(inForce.Length > 0 ? FaultWords.Joined(inForce) : "no fault was active")}.";
         }
 
         if (inForce.Length > 0)
             return $"At that moment {FaultWords.Joined(inForce)}.";
         return summary.Faults.Where(fault => fault.EndNs < startNs).MaxBy(fault => fault.EndNs) is { } last
-            ? $"No fault was in force; the last one had ended {Duration.Of(startNs - last.EndNs)} earlier: {FaultWords.Of(last, nodes)}."
+            ? $"No fault was active; the last one had ended {Duration.Of(startNs - last.EndNs)} earlier: {FaultWords.Of(last, nodes)}."
             : "There had been no fault yet.";
     }
 

@@ -81,13 +81,13 @@ public static class ViolationWords
         ViolationClass.LostUpdate => "a write that depends on a value succeeded although another had replaced that value",
         ViolationClass.FalseMiss => "a compare-and-set missed although its expected value was there",
         ViolationClass.IntermediateRead => "a transaction read what another one overwrote before it ended",
-        ViolationClass.Internal => "a transaction read something else than it had read or written itself",
+        ViolationClass.Internal => "a transaction read something other than what it had read or written itself",
         ViolationClass.DirtyUpdate => "a transaction committed on top of a write that failed",
         _ => CycleOf(AnomalyClass.NameOf(kind)),
     };
 
     private static string CycleOf(string name) => string.Concat(
-        "each of these transactions had to come before the next, in a circle",
+        "each of these transactions had to come before the next, in a cycle",
         name switch
         {
             ['G', '0', ..] => ", because it wrote first",

@@ -42,7 +42,7 @@ public static class TextFile
         }
         catch (InvalidDataException damage)
         {
-            throw new PlanException($"{path}: the gz is cut off or damaged", damage);
+            throw new PlanException($"{path}: the gzip data is truncated or damaged", damage);
         }
     }
 

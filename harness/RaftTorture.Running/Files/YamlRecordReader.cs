@@ -28,7 +28,7 @@ public sealed class YamlRecordReader(string file, ScalarTexts? texts = null)
         var fields = new Dictionary<string, (YamlNode Key, YamlNode Value)>();
         foreach (var (key, value) in Demand<YamlMappingNode>(node, "must have a name and a value on each line"))
         {
-            var name = Demand<YamlScalarNode>(key, "the name of a field must be a text, not a list or a mapping").Value!;
+            var name = Demand<YamlScalarNode>(key, "the name of a field must be a string, not a list or a mapping").Value!;
             if (!fields.TryAdd(name, (key, value)))
                 throw Refusal(key, $"{name} is given twice: keep one of them");
         }
@@ -81,7 +81,7 @@ public sealed class YamlRecordReader(string file, ScalarTexts? texts = null)
             return Read(type, node);
         var text = Demand<YamlScalarNode>(node, $"{name} must be one value");
         if (type == typeof(string) && IsBlank(text))
-            throw Refusal(node, $"{name} must be a text");
+            throw Refusal(node, $"{name} must be a string");
         try
         {
             return _texts.Parse(type, text.Value!);

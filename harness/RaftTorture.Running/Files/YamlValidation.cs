@@ -64,7 +64,7 @@ internal sealed partial class YamlValidation(string yaml, string file)
                 var named = _anchors.GetValueOrDefault(alias.Value)
                     ?? throw Refusal(line, $"the alias *{alias.Value} needs a complete &{alias.Value} before it; or use quotes");
                 if ((_aliasedCharacters += named.Characters) > MaxAliasedCharacters)
-                    throw Refusal(line, $"the aliases stand for more than the limit of {MaxAliasedCharacters:N0} characters");
+                    throw Refusal(line, $"the aliases expand to more than the limit of {MaxAliasedCharacters:N0} characters");
                 Add(new Node(AnchorName.Empty) { Characters = named.Characters, Depth = named.Depth }, line);
                 break;
             case NodeEvent start:
@@ -129,7 +129,7 @@ internal sealed partial class YamlValidation(string yaml, string file)
         if (UnclosedBracket() is var (bracket, opened))
             return Refusal(opened, $"a {bracket} is not closed");
         return Says("cannot start any token") || Says("anchor") || Says("a tag") || Says("directive")
-            ? Refusal(scannedLine, "a text that begins with a sign such as @, %, & or ! needs quotes")
+            ? Refusal(scannedLine, "a text that begins with a character such as @, %, & or ! needs quotes")
             : Refusal(line, "this is not valid YAML: check the indentation, the space after each colon, and the quotes around texts");
 
         bool Says(string words) => problem.Message.Contains(words, StringComparison.Ordinal);

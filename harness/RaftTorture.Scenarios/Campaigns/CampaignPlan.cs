@@ -60,7 +60,7 @@ public sealed record CampaignPlan
         if (!PlanValidation.CanBeFolder(Name))
             yield return $"the name '{Name}' cannot be a folder: use letters, digits and dashes";
         if (FirstSeed < 0 || Seeds < 1)
-            yield return $"{Seeds} seeds from {FirstSeed} are none: give 1 or more, from 0 or later";
+            yield return $"seeds is {Seeds} and first-seed is {FirstSeed}: seeds must be at least 1, and first-seed at least 0";
         if (BudgetMinutes < 1 || Reruns < 0)
             yield return "budget-minutes must be at least 1, and reruns at least 0";
         if (Systems.IsEmpty && Controls.IsEmpty)
@@ -74,6 +74,6 @@ public sealed record CampaignPlan
         foreach (var twice in Systems.Concat(Controls).GroupBy(name => name, StringComparer.Ordinal).Where(group => group.Count() > 1))
             yield return $"the system {twice.Key} is named twice";
         foreach (var world in Worlds.Where(world => world != SimulatedWorld && !WorldCatalog.Names.Contains(world)))
-            yield return $"unknown world '{world}': choose of {SimulatedWorld}, {string.Join(", ", WorldCatalog.Names)}";
+            yield return $"unknown world '{world}': choose one of {SimulatedWorld}, {string.Join(", ", WorldCatalog.Names)}";
     }
 }

@@ -20,7 +20,7 @@ public static class MessageLogKinds
     /// <summary>A description for users.</summary>
     public static string Words(string name) => name switch
     {
-        Errors => "what nodes say on their standard error",
+        Errors => "what nodes write to their standard error",
         Sent => "every message as it is sent",
         Received => "every message as it arrives",
         _ => throw new UnreachableException(name),

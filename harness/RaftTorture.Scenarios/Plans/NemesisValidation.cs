@@ -34,7 +34,8 @@ public static class NemesisValidation
             .Concat(triggers.Where(trigger => LeaderTargets.Contains(trigger.Target)).Select(trigger => $"the trigger '{trigger.Text}'"));
         return
         [
-            .. aimed.Where(_ => !tellsLeader).Distinct().Select(what => $"{system} does not tell who leads, which {what} needs: leave it out, or describe 'leader' in a target file"),
+            .. aimed.Where(_ => !tellsLeader).Distinct().Select(what =>
+                $"{system} does not report its leader, which {what} needs: leave it out, or describe 'leader' in a target file"),
             .. triggers.Where(trigger => trigger.Condition is not (Condition.AtPoint or Condition.LogMatches)) // The world shows these.
                 .Where(trigger => !shows(trigger.Condition))
                 .Select(trigger => $"{system} does not show when the condition of the trigger '{trigger.Text}' is met: choose another"),
@@ -58,14 +59,15 @@ public static class NemesisValidation
 
     private static IEnumerable<string> PacedProblems(Plan plan) => PacedConflicts(plan)
         .Concat(NemesisCatalog.Sequences(plan).Select(sequence => $"the sequence {sequence.Name}"))
-        .Select(setting => $"the nemesis {PacedRun.Name} does not go with {setting}: name only families, such as partition,kill,pause");
+        .Select(setting =>
+            $"the nemesis {PacedRun.Name} cannot be combined with {setting}: name only families, such as partition,kill,pause");
 
     private static IEnumerable<string> Words(Plan plan)
     {
         foreach (var name in plan.Nemesis.Where(name => !NemesisCatalog.Knows(name)))
             yield return NemesisCatalog.WhyUnknown(name);
         if (plan.Nemesis.Length > 1 && plan.Nemesis.Contains("none"))
-            yield return "the nemesis 'none' stands beside others: leave it out, or leave them out";
+            yield return "the nemesis 'none' cannot be combined with others: remove it, or remove the others";
         foreach (var name in plan.PartitionTargets.Except(PartitionFaultGenerator.Shapes))
             yield return $"unknown partition target '{name}': choose from {string.Join(", ", PartitionFaultGenerator.Shapes)}";
         foreach (var name in plan.NodeTargets.Except(NodeTargets.Choices))
@@ -86,7 +88,8 @@ public static class NemesisValidation
     private static IEnumerable<string> Problems(FaultFamily family, Plan plan)
     {
         if (!WorldCatalog.Has(plan.World, family.Kind))
-            yield return $"the {plan.World} world has no {family.Name}: take --world {string.Join(" or ", WorldCatalog.With(family.Kind))}, or leave {family.Name} out of the nemeses";
+            yield return $"the {plan.World} world has no {family.Name}: use --world {string.Join(" or ", WorldCatalog.With(family.Kind))}, "
+                + $"or leave {family.Name} out of the nemeses";
         if (WhyTooFew(family, plan) is { } why)
             yield return $"{why}, or leave {family.Name} out of the nemeses";
         else if (!family.Targets.IsEmpty && family.TargetsOf(plan).IsEmpty)
@@ -97,16 +100,17 @@ public static class NemesisValidation
 
     private static string? WhyNoPermanentDamage(Plan plan) =>
         plan.Corruptions.Contains(CorruptionFaultGenerator.Wipe)
-            ? "only disks of the reference node are wiped: take --corruptions bitflip,truncate"
+            ? "only disks of the reference node are wiped: use --corruptions bitflip,truncate"
         : plan.Nemesis.Contains("membership") || plan.Triggers.Any(text => text.Split(' ').Contains("membership"))
-            ? "while a member is removed, the damaged nodes may be no minority: leave out membership or corruption"
-        : plan.Concurrency <= (plan.Nodes.Length - 1) / 2 ? "corruption could damage the nodes of all clients: take --concurrency 1n"
+            ? "while a member is removed, the damaged nodes may not be a minority: leave out membership or corruption"
+        : plan.Concurrency <= (plan.Nodes.Length - 1) / 2 ? "corruption could damage the nodes of all clients: use --concurrency 1n"
         : null;
 
     private static IEnumerable<string> Problems(FaultSequence sequence, Plan plan)
     {
         if (plan.Nodes.Length < FaultSequenceCatalog.LeastNodes)
-            yield return $"{sequence.Name} needs {FaultSequenceCatalog.LeastNodes} nodes: take more, or leave {sequence.Name} out of the nemeses";
+            yield return $"{sequence.Name} needs {FaultSequenceCatalog.LeastNodes} nodes: "
+                + $"use more, or leave {sequence.Name} out of the nemeses";
     }
 
     private static IEnumerable<string> Problems(string text, Plan plan)
@@ -115,7 +119,8 @@ public static class NemesisValidation
             return [why];
         var trigger = TriggerText.Parse(text);
         if (trigger.Condition is Condition.MessagePassed && WorldCatalog.IsOfPackets(plan.World))
-            return [$"the trigger '{text}' waits for a message, which only the {WorldCatalog.Local} world's proxies can read: take --world {WorldCatalog.Local}, or another condition"];
+            return [$"the trigger '{text}' waits for a message, which only the {WorldCatalog.Local} world's proxies can read: "
+                + $"use --world {WorldCatalog.Local}, or another condition"];
         var under = trigger.Target is null ? plan : plan with { PartitionTargets = [], NodeTargets = [] };
         return Problems(trigger.Family, under).Select(problem => $"the trigger '{text}': {problem}");
     }
@@ -136,18 +141,19 @@ public static class NemesisValidation
     private static string? WhyTooFew(FaultFamily family, Plan plan) => family.Kind switch
     {
         FaultKind.Partition when !family.TargetsOf(plan).Any(shape => PartitionFaultGenerator.IsPossible(shape, plan.Nodes.Length)) =>
-            $"{plan.Nodes.Length} nodes cannot be parted like that: take more nodes",
-        FaultKind.Packet when plan.Nodes.Length < 2 => "one node has no links to slow down: take more nodes",
-        FaultKind.Transfer when plan.Nodes.Length < 2 => "one node has nobody to hand over to: take more nodes",
-        FaultKind.Membership when plan.Nodes.Length < 2 => "one node cannot leave its cluster: take more nodes",
-        FaultKind.Corruption when plan.Nodes.Length < 3 => "with fewer than three nodes, corruption could destroy the only correct copy: take more nodes",
+            $"{plan.Nodes.Length} nodes cannot be partitioned like that: use more nodes",
+        FaultKind.Packet when plan.Nodes.Length < 2 => "one node has no links to slow down: use more nodes",
+        FaultKind.Transfer when plan.Nodes.Length < 2 => "one node has nobody to transfer its leadership to: use more nodes",
+        FaultKind.Membership when plan.Nodes.Length < 2 => "one node cannot leave its cluster: use more nodes",
+        FaultKind.Corruption when plan.Nodes.Length < 3 =>
+            "with fewer than three nodes, corruption could destroy the only correct copy: use more nodes",
         _ => null,
     };
 
     private static string WhyNoTarget(FaultFamily family) => family.Kind switch
     {
-        FaultKind.Pause => "a pause never strikes all nodes: add another node target",
+        FaultKind.Pause => "a pause never hits all nodes: add another node target",
         FaultKind.Membership => "one node leaves at a time: add one or primary to the node targets",
-        _ => $"{family.Name} strikes none of these node targets: add one of {string.Join(", ", family.Targets)}",
+        _ => $"{family.Name} supports none of these node targets: add one of {string.Join(", ", family.Targets)}",
     };
 }

@@ -62,7 +62,8 @@ public static class WorkloadCatalog
         if (Of(plan).Needs.Except(operations).ToArray() is [_, ..] missing)
         {
             var playable = All.Where(entry => !entry.IsOfMaelstrom && !entry.Needs.Except(operations).Any()).Select(entry => entry.Name);
-            throw new PlanException($"the {plan.Workload} workload needs {string.Join(", ", missing)}, which {plan.System} has not: it can play {string.Join(", ", playable)}");
+            throw new PlanException($"the {plan.Workload} workload needs {string.Join(", ", missing)}, "
+                + $"which {plan.System} does not support: it supports {string.Join(", ", playable)}");
         }
     }
 

@@ -141,7 +141,7 @@ public sealed record Lesson(string Title, int Servers, Action<LessonCluster> Tel
             }
         }
 
-        throw new InvalidOperationException($"none of {MostSeeds} seeds shows what the lesson '{Title}' tells");
+        throw new InvalidOperationException($"none of {MostSeeds} seeds shows what the lesson '{Title}' describes");
     }
 }
 

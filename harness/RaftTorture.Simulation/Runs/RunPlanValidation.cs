@@ -35,7 +35,8 @@ public static class RunPlanValidation
         (plan.StartUs is < 0 or > 10_000_000, nameof(plan.StartUs), "must be 0 to 10000000"),
         (plan.ClockDriftPermille is < 0 or > 500, nameof(plan.ClockDriftPermille), "must be 0 to 500"),
         (plan.MaxDisksLost < 0, nameof(plan.MaxDisksLost), "must be 0 or more"),
-        (!IsValid(plan.Climate), nameof(plan.Climate), "delays must be from 0 to a longer one, chances from 0 to 1000 permille"),
+        (!IsValid(plan.Climate), nameof(plan.Climate),
+            "delays must be at least 0 with the minimum first, and probabilities from 0 to 1000 permille"),
         (!IsValid(plan.Clients), nameof(plan.Clients), "there must be at least one client, one key and a pause, with percentages from 0 to 100, permilles from 0 to 1000, and values of at most 100000 characters"),
         (plan.FaultsForMs is < 0 or > LongestMs, nameof(plan.FaultsForMs), $"must be 0 to {LongestMs}"),
     ];
@@ -61,7 +62,7 @@ public static class RunPlanValidation
             if (fault.ForMs is < 0 or > LongestMs)
                 yield return (i, $"a fault cannot last {fault.ForMs} ms");
             if (fault is Fault.Storm storm && !IsValid(storm.Weather))
-                yield return (i, "delays must be from 0 to a longer one, chances from 0 to 1000 permille");
+                yield return (i, "delays must be at least 0 with the minimum first, and probabilities from 0 to 1000 permille");
             foreach (var node in NodesOf(fault).Where(node => node.Value > plan.Nodes + plan.Spares))
                 yield return (i, $"there is no {node} among {plan.Nodes} nodes and {plan.Spares} spares");
         }

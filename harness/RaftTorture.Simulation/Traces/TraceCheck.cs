@@ -46,7 +46,8 @@ public sealed class TraceCheck
         check.Findings = [.. TraceCoverage.All.Select(check.Find)];
         check.Notices =
         [
-            .. readers.Where(reader => reader.HasIncompleteEnd).Select(reader => $"{reader.Name} ends in half a line, which is left out"),
+            .. readers.Where(reader => reader.HasIncompleteEnd)
+                .Select(reader => $"{reader.Name} ends in an incomplete line, which is ignored"),
             .. check._names.Renamed,
         ];
         return check;

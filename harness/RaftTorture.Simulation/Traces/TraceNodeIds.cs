@@ -21,7 +21,9 @@ internal sealed class TraceNodeIds
             return known;
         if (!int.TryParse(name, out var number) || number is < 1 or > Most || _known.ContainsValue(new NodeId(number)))
             number = _free--;
-        return number > 0 ? _known[name] = new NodeId(number) : throw new FormatException($"{name} is one node too many: at most {Most} are supported");
+        return number > 0
+            ? _known[name] = new NodeId(number)
+            : throw new FormatException($"{name} exceeds the number of nodes: at most {Most} are supported");
     }
 
     /// <summary>Null if the node has not voted, which etcd writes as 0.</summary>

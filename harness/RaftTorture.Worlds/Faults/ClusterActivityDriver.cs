@@ -138,7 +138,7 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
     private async Task<FaultEffect> ChangeMembersAsync(IWorldNode[] nodes, CancellationToken struck)
     {
         if (!Takes(FaultKind.Membership))
-            return new FaultEffect(false, $"{context.System.Name} takes no requests to change its members");
+            return new FaultEffect(false, $"{context.System.Name} does not support membership changes");
         _removed = nodes[^1];
         var removed = await _membership.ApplyAsync(context.IsRemovalForGood ? new Fault.Replace(_removed.Id) : new Fault.Shrink(_removed.Id), struck);
         await Task.Delay(LoadTime, struck); // The others go on, so that the member has something to catch up with.

@@ -80,7 +80,9 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
     private static FaultEffect? WhenCaughtUp(string node, NodeStatusDto? back, long target, IReadOnlyList<string> majority, AdminRequestRetry retry)
     {
         var voter = $"{node} is a voter according to {Names(majority)}";
-        retry.ReportProgress((target, back?.Applied), back is null ? $"{voter}, but tells no status" : $"{voter}, but has applied {back.Applied} of {target}");
+        retry.ReportProgress(
+            (target, back?.Applied),
+            back is null ? $"{voter}, but reports no status" : $"{voter}, but has applied {back.Applied} of {target}");
         return back?.Applied >= target
             ? new FaultEffect(true, $"{voter}, and has applied {back.Applied} of {target}, after {retry.ElapsedMs:0} ms")
             : null;

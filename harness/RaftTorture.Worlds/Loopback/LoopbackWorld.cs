@@ -20,7 +20,7 @@ namespace RaftTorture.Worlds.Loopback;
 internal sealed class LoopbackWorld : IWorld
 {
     private static readonly Ability NoKernel =
-        Ability.Missing("processes on loopback have no network, clock or disk of their own", "take --world netns or --world docker");
+        Ability.Missing("processes on loopback have no network, clock or disk of their own", "use --world netns or --world docker");
 
     private readonly string _mark = $"{Guid.NewGuid():n}";
     private readonly OwnKernel _kernel = new();
@@ -50,7 +50,7 @@ internal sealed class LoopbackWorld : IWorld
     public static async Task<PreparedWorld> OpenAsync(Plan plan, SystemFactory factory, CancellationToken cancellation)
     {
         if (!OperatingSystem.IsLinux())
-            throw new ClusterException("each node needs an address of its own, which loopback has on Linux only: take --world docker");
+            throw new ClusterException("each node needs its own loopback address, which only Linux provides: use --world docker");
         await using var kernel = new OwnKernel();
         var abilities = await WorldAbilities.ProbeAsync(plan, factory, kernel, cancellation);
         foreach (var kind in Enum.GetValues<FaultKind>().Except([FaultKind.Kill, FaultKind.Pause, FaultKind.Point]))

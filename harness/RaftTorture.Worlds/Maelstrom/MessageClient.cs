@@ -45,7 +45,9 @@ internal sealed class MessageClient : IDisposable
         if (_open is { } open && message.InReplyTo == open.Id)
             open.Answer.TrySetResult(message.Body);
         else if (message.InReplyTo is null)
-            _mistakes.Add(message.Src, Mistake.NoReply, $"sent a client a message whose in_reply_to is no number: {ProtocolMistakes.Quoted(message.Line)}");
+            _mistakes.Add(
+                message.Src, Mistake.NoReply,
+                $"sent a client a message whose in_reply_to is not a number: {ProtocolMistakes.Quoted(message.Line)}");
     }
 
     private sealed record Question(long Id)

@@ -39,7 +39,8 @@ internal sealed class RpcClient(MessageClient caller, MaelstromNode node, IRpcs 
     private Completion Misunderstood(Operation operation, Rpc rpc, JsonObject reply)
     {
         var answer = ProtocolMistakes.Quoted(reply.ToJsonString());
-        mistakes.Add(node.Id, Mistake.WrongReply, $"replied to {operation.F} with {answer}, which is no {rpc.ReplyType} of this workload");
+        mistakes.Add(
+            node.Id, Mistake.WrongReply, $"replied to {operation.F} with {answer}, which is not a valid {rpc.ReplyType} in this workload");
         return ReplyInterpreter.Unclear(operation, $"not understood: {answer}");
     }
 }

@@ -34,7 +34,7 @@ public static class NetnsReexec
         var command = OwnCommand(program).ToArray();
         var (ability, arguments) = new NetnsAbility().Probe();
         if (!ability.Works)
-            throw new ClusterException($"the netns world cannot be had: {ability.Words}; {ability.Remedy}");
+            throw new ClusterException($"the netns world is not available: {ability.Words}; {ability.Remedy}");
         Environment.Exit(NetnsOuterProcess.Run(TiedToThisProcess(["unshare", .. arguments, .. command])));
     }
 

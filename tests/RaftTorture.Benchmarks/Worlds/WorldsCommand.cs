@@ -18,7 +18,10 @@ internal static class WorldsCommand
 
     public static Command Create()
     {
-        var world = new Option<string?>("--world") { Description = $"One of {string.Join(", ", Worlds)}; each that can be had if left out." };
+        var world = new Option<string?>("--world")
+        {
+            Description = $"One of {string.Join(", ", Worlds)}; default: all that are available.",
+        };
         world.AcceptOnlyFromAmong([.. Worlds]);
         var starts = new Option<int>("--starts") { Description = "How many clusters are started.", DefaultValueFactory = _ => 3 };
         var partitions = new Option<int>("--partitions") { Description = "How many partitions are applied and healed.", DefaultValueFactory = _ => 20 };

@@ -20,7 +20,7 @@ public class BisectionTests
 
     [TestCase(ExitCode.Valid, ExitCode.Valid, "raft.yaml@1.13, the last one, did not fail")]
     [TestCase(ExitCode.Unknown, ExitCode.Unknown, "raft.yaml@1.13, the last one, did not fail; unknown, and taken as not failing: raft.yaml@1.13")]
-    [TestCase(ExitCode.Invalid, ExitCode.Invalid, "raft.yaml@1.0, the first one, fails already")]
+    [TestCase(ExitCode.Invalid, ExitCode.Invalid, "raft.yaml@1.0, the first one, already fails")]
     public async Task Without_a_first_failure_it_says_so(int each, int exitCode, string sentence)
     {
         var found = await FindAsync(_ => each);

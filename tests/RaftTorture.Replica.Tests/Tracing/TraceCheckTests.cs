@@ -103,11 +103,12 @@ public sealed partial class TraceCheckTests
     {
         string[] lines = [.. Story().NodeLines, "{\"tag\":\"extra\",\"ts\":12"];
 
-        Assert.That(TraceCheck.Of([new TraceSource("n1", lines, IsCutOff: true)]).Notices, Has.One.Contains("n1 ends in half a line"));
+        Assert.That(
+            TraceCheck.Of([new TraceSource("n1", lines, IsCutOff: true)]).Notices, Has.One.Contains("n1 ends in an incomplete line"));
         Assert.That(() => TraceCheck.Of([new TraceSource("n1", lines)]), Throws.TypeOf<TraceFormatException>().With.Message.StartsWith($"n1:{lines.Length}: "));
     }
 
-    [TestCase("{}", "no line of a trace")]
+    [TestCase("{}", "not a line of a trace")]
     [TestCase("hello", "this is no JSON object")]
     [TestCase("""{"event":{"name":"Ready","nid":"1","state":{"term":1},"role":"StateFollower"}}""", "no header of 1")]
     [TestCase("""{"header":{"format":"raft-trace","version":2,"nid":"1"}}""", "version 1, not raft-trace in version 2")]

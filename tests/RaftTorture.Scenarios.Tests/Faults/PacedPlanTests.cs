@@ -38,7 +38,7 @@ public sealed class PacedPlanTests
     [Test]
     public void A_setting_that_would_be_ignored_is_refused() => Assert.That(
         PlanValidation.Problems(Default with { Nemesis = ["paced"], NemesisIntervalSeconds = 1 }).Single(),
-        Does.StartWith("the nemesis paced does not go with a nemesis interval"));
+        Does.StartWith("the nemesis paced cannot be combined with a nemesis interval"));
 
     [Test]
     public void The_plan_of_a_run_names_the_families_that_were_available()

@@ -44,9 +44,9 @@ public sealed class SystemCallPointTests
     [TestCase("kill before read wal", "names the point 'read wal': write what the node does, one of flush, truncate,")]
     [TestCase("kill before flush wal 0", "waits for the point '0' times: write a number from 1")]
     [TestCase("kill before flush wal during lunch", "names the step 'lunch': choose from load, start, election,")]
-    [TestCase("eio after flush wal", "lets a call eio after it was carried out: write before")]
-    [TestCase("stall before flush wal and all later", "ends no node with stall, so leave out 'and all later'")]
-    [TestCase("shorten before flush wal", "shortens what is no write: name a point such as write wal")]
+    [TestCase("eio after flush wal", "lets a call eio after it was executed: write before")]
+    [TestCase("stall before flush wal and all later", "does not end a node with stall, so leave out 'and all later'")]
+    [TestCase("shorten before flush wal", "can only shorten a write: name a point such as write wal")]
     public void What_is_no_strike_is_refused_with_what_is_possible_there(string text, string why) =>
         Assert.That(PlanValidation.Problems(Plan with { Triggers = [text] }).Single(), Does.StartWith($"the trigger '{text}' {why}"));
 

@@ -42,7 +42,9 @@ public sealed class TriggerTests
 
     [Test]
     public void Messages_can_only_be_waited_for_where_they_can_be_read() =>
-        Assert.That(PlanValidation.Problems(Plan with { World = "netns", Triggers = ["kill when message TimeoutNow 1"] }).Single(), Does.Contain("take --world local"));
+        Assert.That(
+            PlanValidation.Problems(Plan with { World = "netns", Triggers = ["kill when message TimeoutNow 1"] }).Single(),
+            Does.Contain("use --world local"));
 
     [Test]
     public void A_trigger_strikes_in_the_moment_that_it_waits_for_where_dice_hardly_ever_do()

@@ -16,8 +16,8 @@ public sealed class PlanValidationTests
 
         Assert.That(NemesisValidation.Unseen(plan, "raft", tellsLeader: false, condition => !condition.IsToldByNodes), Is.EqualTo(new[]
         {
-            "raft does not tell who leads, which the target primary needs: leave it out, or describe 'leader' in a target file",
-            "raft does not tell who leads, which pause-kill needs: leave it out, or describe 'leader' in a target file",
+            "raft does not report its leader, which the target primary needs: leave it out, or describe 'leader' in a target file",
+            "raft does not report its leader, which pause-kill needs: leave it out, or describe 'leader' in a target file",
             "raft does not show when the condition of the trigger 'kill one when leader-elected' is met: choose another",
         }));
         Assert.That(NemesisValidation.Unseen(plan, "raft", tellsLeader: true, _ => true), Is.Empty);
@@ -71,7 +71,7 @@ public sealed class PlanValidationTests
     public void A_family_that_a_world_has_not_is_refused_and_those_that_have_it_are_named() =>
         Assert.That(PlanValidation.Problems(Sound with { Nemesis = ["clock", "kill"] }), Is.EqualTo(new[]
         {
-            "the local world has no clock: take --world netns or docker, or leave clock out of the nemeses",
+            "the local world has no clock: use --world netns or docker, or leave clock out of the nemeses",
         }));
 
     [TestCase("local", "unknown packet behavior 'loss' in the local world: choose from delay, rate")]
@@ -90,7 +90,7 @@ public sealed class PlanValidationTests
         }));
 
     [TestCase("wipe", "kill", 5, "only disks of the reference node are wiped")]
-    [TestCase("bitflip", "membership", 5, "the damaged nodes may be no minority")]
+    [TestCase("bitflip", "membership", 5, "the damaged nodes may not be a minority")]
     [TestCase("bitflip", "kill", 1, "could damage the nodes of all clients")]
     public void Corruption_of_other_systems_is_refused_if_it_could_blame_a_sound_one(string damage, string other, int clients, string why)
     {
@@ -111,8 +111,9 @@ public sealed class PlanValidationTests
     public void A_stopped_node_is_not_totally_available(double availability, string family, string? problem) =>
         Assert.That(PlanValidation.Problems(Sound with { Availability = availability, Nemesis = [family] }).FirstOrDefault(), Is.EqualTo(problem));
 
-    [TestCase("pause", "a pause never strikes all nodes: add another node target, or leave pause out of the nemeses")]
-    [TestCase("corruption", "corruption strikes none of these node targets: add one of one, minority, minority-third, primary, or leave corruption out of the nemeses")]
+    [TestCase("pause", "a pause never hits all nodes: add another node target, or leave pause out of the nemeses")]
+    [TestCase("corruption", "corruption supports none of these node targets: add one of one, minority, minority-third, primary, "
+        + "or leave corruption out of the nemeses")]
     public void A_family_that_none_of_the_targets_fits_is_refused(string family, string problem) =>
         Assert.That(PlanValidation.Problems(Sound with { World = "docker", Nemesis = [family], NodeTargets = ["all"] }), Is.EqualTo(new[] { problem }));
 

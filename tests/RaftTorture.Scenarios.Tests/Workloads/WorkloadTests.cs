@@ -120,7 +120,8 @@ public sealed class WorkloadTests
         var refusal = Assert.Throws<PlanException>(() => WorkloadCatalog.Create(plan, new PlainData(), Functions.Read, Functions.Write));
 
         Assert.That(
-            refusal.Message, Is.EqualTo("the append workload needs append, which etcd has not: it can play mixed, register, reads"));
+            refusal.Message,
+                Is.EqualTo("the append workload needs append, which etcd does not support: it supports mixed, register, reads"));
     }
 
     private static List<Operation> Play(Plan plan, int count, int workers = 5, Func<Played<Operation>, Completion>? answer = null)

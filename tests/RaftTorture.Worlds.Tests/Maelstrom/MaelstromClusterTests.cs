@@ -97,7 +97,8 @@ public sealed class MaelstromClusterTests
     }
 
     [TestCase("say(me, src, type='generated', in_reply_to=number, id=1)", "node n0 replied to generate with {\"type\":\"generated\"")]
-    [TestCase("say(me, src, type='generate_ok', in_reply_to=str(number), id=1)", "node n0 sent a client a message whose in_reply_to is no number")]
+    [TestCase("say(me, src, type='generate_ok', in_reply_to=str(number), id=1)",
+        "node n0 sent a client a message whose in_reply_to is not a number")]
     [TestCase("say(me, 'n7', type='help')", "node n0 sent a message to n7, which does not exist")]
     [TestCase("sys.stdout.write('{'); sys.stdout.flush()", "node n0 printed a line without a line feed at its end, which nobody can receive: {")]
     public async Task A_mistake_against_the_protocol_is_told(string answer, string notice)

@@ -78,7 +78,7 @@ internal static class RecordedRunYaml
 
     private static Mutant MutantOf(YamlNode id, YamlRecordReader reader) =>
         MutantCatalog.Find(id.ToString())
-        ?? throw reader.Refusal(id, $"unknown mutant '{id}': docs/mutants.md lists all");
+        ?? throw reader.Refusal(id, $"unknown mutant '{id}': `raft-torture mutants list` shows all");
 
     private static string? TextOf(YamlMappingNode node, string name) => (Find(node, name) as YamlScalarNode)?.Value;
 

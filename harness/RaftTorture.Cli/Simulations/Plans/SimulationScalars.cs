@@ -46,7 +46,7 @@ internal sealed class SimulationScalars : ScalarTexts
     {
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (!PointFault.IsForm(words))
-            throw new FormatException($"'{text}' is no strike: write, for example, power before flush /log-* 2");
+            throw new FormatException($"'{text}' is not a strike: write, for example, power before flush /log-* 2");
         var problem = PointFault.Parse(words, out var strike, out var target, isSimulated: true);
         if (problem is not null || strike is null)
             throw new FormatException($"'{text}' {problem}");

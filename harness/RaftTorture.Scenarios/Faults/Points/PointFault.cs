@@ -162,12 +162,14 @@ public sealed record PointFault(PointFaultKind Effect, SystemCallPoint? Point)
 
     /// <summary>Null if the kernel can do it.</summary>
     private string? WhyImpossible =>
-        Effect == PointFaultKind.Shorten && Point?.Action != SystemCallKind.Write ? "shortens what is no write: name a point such as write wal"
-        : Effect == PointFaultKind.Lose && Point?.Action != SystemCallKind.Flush ? "loses what is not flushed there: name a point such as flush wal"
-        : IsOfMessage && Point?.Action != SystemCallKind.Send ? "strikes what is no message: name a point such as send AppendEntries"
+        Effect == PointFaultKind.Shorten && Point?.Action != SystemCallKind.Write
+            ? "can only shorten a write: name a point such as write wal"
+        : Effect == PointFaultKind.Lose && Point?.Action != SystemCallKind.Flush
+            ? "can only lose data at a flush: name a point such as flush wal"
+        : IsOfMessage && Point?.Action != SystemCallKind.Send ? "can only strike a message: name a point such as send AppendEntries"
         : IsOfMessage && IsAfter ? $"changes when a message arrives after it was sent: write {Before}"
-        : IsAfter && !EndsNodes ? $"lets a call {Word(Effect)} after it was carried out: write {Before}"
-        : HitsAllLater && !(EndsNodes || NeedsDisks) ? $"ends no node with {Word(Effect)}, so leave out '{Again}'"
+        : IsAfter && !EndsNodes ? $"lets a call {Word(Effect)} after it was executed: write {Before}"
+        : HitsAllLater && !(EndsNodes || NeedsDisks) ? $"does not end a node with {Word(Effect)}, so leave out '{Again}'"
         : null;
 
     /// <summary>The word for a step in plans and reports.</summary>
