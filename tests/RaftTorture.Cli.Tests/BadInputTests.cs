@@ -32,7 +32,7 @@ public class BadInputTests
     [TestCase("run --system consul", "unknown system 'consul': choose one of reference, etcd, redis, zookeeper, or name a target file (.yaml)")]
     [TestCase("run --system etcd --system-option reads=fast", "etcd does not know 'reads=fast': write reads=linearizable|serializable")]
     [TestCase("run --system etcd --system-option speed=high", "etcd has no option 'speed=high': there are reads=linearizable|serializable")]
-    [TestCase("run --system etcd --world local --workload append", "the append workload needs append, which etcd has not")]
+    [TestCase("run --system etcd --world local --workload append", "the append workload needs append, which etcd does not support")]
     [TestCase("run --system etcd --world local --nemesis partition",
         "the local world cannot do partition here: processes on loopback have no network, clock or disk of their own: use --world netns")]
     [TestCase("run --system redis --world local --nemesis transfer", "redis has no administrative command for it")]

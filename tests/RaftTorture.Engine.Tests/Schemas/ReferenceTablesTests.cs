@@ -11,6 +11,7 @@ namespace RaftTorture.Engine.Tests.Schemas;
 [TestFixture("plan", "plans.md")]
 [TestFixture("campaign", "campaigns.md")]
 [TestFixture("results", "results.md")]
+[NonParallelizable] // One test may rewrite the page that the other reads.
 public sealed partial class ReferenceTablesTests(string kind, string page)
 {
     private readonly SchemaFile _schema = new(kind);
@@ -65,7 +66,7 @@ public sealed partial class ReferenceTablesTests(string kind, string page)
         var name = types.FirstOrDefault() switch { null => "any", "string" => "text", "object" => "mapping", var other => other };
         var lower = schema["minimum"] is { } least ? $" from {least}" : schema["exclusiveMinimum"] is { } bound ? $" above {bound}" : "";
         var upper = schema["maximum"] is { } most ? $" up to {most}" : "";
-        return $"{name}{lower}{upper}{(types.Contains("null") ? " or null" : "")}";
+        return $"{name}{lower}{upper}{(types is [_, .., "null"] ? " or null" : "")}";
     }
 
     private static string Yaml(JsonNode? value) =>
