@@ -13,8 +13,7 @@ internal static class MutantOptions
     private const string Flag = "--mutant";
 
     /// <param name="usual">Whose nodes run without the option.</param>
-    public static Option<string?> One(string usual) => Create<string?>(
-        $"Run a mutant, which is a node with a known bug. `raft-torture mutants list` shows all. Default: {usual}.");
+    public static Option<string?> One(string usual) => Create<string?>($"Run a mutant, which is a node with a known bug. docs/mutants.md lists all. Default: {usual}.");
 
     public static Option<string[]> Several()
     {
