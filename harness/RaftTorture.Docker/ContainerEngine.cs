@@ -92,7 +92,7 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
     internal static Version AgreeOnVersion(VersionResponse engine)
     {
         if (!Version.TryParse(engine.APIVersion, out var newest))
-            throw new EngineException($"what answers is no container engine: it says API version '{engine.APIVersion}'");
+            throw new EngineException($"the endpoint is not a container engine: it reports API version '{engine.APIVersion}'");
         if (newest < OldestVersion)
             throw new EngineException($"the container engine speaks API {newest}, and {OldestVersion} is needed: Docker 19.03 or newer, or Podman 4 or newer");
         var spoken = newest < NewestVersion ? newest : NewestVersion;

@@ -176,7 +176,7 @@ internal sealed class DockerWorld(ContainerEngine engine, IKernel kernel, RunLab
             }
             catch (KernelException refused)
             {
-                _notices.Enqueue($"the nodes have plain volumes, for disks of their own cannot be made: {refused.Message}");
+                _notices.Enqueue($"the nodes have plain volumes, because separate disks cannot be created: {refused.Message}");
             }
         }
 
@@ -216,7 +216,7 @@ internal sealed class DockerWorld(ContainerEngine engine, IKernel kernel, RunLab
         }
         catch (Exception lost) when (lost is InvalidDataException || lost.IsOfEngine())
         {
-            _notices.Enqueue($"the data of node {node} could not be brought out of its volume: {lost.InOneLine()}");
+            _notices.Enqueue($"the data of node {node} could not be copied from its volume: {lost.InOneLine()}");
         }
     }
 

@@ -12,7 +12,7 @@ public sealed record NodeLaunch(ImmutableArray<string> Program, ImmutableArray<s
     /// <summary>The program, for worlds without images.</summary>
     /// <exception cref="ClusterException">The system is only available as an image.</exception>
     public ImmutableArray<string> InstalledProgram =>
-        Program.IsEmpty ? throw new ClusterException("there is no command that starts a node, only an image: take --world docker") : Program;
+        Program.IsEmpty ? throw new ClusterException("there is no command that starts a node, only an image: use --world docker") : Program;
 
     /// <summary>The directory in which the node starts, as seen by the node; null for that of the harness, or of the image.</summary>
     public string? Directory { get; init; }

@@ -29,7 +29,8 @@ public class BadInputTests
     [TestCase("run --workload chess", "unknown workload 'chess': choose one of mixed, "
         + "register, append, set, reads, counter, lock, bank, txn-append, txn-register")]
     [TestCase("run --world moon", "unknown world 'moon'")]
-    [TestCase("run --system consul", "unknown system 'consul': choose one of reference, etcd, redis, zookeeper, or name a target file (.yaml)")]
+    [TestCase("run --system consul", "unknown system 'consul': choose one of reference, etcd, redis, zookeeper, dotnext, dqlite, "
+        + "hashicorp-raft, kommander, nats, ovsdb, pysyncobj, tiny-raft, or name a target file (.yaml)")]
     [TestCase("run --system etcd --system-option reads=fast", "etcd does not know 'reads=fast': write reads=linearizable|serializable")]
     [TestCase("run --system etcd --system-option speed=high", "etcd has no option 'speed=high': there are reads=linearizable|serializable")]
     [TestCase("run --system etcd --world local --workload append", "the append workload needs append, which etcd does not support")]
@@ -57,7 +58,7 @@ public class BadInputTests
     [TestCase("torture", "torture")]
     [TestCase("runn", "did you mean run?")]
     [TestCase("run --time-limt 5", "did you mean --time-limit?")]
-    [TestCase("serve --port 99999", "--port 99999 is no port: give 0 to 65535")]
+    [TestCase("serve --port 99999", "--port 99999 is not a port: give 0 to 65535")]
     [TestCase("serve --port eighty", "--port eighty is not a number")]
     [TestCase("sim --test-count many", "--test-count many is not a number")]
     [TestCase("explore --nodes few", "--nodes few is not a number")]

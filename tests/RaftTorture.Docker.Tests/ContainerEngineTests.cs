@@ -28,7 +28,7 @@ public sealed class ContainerEngineTests
         Assert.That($"{ContainerEngine.AgreeOnVersion(new VersionResponse { APIVersion = newest, MinAPIVersion = least })}", Is.EqualTo(spoken));
 
     [TestCase("1.39", "1.40 is needed")]
-    [TestCase("", "is no container engine")]
+    [TestCase("", "is not a container engine")]
     public void An_engine_that_is_too_old_or_none_is_refused(string version, string why) =>
         Assert.That(() => ContainerEngine.AgreeOnVersion(new VersionResponse { APIVersion = version }), Throws.TypeOf<EngineException>().With.Message.Contains(why));
 

@@ -95,7 +95,7 @@ public static class MutantsCommand
         var correct = rows.Single(row => row.Mutant is null);
         output.WriteLine(
             $"Found {different.Count(row => row.Found > 0)} of {different.Length} non-equivalent mutants, with {correct.Found} false alarms in {correct.Runs} runs of correct nodes. "
-            + $"A mutant that was found {limits.Enough} times was not run again.");
+            + $"A mutant that was found {(limits.Enough == 1 ? "once" : $"{limits.Enough} times")} was not run again.");
     }
 
     private static string Line(KillRow row) =>

@@ -119,7 +119,7 @@ internal static class PlanOptions
         yield return Of<string>(
             heading, ["--nemesis"], "NAMES",
             $"The faults, with commas: {string.Join(", ", NemesisCatalog.Names)}. `all` is every family that the world has. "
-            + "`paced` takes the cluster through the situations in which Raft breaks, at its own pace, with the families beside it, "
+            + "`paced` takes the cluster through the situations in which Raft breaks, at its own pace, with the families named with it, "
             + "or else with all that a Raft must survive. Default: paced; with an interval, targets or triggers partition,kill,pause.",
             (plan, names) => plan with { Nemesis = names == "none" ? [] : Named("--nemesis", names) });
         yield return Of<double>(

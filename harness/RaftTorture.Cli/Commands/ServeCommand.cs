@@ -16,7 +16,7 @@ public static class ServeCommand
         port.Validators.Add(result =>
         {
             if (result.Typed() is { } number and (< 0 or > 65535))
-                result.AddError($"--port {number} is no port: give 0 to 65535");
+                result.AddError($"--port {number} is not a port: give 0 to 65535");
         });
         var command = new DocumentedCommand("serve", "Show all runs and their files in a browser, on this machine only.")
         {

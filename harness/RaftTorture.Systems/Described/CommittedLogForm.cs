@@ -29,7 +29,7 @@ internal sealed record CommittedLogForm(int Port, TextTemplate Path, JsonPointer
         for (var i = 0; i < entries.Length; i++)
         {
             if (NumberOf(texts[i], i + 1) is not { } index)
-                return new CommittedLog(node, [], $"entry {i + 1} of the list has no number at its place");
+                return new CommittedLog(node, [], $"entry {i + 1} of the list has no index");
             entries[i] = new CommittedEntry(index, Key.From(texts[i]), Value.From(texts[i]));
         }
 

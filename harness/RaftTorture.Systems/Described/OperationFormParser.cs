@@ -109,14 +109,14 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         fields.Only([.. OfCondition, "then", "value", "decode"]);
         var then = fields.Choice("then", [.. Meanings.Keys]) ?? throw fields.Refusal($"an answer needs a 'then': one of {string.Join(", ", Meanings.Keys)}");
         if (OnlyOf.GetValueOrDefault(Meanings[then], f) is var only && only != f)
-            throw fields.Refusal("then", $"is {then}, which only a {only} can be answered");
+            throw fields.Refusal("then", $"is {then}, which is only valid for a {only}");
         return new AnswerRule(When(fields), Meanings[then], Where(fields, "value"), fields.Line);
     }
 
     private static Condition When(YamlFieldReader fields)
     {
         if (fields.Has("is") && !fields.Has("json"))
-            throw fields.Refusal("is", "is what stands at a place: name that with 'json'");
+            throw fields.Refusal("is", "needs 'json', the pointer to compare");
         var statuses = fields.Texts("status")
             .Select(text => int.TryParse(text, out var status) ? status : throw fields.Refusal("status", $"is a number, not {text}"));
         return new Condition([.. statuses], Pointer(fields, "json"), fields.Text("is"), Pattern(fields, "matches"));
@@ -148,13 +148,13 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         }
         catch (ArgumentException wrong)
         {
-            throw fields.Refusal(name, $"is no regular expression: {wrong.Message}");
+            throw fields.Refusal(name, $"is not a regular expression: {wrong.Message}");
         }
     }
 
     private int Port(YamlFieldReader fields)
     {
         var name = fields.Text("port") ?? TargetFile.ClientPort;
-        return ports.TryGetValue(name, out var port) ? port : throw fields.Refusal("port", $"is none of {string.Join(", ", ports.Keys)}");
+        return ports.TryGetValue(name, out var port) ? port : throw fields.Refusal("port", $"must be one of {string.Join(", ", ports.Keys)}");
     }
 }

@@ -13,7 +13,7 @@ namespace RaftTorture.Systems.Described;
 internal sealed class YamlFieldReader(string file, string what, YamlNode node)
 {
     private readonly YamlMappingNode _fields =
-        node as YamlMappingNode ?? throw Refusal(file, node, $"{what} is lines of a name and a value");
+        node as YamlMappingNode ?? throw Refusal(file, node, $"{what} must be a mapping of names to values");
 
     /// <summary>The line where the mapping begins, from 1.</summary>
     public long Line => _fields.Start.Line;
@@ -74,7 +74,7 @@ internal sealed class YamlFieldReader(string file, string what, YamlNode node)
 
     /// <exception cref="PlanException">The value is not a text.</exception>
     public string TextOf(YamlNode value, string name) =>
-        value is YamlScalarNode { Value: { } text } ? text : throw Refusal(file, value, $"{name} must be a text, in quotes if there are braces in it");
+        value is YamlScalarNode { Value: { } text } ? text : throw Refusal(file, value, $"{name} must be a string, in quotes if there are braces in it");
 
     public PlanException Refusal(string reason) => Refusal(file, _fields, reason);
 

@@ -53,7 +53,7 @@ public sealed class BadTargetTests
     }
 
     [TestCase("docker", "the engine has no image raft-torture-tests/no-such-raft:1: docker pull raft-torture-tests/no-such-raft:1, or correct its name")]
-    [TestCase("local", "there is no command that starts a node, only an image: take --world docker")]
+    [TestCase("local", "there is no command that starts a node, only an image: use --world docker")]
     [UsesDockerEngine]
     public async Task A_target_whose_image_cannot_be_had_is_named_in_a_line(string world, string complaint)
     {

@@ -29,7 +29,7 @@ public sealed class CommittedLogFormTests
     [TestCase(404, "", "/log was answered with 404")]
     [TestCase(200, "<html>", "there is no list at its place in the answer at /log")]
     [TestCase(200, """{"entries":[]}""", "there is no list at its place in the answer at /log")]
-    [TestCase(200, """{"log":[{"i":1},{}]}""", "entry 2 of the list has no number at its place")]
+    [TestCase(200, """{"log":[{"i":1},{}]}""", "entry 2 of the list has no index")]
     public void Garbage_is_named(int status, string body, string problem) =>
         Assert.That(Of(Numbered).Read("n1", new HttpOutcome.Answered(status, body, null, null)).Problem, Is.EqualTo(problem));
 
