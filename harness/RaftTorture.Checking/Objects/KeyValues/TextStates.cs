@@ -106,12 +106,12 @@ internal sealed class TextStates
 internal sealed class WordSplitter
 {
     // Only for lookup, never enumerated.
-    private readonly Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> _numbers;
+    private readonly Dictionary<string, int> _numbers;
 
     /// <summary>The lengths of the words, the shortest first.</summary>
     private readonly List<int> _lengths = [];
 
-    private WordSplitter(int words) => _numbers = new Dictionary<string, int>(words).GetAlternateLookup<ReadOnlySpan<char>>();
+    private WordSplitter(int words) => _numbers = new Dictionary<string, int>(words);
 
     /// <returns>Null if a word is empty or a prefix of another.</returns>
     public static WordSplitter? Of(List<string> words, Deadline deadline)
@@ -120,7 +120,7 @@ internal sealed class WordSplitter
         for (var i = 0; i < words.Count; i++)
         {
             deadline.Tick();
-            if (words[i].Length == 0 || !splitter._numbers.Dictionary.TryAdd(words[i], i))
+            if (words[i].Length == 0 || !splitter._numbers.TryAdd(words[i], i))
                 return null;
             if (splitter._lengths.BinarySearch(words[i].Length) is < 0 and var at)
                 splitter._lengths.Insert(~at, words[i].Length);
@@ -144,11 +144,18 @@ internal sealed class WordSplitter
             length = some;
             if (some > text.Length)
                 break;
-            if (_numbers.TryGetValue(text[..some], out var number))
+            if (TryFind(text[..some], out var number))
                 return number;
         }
 
         length = 0;
         return null;
     }
+
+    private bool TryFind(ReadOnlySpan<char> word, out int number) =>
+#if NET9_0_OR_GREATER
+        _numbers.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(word, out number);
+#else
+        _numbers.TryGetValue(word.ToString(), out number);
+#endif
 }

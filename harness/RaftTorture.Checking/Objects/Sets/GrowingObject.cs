@@ -53,7 +53,7 @@ internal sealed record GrowingObject(string F, Growth Growth, Additions Addition
     {
         var last = new Dictionary<Value, Call>();
         var longest = CollectionRead.Empty;
-        foreach (var read in reads.Reverse())
+        foreach (var read in Enumerable.Reverse(reads))
         {
             // Whatever is in the beginning of a later read was read later.
             if (longest.StartsWith(read.Elements))

@@ -78,10 +78,13 @@ internal sealed class Layer
         Count++;
     }
 
+    /// <summary>Rates a configuration. It is not a <c>Func</c>, which cannot take a span on .NET 8.</summary>
+    public delegate int Worth(ReadOnlySpan<ulong> configuration);
+
     /// <summary>Keeps only the best configurations.</summary>
     /// <param name="most">How many to keep.</param>
     /// <param name="worth">How good one is.</param>
-    public void Narrow(int most, Func<ReadOnlySpan<ulong>, int> worth)
+    public void Narrow(int most, Worth worth)
     {
         if (Count <= most)
             return;
