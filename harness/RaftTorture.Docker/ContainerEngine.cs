@@ -118,6 +118,7 @@ internal static class TestcontainersExtensions
     /// <summary>Creates and starts a container.</summary>
     /// <remarks>Testcontainers may report a cancellation as a timeout.</remarks>
     /// <exception cref="OperationCanceledException">It was interrupted.</exception>
+    /// <exception cref="EngineException">Testcontainers has waited for it in vain.</exception>
     public static async Task LaunchAsync(this IContainer container, CancellationToken cancellation)
     {
         try
@@ -127,6 +128,10 @@ internal static class TestcontainersExtensions
         catch (TimeoutException) when (cancellation.IsCancellationRequested)
         {
             throw new OperationCanceledException(cancellation);
+        }
+        catch (TimeoutException timeout)
+        {
+            throw new EngineException("the container's ports were not published, or its wait strategy was not met, in time", timeout);
         }
     }
 }

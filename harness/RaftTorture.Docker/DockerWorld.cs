@@ -59,7 +59,7 @@ internal sealed class DockerWorld(ContainerEngine engine, IKernel kernel, RunLab
         try
         {
             var nodeReach = await NodeReach.FindAsync(engine.Endpoint, kernel, cancellation);
-            var network = ClusterNetwork.CreateAsync(engine, nodeReach, labels, cancellation);
+            var network = ClusterNetwork.CreateAsync(engine, nodeReach, options.Template.PublishesPorts(), labels, cancellation);
             var ports = nodeReach.ReserveAsync(kernel, options.Nodes.Length, options.ServedPorts, cancellation);
             var sysctls = TcpRetrySettings.SysctlsAsync(kernel, cancellation);
             var disks = MakeDisksAsync(cancellation);
@@ -86,7 +86,8 @@ internal sealed class DockerWorld(ContainerEngine engine, IKernel kernel, RunLab
                 await engine.RemoveContainerAsync(before.Container, cancellation);
             var name = $"{labels.Prefix}-{node.Node}-{Interlocked.Increment(ref _launches)}";
             var container = containers.Of(name, image, node, WithFaketime(node.Node, launch) with { Program = program }, VolumeOf(node.Node));
-            await (node.Published is null ? container.LaunchAsync(cancellation) : StartPublishedAsync(container, name, cancellation));
+            var publishesPorts = node.Published is not null || options.Template.PublishesPorts();
+            await (publishesPorts ? StartPublishedAsync(container, name, cancellation) : container.LaunchAsync(cancellation));
             containers.Network.DemandReach(engine);
             var state = (await engine.Api.Containers.InspectContainerAsync(container.Id, cancellation)).State!;
             var process = new ContainerProcess(engine, container.Id, state.Pid, log, _forgotten.Token);

@@ -18,9 +18,11 @@ internal sealed record ClusterNetwork(string Name, Subnet Subnet, NodeReach Node
     private const int MostTries = 64;
 
     /// <summary>Creates the network with the first free subnet.</summary>
+    /// <param name="publishesPorts">Whether the user's container publishes ports, which an internal network does not allow.</param>
     /// <exception cref="ClusterException">No subnet is free.</exception>
     /// <exception cref="DockerApiException">The engine refuses for another reason.</exception>
-    public static async Task<ClusterNetwork> CreateAsync(ContainerEngine engine, NodeReach nodeReach, RunLabels labels, CancellationToken cancellation)
+    public static async Task<ClusterNetwork> CreateAsync(
+        ContainerEngine engine, NodeReach nodeReach, bool publishesPorts, RunLabels labels, CancellationToken cancellation)
     {
         var name = $"{labels.Prefix}-net";
         DockerApiException? last = null;
@@ -38,7 +40,7 @@ internal sealed record ClusterNetwork(string Name, Subnet Subnet, NodeReach Node
 
             void Complete(NetworksCreateParameters create)
             {
-                create.Internal = CanBeInternal(engine, nodeReach);
+                create.Internal = !publishesPorts && CanBeInternal(engine, nodeReach);
                 create.IPAM = new IPAM { Config = [new IPAMConfig { Subnet = $"{subnet}", Gateway = $"{subnet.Gateway}" }] };
             }
         }

@@ -43,7 +43,7 @@ internal sealed record NodeContainerFactory(
     /// <param name="volume">Has the node's data.</param>
     public IContainer Of(string name, string image, NodeEndpoint endpoint, NodeLaunch launch, string volume)
     {
-        var builder = (Template ?? new ContainerBuilder(image))
+        var builder = (TemplateFor(endpoint) ?? new ContainerBuilder(image))
             .In(Engine, Labels.OfNode(endpoint.Node))
             .WithImagePullPolicy(PullPolicy.Never)
             .WithName(name)
@@ -59,7 +59,7 @@ internal sealed record NodeContainerFactory(
         if (launch.Directory is not null)
             builder = builder.WithWorkingDirectory(launch.Directory);
         foreach (var (port, published) in endpoint.Published?.Ports ?? ImmutableSortedDictionary<int, int>.Empty)
-            builder = builder.WithPortBinding(published, port);
+            builder = builder.WithHostPort(published, port);
         return (Faketime is null ? builder : WithFaketime(builder, Faketime)).Build();
     }
 
@@ -72,6 +72,10 @@ internal sealed record NodeContainerFactory(
         Labels = labels.All,
         HostConfig = new HostConfig { NetworkMode = "none", Mounts = [new Mount { Type = "volume", Source = volume, Target = DiskPath }] },
     };
+
+    /// <summary>The first node gets the fixed ports of the host that the template asks for.</summary>
+    private ContainerBuilder? TemplateFor(NodeEndpoint endpoint) =>
+        endpoint.Address.Equals(Network.Subnet.AddressOf(0)) ? Template : Template?.WithRandomHostPorts();
 
     /// <summary>Sets what the builder has no methods for.</summary>
     private void Complete(CreateContainerParameters create, string image, NodeEndpoint endpoint)

@@ -19,7 +19,7 @@ public sealed class ClusterNetworkTests
             : """{"Id":"1"}"""));
         using var engine = await ContainerEngine.ConnectAsync(fake.Address, null, None);
         NodeReach nodeReach = isPublished ? new NodeReach.Published("build", "0.0.0.0") : new NodeReach.Direct();
-        await ClusterNetwork.CreateAsync(engine, nodeReach, RunLabels.OfOwn("test"), None);
+        await ClusterNetwork.CreateAsync(engine, nodeReach, publishesPorts: false, RunLabels.OfOwn("test"), None);
         Assert.That(fake.Requests.Single(each => each.Line.EndsWith("/networks/create", StringComparison.Ordinal)).Body, Does.Contain($"\"Internal\":{(isInternal ? "true" : "false")}"));
     }
 }
