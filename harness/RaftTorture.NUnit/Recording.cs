@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using RaftTorture.Checking.Histories;
 
@@ -17,7 +18,8 @@ public sealed class Recording
     private readonly PriorityQueue<int, int> _idle = new();
     private int _processCount;
 
-    internal Recording()
+    /// <summary>Makes an empty recording. Its clock starts now.</summary>
+    public Recording()
     {
     }
 
@@ -140,7 +142,8 @@ public sealed class RecordedClient
     }
 }
 
-/// <summary>Starts recordings.</summary>
+/// <summary>Starts recordings. Prefer <c>new Recording()</c>: <c>RaftTorture.Checking.Histories</c> has a <c>History</c> too.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class History
 {
     /// <summary>Makes an empty recording. Its clock starts now.</summary>
