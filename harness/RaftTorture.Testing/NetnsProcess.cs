@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Reflection;
 using System.Runtime.InteropServices;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
@@ -16,11 +15,11 @@ namespace RaftTorture.Testing;
 /// <remarks>The kernel ends that process with the test host, and everything inside the namespaces with that process.</remarks>
 internal static class NetnsProcess
 {
-    /// <summary>Starts the process and waits for its verdict.</summary>
+    /// <summary>Starts the process and waits for its record.</summary>
     /// <param name="makeSystem">Called there.</param>
     /// <exception cref="PlanException">The function cannot be called elsewhere, or the plan cannot run.</exception>
     /// <exception cref="ClusterException">There are no namespaces here, or a node does not start.</exception>
-    public static async Task<Verdict> PlayAsync(
+    public static async Task<RunRecord> PlayAsync(
         Func<ISystem> makeSystem, Plan plan, Func<RunDirectory> createDirectory, CancellationToken interrupt)
     {
         var type = TypeOf(makeSystem);
@@ -45,7 +44,7 @@ internal static class NetnsProcess
             Console.Write(said[0]);
             return process.ExitCode switch
             {
-                0 => RunDirectory.Load(directory.Path).Verdict,
+                0 => RunDirectory.Load(directory.Path),
                 ExitCode.BadArguments => throw new PlanException(said[1].Trim()),
                 _ => throw new ClusterException(said[1].Trim()),
             };

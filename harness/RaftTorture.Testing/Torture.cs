@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.ExceptionServices;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine;
@@ -15,8 +16,11 @@ public static class Torture
 
     /// <summary>Runs a plan against a system.</summary>
     /// <param name="system">The system under test. It is disposed with its cluster.</param>
-    /// <param name="plan">The plan. The same seed repeats the schedule.</param>
-    /// <returns>The verdict. Unless it is valid, its summary names the run directory, which has a report.</returns>
+    /// <param name="plan">The plan. The same seed repeats the schedule. The variable <c>RAFTTORTURE_SEED</c> replaces it.</param>
+    /// <returns>
+    /// The verdict. Unless it is valid, its summary names the seed, the node, the fault and the run directory, and an NUnit test gets the
+    /// <see cref="Attachments"/>.
+    /// </returns>
     /// <exception cref="PlanException">The plan cannot run here, or not with this system.</exception>
     /// <exception cref="ClusterException">A node does not start. The message contains the end of its log.</exception>
     public static Task<Verdict> RunAsync(ISystem system, Plan plan) => RunAsync(system, plan, CancellationToken.None);
@@ -47,19 +51,32 @@ public static class Torture
         return await JudgeAsync(plan, createDirectory => NetnsProcess.PlayAsync(makeSystem, plan, createDirectory, interrupt));
     }
 
+    /// <summary>The paths of <c>report.html</c> and <c>repro.sh</c>, to attach them to a test of xUnit or MSTest.</summary>
+    /// <param name="verdict">The verdict of a run. A valid one has no files.</param>
+    public static IReadOnlyList<string> Attachments(Verdict verdict) =>
+        [.. verdict.Facts.Where(fact => fact.Key == FailedRun.AttachmentFact).Select(fact => fact.Value)];
+
     /// <summary>A system with a container runs in the <c>docker</c> world, without being told to.</summary>
     private static Plan Completed(Plan plan, ISystem system) => plan with
     {
+        Seed = SeedOfEnvironment() ?? plan.Seed,
         System = Own,
         Name = Plan.UsualName(system.Name, plan.Workload),
         World = plan.World == WorldCatalog.Local && system is ProgramSystem { Container: not null } ? WorldCatalog.Docker : plan.World,
+    };
+
+    private static long? SeedOfEnvironment() => Environment.GetEnvironmentVariable(FailedRun.SeedVariable) switch
+    {
+        null or "" => null,
+        var text when long.TryParse(text, CultureInfo.InvariantCulture, out var seed) => seed,
+        var text => throw new PlanException($"{FailedRun.SeedVariable} must be an integer, not '{text}'"),
     };
 
     /// <summary>Runs a plan in this process.</summary>
     /// <exception cref="ClusterException">
     /// The cluster does not start; or it cannot be taken down, and there is no violation to report.
     /// </exception>
-    internal static async Task<Verdict> PlayAsync(
+    internal static async Task<RunRecord> PlayAsync(
         Plan plan, ISystem system, Func<RunDirectory> createDirectory, CancellationToken interrupt)
     {
         var program = system as ProgramSystem;
@@ -79,25 +96,30 @@ public static class Torture
             Console.WriteLine(cleanupFailure.Message);
         if ((startFailure ?? cleanupFailure) is { } failure && record.Verdict.Validity != Validity.Invalid)
             ExceptionDispatchInfo.Throw(failure);
-        return record.Verdict;
+        return record;
     }
 
     /// <summary>Keeps the directory of a run only if it is not valid.</summary>
-    private static async Task<Verdict> JudgeAsync(Plan plan, Func<Func<RunDirectory>, Task<Verdict>> playAsync)
+    private static async Task<Verdict> JudgeAsync(Plan plan, Func<Func<RunDirectory>, Task<RunRecord>> playAsync)
     {
         PlanValidation.Demand(plan);
+        var test = CallingTest.Find();
         var store = Path.Combine(Path.GetTempPath(), "raft-torture-tests");
         var directory = new Lazy<RunDirectory>(() => RunDirectory.Create(store, plan.Name, DateTimeOffset.UtcNow));
-        var verdict = await playAsync(() => directory.Value);
-        if (verdict.Validity == Validity.Valid)
+        RunRecord record;
+        try
         {
-            Console.WriteLine($"{plan.Name}, seed {plan.Seed}: {string.Join("; ", verdict.Parts.Select(part => part.Summary))}");
-            Directory.Delete(directory.Value.Path, recursive: true);
-            return verdict;
+            record = await playAsync(() => directory.Value);
+        }
+        catch (ClusterException failure) when (directory.IsValueCreated)
+        {
+            throw new ClusterException($"{failure.Message}\n{FailedRun.Save(plan, directory.Value, test).Footer}", failure);
         }
 
-        // If the disk is full, files may be missing. The verdict must not be.
-        var report = File.Exists(directory.Value.Report) ? ", with report.html" : "";
-        return verdict with { Summary = $"{verdict.Summary}; the run is in {directory.Value.Path}{report}" };
+        if (record.Verdict.Validity != Validity.Valid)
+            return FailedRun.Save(record.Plan, directory.Value, test).Explain(record);
+        Console.WriteLine($"{plan.Name}, seed {plan.Seed}: {string.Join("; ", record.Verdict.Parts.Select(part => part.Summary))}");
+        Directory.Delete(directory.Value.Path, recursive: true);
+        return record.Verdict;
     }
 }

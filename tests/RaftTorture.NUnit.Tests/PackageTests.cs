@@ -1,85 +1,149 @@
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
 using RaftTorture.Packages;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.NUnit.Tests;
 
-/// <summary>The package as somebody has it who has a test project, and none of ours.</summary>
-public class PackageTests
+/// <summary>
+/// The packages in a user's test project, outside our repository and namespaces. It has the files of the folder <c>Consumer</c> and every
+/// C# sample of the packages' READMEs, and is built for net8.0 and net10.0.
+/// </summary>
+public sealed partial class PackageTests
 {
+    private const string Testing = "harness/RaftTorture.Testing";
+
     private const string Project = """
         <Project Sdk="Microsoft.NET.Sdk">
           <PropertyGroup>
-            <TargetFramework>net10.0</TargetFramework>
+            <TargetFrameworks>net8.0;net10.0</TargetFrameworks>
             <ImplicitUsings>enable</ImplicitUsings>
+            <Nullable>enable</Nullable>
+            <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
             <NoWarn>NU1603</NoWarn>
+            <!-- The net8.0 assemblies run on the runtime of the SDK. -->
+            <RollForward>Major</RollForward>
+            <UseAppHost>false</UseAppHost>
           </PropertyGroup>
           <ItemGroup>
             <!-- Older than the one of this repository, as in the template of the SDK. -->
             <PackageReference Include="NUnit" Version="4.0.1" />
-            <PackageReference Include="RaftTorture.Testing" Version="*" />
             <PackageReference Include="NUnit3TestAdapter" Version="*" />
             <PackageReference Include="Microsoft.NET.Test.Sdk" Version="*" />
+            <PackageReference Include="RaftTorture.Client" Version="*" />
+            <!-- The samples for these are only compiled. -->
+            <PackageReference Include="MSTest.TestFramework" Version="4.5.3" />
+            <PackageReference Include="xunit.v3.assert" Version="3.2.2" />
+            <PackageReference Include="xunit.v3.extensibility.core" Version="3.2.2" />
           </ItemGroup>
+          <ItemGroup Condition="'$(TargetFramework)' == 'net8.0'">
+            <PackageReference Include="RaftTorture.NUnit" Version="*" />
+            <Compile Remove="Testing*.cs" />
+          </ItemGroup>
+          <ItemGroup Condition="'$(TargetFramework)' == 'net10.0'">
+            <PackageReference Include="RaftTorture.Testing" Version="*" />
+          </ItemGroup>
+          <Target Name="RemoveGlobalUsingOfMSTest" BeforeTargets="GenerateGlobalUsings">
+            <ItemGroup>
+              <Using Remove="Microsoft.VisualStudio.TestTools.UnitTesting" />
+            </ItemGroup>
+          </Target>
         </Project>
         """;
 
-    private const string Test = """
-        using System.Collections.Concurrent;
-        using NUnit.Framework;
-        using RaftTorture.NUnit;
-        using RaftTorture.Scenarios.Plans;
-        using RaftTorture.Testing;
-        using Is = RaftTorture.NUnit.Is;
+    private static readonly string[] Libraries =
+        ["harness/RaftTorture.Checking", "harness/RaftTorture.NUnit", "src/RaftTorture.Client", "src/RaftTorture.Kv"];
 
-        public class UnknownCallerTests
-        {
-            [Test]
-            public void A_dictionary_is_a_register()
-            {
-                var cache = new ConcurrentDictionary<string, int>();
-                var history = History.Record();
-                Parallel.For(1, 100, n => history.Write("k", n, () => cache["k"] = n));
-                history.Read("k", () => cache["k"]);
-                Assert.That(history, Is.Linearizable("register"));
-                history.Read("k", () => -1);
-                Assert.That(Is.Linearizable("register").ApplyTo(history).IsSuccess, global::NUnit.Framework.Is.False);
-            }
+    private DirectoryInfo? _folder;
 
-            [Test]
-            public void A_cluster_that_does_not_start_says_why()
-            {
-                var raft = new ProgramSystem("no-such-raft", "{node}")
-                {
-                    Read = (node, key, late) => Task.FromResult<string?>(null),
-                    Write = (node, key, value, late) => Task.CompletedTask,
-                };
-                Assert.That(() => Torture.RunAsync(raft, new Plan { Seed = 1 }), Throws.Exception.With.Message.Contains("no-such-raft"));
-            }
-        }
-        """;
+    private string Consumer => In("consumer");
+
+    [OneTimeSetUp]
+    public async Task PackAndBuild()
+    {
+        BeyondSdk.SkipUnlessOn("two minutes to pack, restore and build");
+        _folder = Directory.CreateTempSubdirectory("raft-torture-package-");
+        await PackLibrariesAsync();
+        await Packing.PackAsync(Testing, In("packages"));
+        WriteConsumer();
+        await Packing.DotnetAsync(
+            Consumer, "restore", "--packages", In("restored"), "--source", In("packages"), "--source", Packing.Restored);
+        await Packing.DotnetAsync(Consumer, "build", "--no-restore", "-nodeReuse:false");
+    }
+
+    [OneTimeTearDown]
+    public void Remove() => _folder?.Delete(recursive: true);
+
+    [TestCase("net8.0", 8)]
+    [TestCase("net10.0", 9)]
+    public async Task A_users_tests_and_the_samples_of_the_readmes_pass(string framework, int count)
+    {
+        const string runnable = "FullyQualifiedName!~MyRaftTests&FullyQualifiedName!~Failing"; // There is no MyRaft.dll.
+
+        var output = await Packing.DotnetAsync(Consumer, "test", $"bin/Debug/{framework}/Consumer.dll", "--filter", runnable);
+
+        Assert.That(output, Does.Match($"Passed: +{count},"));
+    }
 
     [Test]
-    public async Task A_fresh_test_project_needs_nothing_but_the_package()
+    [Platform(Exclude = "Win", Reason = "repro.sh needs a shell")]
+    public async Task A_failed_test_attaches_a_script_that_repeats_only_this_test_with_its_seed()
     {
-        BeyondSdk.SkipUnlessOn("a minute to pack, restore and build");
-        var folder = Directory.CreateTempSubdirectory("raft-torture-package-");
-        try
-        {
-            var packages = Path.Combine(folder.FullName, "packages");
-            foreach (var project in (string[])["harness/RaftTorture.Checking", "harness/RaftTorture.NUnit", "harness/RaftTorture.Testing"])
-                await Packing.PackAsync(project, packages);
-            var fresh = folder.CreateSubdirectory("fresh").FullName;
-            File.WriteAllText(Path.Combine(fresh, "Fresh.csproj"), Project);
-            File.WriteAllText(Path.Combine(fresh, "UnknownCallerTests.cs"), Test);
+        string[] test =
+            ["test", "bin/Debug/net10.0/Consumer.dll", "--filter", "Failing", "--logger", "trx", "--results-directory", In("trx")];
+        var first = FailedRun().Match(await Packing.RunAsync(exitCode: 1, Consumer, "dotnet", test));
+        var attached = Directory.GetFiles(In("trx"), "*", SearchOption.AllDirectories).ToDictionary(file => Path.GetFileName(file));
+        Assert.That(attached.Keys, Is.SupersetOf(new[] { "report.html", "repro.sh" }));
 
-            await Packing.DotnetAsync(fresh, "restore", "--packages", Path.Combine(folder.FullName, "restored"), "--source", packages, "--source", Packing.Restored);
-            var said = await Packing.DotnetAsync(fresh, "test", "--no-restore", "-nodeReuse:false", "-p:UseSharedCompilation=false");
+        var output = await Packing.RunAsync(exitCode: 1, In("trx"), "sh", attached["repro.sh"], "--no-build", "-f", "net10.0");
 
-            Assert.That(said, Does.Contain("Passed:     2"));
-        }
-        finally
+        var second = FailedRun().Match(output);
+        Assert.That(second.Groups["seed"].Value, Is.Not.Empty.And.EqualTo(first.Groups["seed"].Value), output);
+        Assert.That(output, Does.Match("Total: +1,"));
+        Directory.Delete(first.Groups["directory"].Value, recursive: true);
+        Directory.Delete(second.Groups["directory"].Value, recursive: true);
+    }
+
+    /// <summary>
+    /// Restores and compiles them again, because only packing builds net8.0. The output goes to the temporary folder, because other tests
+    /// use the ordinary build meanwhile.
+    /// </summary>
+    private async Task PackLibrariesAsync()
+    {
+        var projects = Libraries.Select(folder => Path.Combine(Packing.Sources, folder, $"{Path.GetFileName(folder)}.csproj"));
+        new XElement("Solution", projects.Select(path => new XElement("Project", new XAttribute("Path", path)))).Save(In("Libraries.slnx"));
+        await Packing.DotnetAsync(
+            Packing.Sources, "pack", In("Libraries.slnx"), "-o", In("packages"), "--artifacts-path", In("build"),
+            "-p:RunAnalyzers=false", "-nodeReuse:false");
+    }
+
+    private void WriteConsumer()
+    {
+        Directory.CreateDirectory(Consumer);
+        File.WriteAllText(Path.Combine(Consumer, "Consumer.csproj"), Project);
+        foreach (var file in Directory.GetFiles(Path.Combine(Packing.Sources, "tests/RaftTorture.NUnit.Tests/Consumer")))
+            File.Copy(file, Path.Combine(Consumer, Path.GetFileName(file)));
+        foreach (var folder in Libraries.Append(Testing))
         {
-            folder.Delete(recursive: true);
+            foreach (var (index, sample) in Sample().Matches(File.ReadAllText(Path.Combine(Packing.Sources, folder, "README.md"))).Index())
+            {
+                var name = $"{folder.Split('.')[^1]}Sample{index + 1}";
+                var source = SourceOf(name, sample.Groups["usings"].Value, sample.Groups["code"].Value);
+                File.WriteAllText(Path.Combine(Consumer, $"{name}.cs"), source);
+            }
         }
     }
+
+    /// <summary>Puts a sample of statements into a method <c>RunAsync</c>, because only one file may have top-level statements.</summary>
+    private static string SourceOf(string name, string usings, string code) => code.Contains("public ", StringComparison.Ordinal)
+        ? usings + code
+        : $"{usings}public static class {name} {{ public static async Task RunAsync() {{\n{code}\n}} }}";
+
+    private string In(string name) => Path.Combine(_folder!.FullName, name);
+
+    [GeneratedRegex(@"```csharp\r?\n(?<usings>(using [\w.= ]+;\r?\n)*)(?<code>.*?)```", RegexOptions.Singleline)]
+    private static partial Regex Sample();
+
+    [GeneratedRegex(@"Seed (?<seed>\d+), nemesis none; the run is in (?<directory>.+), with report\.html and repro\.sh")]
+    private static partial Regex FailedRun();
 }

@@ -6,7 +6,8 @@ namespace RaftTorture.Packages;
 /// <summary>Packs what was built for the tests, and does with it what a stranger would, without the sources and without the network.</summary>
 internal static class Packing
 {
-    private static readonly string Sources = Path.GetFullPath(Path.Combine(Here(), "../../.."));
+    /// <summary>The root of the repository.</summary>
+    public static string Sources { get; } = Path.GetFullPath(Path.Combine(Here(), "../../.."));
 
     /// <summary>What was restored for this build.</summary>
     public static string Restored { get; } = Environment.GetEnvironmentVariable("NUGET_PACKAGES") is { Length: > 0 } named
@@ -26,7 +27,11 @@ internal static class Packing
     public static Task<string> DotnetAsync(string directory, params string[] arguments) => RunAsync(directory, "dotnet", arguments);
 
     /// <inheritdoc cref="DotnetAsync"/>
-    public static async Task<string> RunAsync(string directory, string program, params string[] arguments)
+    public static Task<string> RunAsync(string directory, string program, params string[] arguments) =>
+        RunAsync(exitCode: 0, directory, program, arguments);
+
+    /// <summary>Runs a program that must end with this exit code, and returns its output.</summary>
+    public static async Task<string> RunAsync(int exitCode, string directory, string program, params string[] arguments)
     {
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         foreach (var ours in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToArray())
@@ -34,7 +39,7 @@ internal static class Packing
         using var process = Process.Start(start)!;
         var said = string.Concat(await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync()));
         await process.WaitForExitAsync();
-        Assert.That(process.ExitCode, Is.Zero, $"{program} {string.Join(' ', arguments)}\n{said}");
+        Assert.That(process.ExitCode, Is.EqualTo(exitCode), $"{program} {string.Join(' ', arguments)}\n{said}");
         return said;
     }
 

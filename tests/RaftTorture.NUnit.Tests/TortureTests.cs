@@ -1,4 +1,7 @@
+using System.Net;
+using System.Net.NetworkInformation;
 using DotNet.Testcontainers.Builders;
+using NUnit.Framework.Internal;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Client;
 using RaftTorture.Kv;
@@ -53,21 +56,27 @@ public sealed class TortureTests
     }
 
     [Test]
-    public async Task What_is_not_valid_leaves_a_report()
+    public async Task A_run_that_is_not_valid_names_seed_node_and_fault_and_attaches_its_files()
     {
+        using var attachments = new TestExecutionContext.IsolatedContext(); // The runner must not look for the files, which are deleted.
         var raft = Raft();
-        var forgetful = new ProgramSystem("dotnet", Node, "--id", "{node}", "--bind", "{ip}", "--client-port", "{port.client}", "--peer-port", "{port.peer}", "--data", "{data}")
+        var isKilled = false;
+        var liar = Raft(read: (node, key, cancellationToken) =>
         {
-            ForEachOther = ["--peer", "{peer}"],
-            Read = (_, _, _) => Task.FromResult<string?>("never-written"),
-            Write = raft.Write,
-        };
+            isKilled |= !node.All.Values.All(IsListening);
+            return isKilled && node.Node == "n2" ? Task.FromResult<string?>("never-written") : raft.Read(node, key, cancellationToken);
+        });
 
-        var verdict = await Torture.RunAsync(forgetful, Plan with { Nemesis = [], TimeLimitSeconds = 1 });
+        var verdict = await Torture.RunAsync(liar, Plan with { Seed = 7, Nemesis = ["kill"], NodeTargets = ["one"] });
 
-        var directory = verdict.Summary.Split("the run is in ")[1].Split(", with report.html")[0];
+        var directory = verdict.Summary.Split("the run is in ")[1].Split(", with report.html and repro.sh")[0];
+        string[] files = [Path.Combine(directory, "report.html"), Path.Combine(directory, "repro.sh")];
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(File.ReadAllText(Path.Combine(directory, "report.html")), Does.Contain("never-written"));
+        Assert.That(verdict.Summary, Does.Match(@"The answer came through n2\. .*n\d (was|were) .*\. Seed 7, nemesis kill;"));
+        Assert.That(Torture.Attachments(verdict), Is.EqualTo(files));
+        Assert.That(TestExecutionContext.CurrentContext.CurrentResult.TestAttachments.Select(file => file.FilePath), Is.EqualTo(files));
+        Assert.That(File.ReadAllText(files[0]), Does.Contain("never-written"));
+        Assert.That(File.ReadAllText(files[1]), Does.Match($"RAFTTORTURE_SEED=7 .*={TestContext.CurrentContext.Test.FullName} "));
         Directory.Delete(directory, recursive: true);
     }
 
@@ -80,14 +89,18 @@ public sealed class TortureTests
         Assert.That(() => Torture.RunAsync(Raft(new ContainerBuilder("nobody/has-this:dev")), Plan), Throws.Exception.With.Message.Contains("docker pull nobody/has-this:dev"));
     }
 
-    private static ProgramSystem Raft(ContainerBuilder? container = null) =>
+    private static ProgramSystem Raft(
+        ContainerBuilder? container = null, Func<NodePlace, string, CancellationToken, Task<string?>>? read = null) =>
         new("dotnet", Node, "--id", "{node}", "--bind", "{ip}", "--client-port", "{port.client}", "--peer-port", "{port.peer}", "--data", "{data}")
         {
             Container = container,
             ForEachOther = ["--peer", "{peer}"],
-            Read = async (node, key, late) => Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Get(key), late)),
+            Read = read ?? (async (node, key, late) => Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Get(key), late))),
             Write = async (node, key, value, late) => Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Put(key, value), late)),
         };
+
+    private static bool IsListening(string address) =>
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == IPEndPoint.Parse(address).Port);
 
     private static KvClient ClientOf(NodePlace node) =>
         new(Http, node.All.ToDictionary(each => each.Key, each => new Uri($"http://{each.Value}")), node.Node, seed: 1);
