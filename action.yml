@@ -28,7 +28,8 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/.ci/action" download
       env:
         RELEASE: >-
-          ${{ github.action_ref && format('{0}/{1}/releases/download/{2}', github.server_url, github.action_repository, github.action_ref) }}
+          ${{ github.action_ref &&
+          format('{0}/{1}/releases/download/{2}', github.server_url, github.action_repository, github.action_ref) }}
     - id: cache
       if: ${{ steps.release.outputs.found != 'true' }}
       uses: actions/cache/restore@v5

@@ -152,9 +152,11 @@ public static partial class CommandLine
     [GeneratedRegex("^Cannot parse argument '(.*)' for option '(.*)' as expected type 'System.(?:U?Int|Double|Nullable).*$", RegexOptions.Singleline)]
     private static partial Regex NoNumber();
 
-    private static string HelpOf(Command command) => command is RootCommand
-        ? $"{OwnProgram.Name} --help"
-        : $"{OwnProgram.Name} {string.Concat(command.Parents.OfType<Command>().Where(parent => parent is not RootCommand).Select(parent => $"{parent.Name} "))}{command.Name} --help";
+    private static string HelpOf(Command command)
+    {
+        var path = command.Parents.Append(command).Where(each => each is not RootCommand).Select(each => each.Name);
+        return string.Join(' ', [OwnProgram.Name, .. path, "--help"]);
+    }
 
     private sealed record NamedCommand(string Name, Func<Command> Create);
 }

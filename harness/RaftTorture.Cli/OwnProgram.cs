@@ -16,7 +16,7 @@ internal static class OwnProgram
             : [Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet", assembly.Location];
     }
 
-    /// <summary>The program as the user has started it, for hints: <c>raft-torture</c>, <c>./raft-torture</c>, <c>dotnet run …</c>.</summary>
+    /// <summary>The program as the user has started it, for hints: <c>raft-torture</c> or <c>./raft-torture</c>.</summary>
     public static string Name => Assembly.GetEntryAssembly() == typeof(OwnProgram).Assembly ? ToType(Relative) : RepeatCommand.Installed;
 
     /// <summary>What a person types for it in any directory: its name if it is installed, or else its file or what builds that.</summary>

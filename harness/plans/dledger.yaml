@@ -6,7 +6,7 @@
 #   maxHeartBeatLeak 3,             --election-timeout-ms 6300-7000: three missed heartbeats plus the wait before a vote. After a failed
 #   minVoteIntervalMs 300,            election this node waits for the whole sum again, and DLedger only for the vote interval.
 #   maxVoteIntervalMs 1000
-#   flushFileInterval 10            --flush-interval-ms 10: the log is flushed in the background. Here that includes votes, which are in the log.
+#   flushFileInterval 10            --flush-interval-ms 10: the log is flushed in the background. Here that includes votes.
 # DLedger has no pre-vote, check-quorum, no-op entry or read index. This node keeps them, so that only the flush can cause a finding.
 #
 # Power is cut on all nodes at once, under a load that always leaves something unflushed. A write is lost only if no later leader has it,

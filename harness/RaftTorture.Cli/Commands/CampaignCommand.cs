@@ -44,7 +44,8 @@ public sealed class CampaignCommand
     private readonly Option<string?> _shard = new("--shard")
     {
         HelpName = "K/N",
-        Description = $"Run only a part: 2/4 is the second of four. `raft-torture merge` joins the results. Default: ${ShardVariable}, or everything.",
+        Description = $"Run only a part: 2/4 is the second of four. `raft-torture merge` joins the results. "
+            + $"Default: ${ShardVariable}, or everything.",
     };
 
     private readonly Option<bool> _bisect = new("--bisect")

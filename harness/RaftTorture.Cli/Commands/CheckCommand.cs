@@ -118,7 +118,9 @@ public sealed class CheckCommand
         {
             flags._paths,
             new Example("raft-torture check store/latest", "Checks the last run again, and rewrites its report."),
-            new Example("raft-torture check history.edn --model cas-register --report report.html", "Checks a history that Jepsen recorded, and explains the verdict in a page."),
+            new Example(
+                "raft-torture check history.edn --model cas-register --report report.html",
+                "Checks a history that Jepsen recorded, and explains the verdict in a page."),
             { "Meaning of the history", flags._model, flags._workload, flags._consistency, flags._initial, flags._nullRead, flags._casFail },
             { "Meaning of the history", flags._total, flags._overdrafts, flags._minOk },
             { "Limits", flags._deadline, flags._memory },
@@ -175,8 +177,9 @@ public sealed class CheckCommand
     }
 
     /// <summary>The command as it was typed, with the full paths of files, so that it can be typed in any directory.</summary>
-    private static string Typed(ParseResult parsed) =>
-        string.Join(' ', parsed.Tokens.Select(token => RepeatCommand.Quoted(File.Exists(token.Value) ? Path.GetFullPath(token.Value) : token.Value)).Prepend(OwnProgram.Name));
+    private static string Typed(ParseResult parsed) => string.Join(' ', parsed.Tokens
+        .Select(token => RepeatCommand.Quoted(File.Exists(token.Value) ? Path.GetFullPath(token.Value) : token.Value))
+        .Prepend(RepeatCommand.Installed));
 
     /// <exception cref="PlanException">An argument is wrong: which, and what it should be.</exception>
     private CheckOptions OptionsOf(ParseResult parsed) => new CheckOptions(

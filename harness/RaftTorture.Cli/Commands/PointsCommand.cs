@@ -27,7 +27,13 @@ public sealed class PointsCommand
 
     private readonly ImmutableArray<PlanOption> _options = [.. PlanOptions.Create().Where(option => option.Heading is "Cluster" or "Clients" && option.Option.Name != "--bin")];
     private readonly Option<string> _store = CommonOptions.Store();
-    private readonly Option<double> _budget = new("--budget") { HelpName = "MIN", Description = "Minutes for all strikes. The most promising come first. Default: 60.", DefaultValueFactory = _ => 60 };
+    private readonly Option<double> _budget = new("--budget")
+    {
+        HelpName = "MIN",
+        Description = "Minutes for all strikes. The most promising come first. Default: 60.",
+        DefaultValueFactory = _ => 60,
+    };
+
     private readonly Option<long> _seed = new("--seed") { HelpName = "N", Description = "Decides what the clients do. Default: 1.", DefaultValueFactory = _ => 1 };
     private readonly Option<string?> _nodeBinary = new("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
     private readonly Option<bool> _stops = new("--stop-at-violation") { Description = "End at the first strike that shows a violation." };

@@ -94,7 +94,8 @@ internal sealed class HelperContainer : IKernel
             var agent = new AttachedProcess(await engine.Api.Containers.AttachContainerAsync(id, streams, cancellation));
             await engine.Api.Containers.StartContainerAsync(id, new ContainerStartParameters(), cancellation);
             var kernel = await ListenToAsync(agent, cancellation);
-            return new HelperContainer(engine, spec, id, kernel, withOptional ? null : $"this machine has no {HelperSpec.Optional}; the helper container runs without it");
+            var notice = withOptional ? null : $"this machine has no {HelperSpec.Optional}; the helper container runs without it";
+            return new HelperContainer(engine, spec, id, kernel, notice);
         }
         catch
         {

@@ -36,7 +36,7 @@ internal sealed record BaseImage(BuiltImage Image, string Notice)
         if (await builder.FindAsync(Vendors, cancellation) is { } there)
             return new BaseImage(there, $"built the node image on {Vendors}");
         if (!builder.Engine.IsLikeThisMachine)
-            return new BaseImage(await HelperImage.PrebuiltBaseAsync(builder, cancellation), $"built the node image on {HelperImage.PeoplesBase}");
+            return new(await HelperImage.PrebuiltBaseAsync(builder, cancellation), $"built the node image on {HelperImage.PeoplesBase}");
         var runtime = InstalledRuntime.Find();
         if (runtime is null && !program.NeedsDotnet)
             return await OwnAsync(builder, cancellation);
@@ -64,7 +64,7 @@ internal sealed record BaseImage(BuiltImage Image, string Notice)
         var image = await builder.ImportAsync(kind, tag, tree, Settings, cancellation);
         // Builds with the files in docker/ use this name.
         await builder.TagAsync(image, kind, Tag, cancellation);
-        return new BaseImage(image, runtime is null ? "built the node image on the C and C++ libraries of this machine" : NoticeOf(runtime));
+        return new(image, runtime is null ? "built the node image on the C and C++ libraries of this machine" : NoticeOf(runtime));
     }
 
     /// <returns>Null if no registry delivers it in time.</returns>

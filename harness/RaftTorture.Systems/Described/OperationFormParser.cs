@@ -116,7 +116,7 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     private static Condition When(YamlFieldReader fields)
     {
         if (fields.Has("is") && !fields.Has("json"))
-            throw fields.Refusal("is", "needs 'json', the pointer to compare");
+            throw fields.Refusal("is", "(the expected value) needs 'json', the pointer to compare");
         var statuses = fields.Texts("status")
             .Select(text => int.TryParse(text, out var status) ? status : throw fields.Refusal("status", $"is a number, not {text}"));
         return new Condition([.. statuses], Pointer(fields, "json"), fields.Text("is"), Pattern(fields, "matches"));
@@ -155,6 +155,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     private int Port(YamlFieldReader fields)
     {
         var name = fields.Text("port") ?? TargetFile.ClientPort;
-        return ports.TryGetValue(name, out var port) ? port : throw fields.Refusal("port", $"must be one of {string.Join(", ", ports.Keys)}");
+        return ports.TryGetValue(name, out var port)
+            ? port
+            : throw fields.Refusal("port", $"must be one of {string.Join(", ", ports.Keys)}");
     }
 }

@@ -40,7 +40,7 @@ internal sealed partial record TargetSource(string File, string? Version)
 
     private string Fill(string yaml) => Place().Replace(yaml, place => (Version, place.Groups["default"].Value) switch
     {
-        ({ } version, _) when version.AsSpan().ContainsAny("\"'\\{}\n") =>
+        ({ } version, _) when version.Any("\"'\\{}\n".Contains) =>
             throw new PlanException($"the version '{version}' cannot be put into {File}: it has a quote, a backslash or a brace"),
         ({ } version, _) => version,
         (_, "") when IsInComment(yaml, place.Index) => place.Value,

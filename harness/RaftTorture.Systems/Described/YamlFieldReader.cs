@@ -74,7 +74,9 @@ internal sealed class YamlFieldReader(string file, string what, YamlNode node)
 
     /// <exception cref="PlanException">The value is not a text.</exception>
     public string TextOf(YamlNode value, string name) =>
-        value is YamlScalarNode { Value: { } text } ? text : throw Refusal(file, value, $"{name} must be a string, in quotes if there are braces in it");
+        value is YamlScalarNode { Value: { } text }
+            ? text
+            : throw Refusal(file, value, $"{name} must be a string, in quotes if there are braces in it");
 
     public PlanException Refusal(string reason) => Refusal(file, _fields, reason);
 

@@ -9,7 +9,7 @@ public class NetnsTests
     [OneTimeSetUp]
     public void NeedNamespaces() => Need.Namespaces();
 
-    /// <remarks>The families take turns, which wait for each family's effect. Slow restarts could otherwise leave no time for one.</remarks>
+    /// <remarks>A turn of the families waits for their effects. Slow restarts could otherwise leave no time for one.</remarks>
     [TestCase(Privileges.Own)]
     [TestCase(Privileges.OfUser)]
     public async Task The_reference_node_is_valid_whatever_is_done_to_it(string privileges)

@@ -10,7 +10,8 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 [SupportedOSPlatform("linux")]
 public sealed class ShippedFilesTests
 {
-    private static readonly string[] Shipped = ["dotnext", "dqlite", "hashicorp-raft", "kommander", "nats", "ovsdb", "pysyncobj", "tiny-raft"];
+    private static readonly string[] Shipped =
+        ["dotnext", "dqlite", "hashicorp-raft", "kommander", "nats", "ovsdb", "pysyncobj", "tiny-raft"];
 
     private DirectoryInfo _folder = null!;
 

@@ -123,7 +123,8 @@ public sealed class TargetYamlTests
     {
         var file = Path.GetTempFileName();
         File.WriteAllText(file, Small.Replace("status: 200", "matches: 'clé'"), Encoding.Latin1);
-        Assert.That(() => new TargetSource(file, null).Read(), Throws.TypeOf<PlanException>().With.Message.EqualTo($"{file}, line 5: this is not valid UTF-8: save the file in that encoding"));
+        Assert.That(() => new TargetSource(file, null).Read(), Throws.TypeOf<PlanException>().With.Message.EqualTo(
+            $"{file}, line 5: this is not valid UTF-8: save the file in that encoding"));
         File.WriteAllText(file, Small, Encoding.Unicode);
         Assert.That(new TargetSource(file, null).Read().Ports["peer"], Is.EqualTo(81));
         File.Delete(file);
@@ -147,9 +148,11 @@ public sealed class TargetYamlTests
     [TestCase("then: ok}]}\nwrite", "then: fine}]}\nwrite", "line 5: then must be one of absent, fail, info, miss, ok, redirect, not fine")]
     [TestCase("status: 200, then: ok}]}\nwrite", "matches: '(', then: ok}]}\nwrite", "line 5: matches is not a regular expression")]
     [TestCase("status: 200, then: ok}]}\nwrite", "json: role, then: ok}]}\nwrite", "line 5: json is a JSON pointer, which begins with a slash: not role")]
-    [TestCase("status: 200, then: ok}]}\nwrite", "status: 200, is: fine, then: ok}]}\nwrite", "line 5: is needs 'json', the pointer to compare")]
+    [TestCase("status: 200, then: ok}]}\nwrite", "status: 200, is: fine, then: ok}]}\nwrite",
+        "line 5: is (the expected value) needs 'json', the pointer to compare")]
     [TestCase("status: 200, then: ok}]}\nwrite", "then: miss}]}\nwrite", "line 5: then is miss, which is only valid for a cas")]
-    [TestCase("value}\", answers: [{status: 200, then: ok}]}", "value}\", answers: [{status: 404, then: absent}]}", "line 6: then is absent, which is only valid for a read")]
+    [TestCase("value}\", answers: [{status: 200, then: ok}]}", "value}\", answers: [{status: 404, then: absent}]}",
+        "line 6: then is absent, which is only valid for a read")]
     [TestCase("\nwrite:", "\ncas:", "a target file needs a 'read' and a 'write'")]
     [TestCase("command:", "arguments:", "line 1: arguments are for the entry point of an image")]
     [TestCase("command: [", "command: [{a: b}, ", "line 1: command must be a string, in quotes if there are braces in it")]
