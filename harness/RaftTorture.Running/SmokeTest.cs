@@ -130,7 +130,18 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             : new SmokeTestStep(false, what, $"none of its {entries.Count} entries is {Key} = {written}{(entries is [.., var last] ? $"; the last is {last}" : "")}");
     }
 
+    /// <summary>Waits for one leader, because nodes learn of an election later than clients do. A new NATS replica names itself.</summary>
     private async Task<SmokeTestStep> LeaderAsync(CancellationToken cancellation)
+    {
+        for (var start = Stopwatch.GetTimestamp(); ; await Task.Delay(RetryInterval, cancellation))
+        {
+            var step = await AskForLeaderAsync(cancellation);
+            if (step.IsRight || Stopwatch.GetElapsedTime(start) > timeLimit / 4)
+                return step;
+        }
+    }
+
+    private async Task<SmokeTestStep> AskForLeaderAsync(CancellationToken cancellation)
     {
         var answers = await cluster.ObserveAsync(cancellation);
         var leaders = answers.Where(status => status.IsLeader && status.Term == answers.Max(other => other.Term)).Select(status => status.Node).ToArray();

@@ -51,7 +51,8 @@ public class WorkflowCommandEscaperTests
         folder.Delete(recursive: true);
 
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Invalid));
-        Assert.That(answer.Output, Does.Contain($"({value.Length:N0} characters)").And.Contain("process 4 read").And.Length.LessThan(5000));
+        Assert.That(answer.Output, Does.Match($@"\({value.Length:N0}\s+characters\)")
+            .And.Contain("process 4 read").And.Length.LessThan(5000));
         Assert.That(answer.Output.Split('\n').Select(line => line.TrimStart()), Has.None.StartsWith("::"));
     }
 

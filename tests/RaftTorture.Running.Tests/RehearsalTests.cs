@@ -44,6 +44,16 @@ public sealed class RehearsalTests
         Assert.That(wrong.Single(smokeTestStep => !smokeTestStep.IsRight).Words, Does.StartWith("none of its 1 entries is rehearsal = 1-amber; the last is nothing"));
     }
 
+    [TestCase(3, 60_000, "n1 leads")]
+    [TestCase(int.MaxValue, 300, "n1 and n2 and n3 lead the same term")]
+    public async Task Nodes_get_a_moment_to_agree_on_the_leader(int confused, int limitMs, string words)
+    {
+        var answers = 0;
+        var cluster = new MemoryCluster { Nodes = Three, StatusOf = node => new(node, 0, answers++ < confused || node == "n1", 1, 1) };
+
+        Assert.That((await PlayAsync(cluster, limitMs)).Single(step => step.What == "leader").Words, Is.EqualTo(words));
+    }
+
     [Test]
     public async Task A_kill_that_does_nothing_is_wrong()
     {
@@ -90,11 +100,11 @@ public sealed class RehearsalTests
         Assert.That(writes, Is.EqualTo(1));
     }
 
-    private static async Task<List<SmokeTestStep>> PlayAsync(MemoryCluster cluster)
+    private static async Task<List<SmokeTestStep>> PlayAsync(MemoryCluster cluster, int limitMs = 300)
     {
         await cluster.StartAsync(CancellationToken.None);
         var findings = new List<SmokeTestStep>();
-        await foreach (var finding in new SmokeTest(cluster, TimeSpan.FromMilliseconds(300)).PlayAsync(CancellationToken.None))
+        await foreach (var finding in new SmokeTest(cluster, TimeSpan.FromMilliseconds(limitMs)).PlayAsync(CancellationToken.None))
             findings.Add(finding);
         return findings;
     }

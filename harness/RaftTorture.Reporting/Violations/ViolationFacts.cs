@@ -35,7 +35,12 @@ public static class ViolationFacts
         if (violation.RulesOut is { } level)
             yield return ("rules out", $"{level} and all stronger levels");
         else
-            yield return ("longest order", violation.LongestPrefix is { } prefix ? $"{prefix.Positions.Count:#,0} operations" : "not known: a limit was reached");
+            yield return ("longest order", violation.LongestPrefix?.Positions.Count switch
+            {
+                null => "not known: a limit was reached",
+                1 => "1 operation",
+                var count => $"{count:#,0} operations",
+            });
     }
 
     /// <summary>A time relative to the first impossible event, such as "−1.5 ms".</summary>

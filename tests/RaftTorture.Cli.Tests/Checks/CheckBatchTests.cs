@@ -19,7 +19,7 @@ public sealed class CheckBatchTests
         var answer = await Invocation.OfAsync("check", _folder.Write("one/a.edn", HistoryFolder.Bad));
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Invalid), answer.Error);
         Assert.That(answer.Output, Does.StartWith("""
-            edn, 2 operations, 1 keys; model cas-register (recognised by its operations)
+            edn, 2 operations, 1 key; model cas-register (recognised by its operations)
             null reads mean absent, failed cas without cas-miss never happened (defaults)
 
             """));

@@ -88,7 +88,7 @@ public sealed class ShippedFilesTests
         foreach (var mutant in MutantCatalog.All)
             Assert.That(mutants.Output, Does.Contain($"\n  {mutant.Id} "));
         foreach (var system in Shipped.Append("etcd"))
-            Assert.That(systems.Output, Does.Match($@"\n  {system} +(ready|not installed): \S"));
+            Assert.That(systems.Output, Does.Match($@"\n  {system} +(ready|not installed):\s+\S"));
     }
 
     private static SystemFactory Find(string system) => SystemCatalog.Of(new Plan { Seed = 1, System = system });

@@ -139,9 +139,11 @@ internal sealed class MemoryCluster : ICluster
         Task.FromResult<IReadOnlyDictionary<string, ImmutableArray<PointCount>>>(
             new Dictionary<string, ImmutableArray<PointCount>> { ["n1"] = Points() });
 
+    public Func<string, NodeStatus> StatusOf { get; init; } = node => new(node, node == "n2" ? 3 : 2, node is "n2" or "n3", 7, 7);
+
     public Task<IReadOnlyList<NodeStatus>> ObserveAsync(CancellationToken cancellation) => IsDumb
         ? throw new InvalidOperationException("no answer")
-        : Task.FromResult<IReadOnlyList<NodeStatus>>([.. Nodes.Except(LostNodes).Except(Hidden).Select(node => new NodeStatus(node, node == "n2" ? 3 : 2, node is "n2" or "n3", 7, 7))]);
+        : Task.FromResult<IReadOnlyList<NodeStatus>>([.. Nodes.Except(LostNodes).Except(Hidden).Select(StatusOf)]);
 
     public Task<IReadOnlyList<CommittedLog>> ReadLogsAsync(CancellationToken cancellation)
     {
