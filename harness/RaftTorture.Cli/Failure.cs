@@ -23,6 +23,9 @@ public static class Failure
             case ClusterException or IOException or SocketException or UnauthorizedAccessException or HistoryFormatException or JsonException:
                 Say(failure.Message, error);
                 return ExitCode.InternalError;
+            case OperationCanceledException when Interrupt.HasHappened:
+                Say("interrupted before there was a result", error);
+                return ExitCode.Unknown;
             case var _ when IsOutOfMemory(failure):
                 Say("there is too little memory", error);
                 return ExitCode.InternalError;

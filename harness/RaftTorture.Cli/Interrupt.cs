@@ -32,8 +32,11 @@ public sealed class Interrupt : IDisposable
             PosixSignalRegistration.Create(PosixSignal.SIGTERM, Handle),
             PosixSignalRegistration.Create(PosixSignal.SIGHUP, Handle),
         ];
-        _lost = StandardOutput.Lost.Register(_source.Cancel);
+        _lost = StandardOutput.Lost.Register(Cancel);
     }
+
+    /// <summary>Whether this process was interrupted. A cancellation is then no bug.</summary>
+    public static bool HasHappened { get; private set; }
 
     public CancellationToken Token => _source.Token;
 
@@ -50,8 +53,14 @@ public sealed class Interrupt : IDisposable
         signal.Cancel = true;
         if (!IsFirst())
             return;
-        _source.Cancel();
+        Cancel();
         Console.Error.WriteLine(_answer);
+    }
+
+    private void Cancel()
+    {
+        HasHappened = true;
+        _source.Cancel();
     }
 
     /// <summary>Ends the process if it is the second.</summary>

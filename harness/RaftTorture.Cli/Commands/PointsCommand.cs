@@ -73,9 +73,11 @@ public sealed class PointsCommand
     private Plan PlanOf(ParseResult parsed)
     {
         var plan = _options.Aggregate(Usual with { Seed = parsed.GetValue(_seed) }, (plan, option) => option.Apply(parsed, plan));
+        var system = SystemName.Parse(plan.System);
         return plan with
         {
-            Name = $"points-{SystemName.Parse(plan.System).Label}",
+            // Stored sweeps are found by this name, so only a system with the path of a program has its label.
+            Name = $"points-{(system.Versions.Any(SystemName.IsPath) ? system.Label : Path.GetFileNameWithoutExtension(plan.System))}",
             World = parsed.GetResult("--world") is null ? UsualWorld : plan.World,
         };
     }

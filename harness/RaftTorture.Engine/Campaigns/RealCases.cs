@@ -2,6 +2,7 @@ using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
@@ -85,7 +86,11 @@ public sealed record ChildRun(int ExitCode, string Error, double Seconds)
     {
         var watch = Stopwatch.StartNew();
         using var process = Process.Start(start)!;
-        using var told = interrupt.Register(() => Process.Start("kill", ["-TERM", $"{process.Id}"]).Dispose());
+        using var told = interrupt.Register(() =>
+        {
+            if (!OperatingSystem.IsWindows()) // There Ctrl-C reaches every process of the console.
+                Signal.Terminate.SendTo(process.Id);
+        });
         process.OutputDataReceived += (_, _) => { }; // The run directory has all of it.
         process.BeginOutputReadLine();
         var error = process.StandardError.ReadToEnd();

@@ -13,8 +13,10 @@ public sealed class InterruptedSimulationTests
     [TestCase("zoo shrink", "mutants were found within 200 seeds", "interrupted: ")]
     [TestCase(
         "explore --world figure8 --terms 9 --time-limit 100000", " states, depth ", "not searched completely, no invariant broke so far")]
+    [TestCase("points --world local", "start: ", "interrupted before there was a result")]
     public async Task What_was_played_so_far_is_told(string command, string result, string end)
     {
+        var store = Directory.CreateTempSubdirectory("raft-torture-interrupted-");
         var lines = new ConcurrentQueue<string>();
         var begun = new TaskCompletionSource();
         using var process = new Process
@@ -23,6 +25,7 @@ public sealed class InterruptedSimulationTests
             {
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
+                Environment = { ["RAFTTORTURE_STORE"] = store.FullName },
             },
         };
         process.OutputDataReceived += Take;
@@ -39,6 +42,7 @@ public sealed class InterruptedSimulationTests
         finally
         {
             process.Kill();
+            store.Delete(recursive: true);
         }
 
         Assert.That(process.ExitCode, Is.EqualTo(ExitCode.Unknown), string.Join('\n', lines));
