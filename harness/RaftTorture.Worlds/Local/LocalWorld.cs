@@ -25,7 +25,7 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
     private static readonly bool CanTie = OperatingSystem.IsLinux() && File.Exists("/usr/bin/setpriv");
 
     /// <summary>Gives a node its own session, where possible: Ctrl-C goes to a process group, and is meant for the harness.</summary>
-    private static readonly string[] OwnSession = File.Exists("/usr/bin/setsid") ? ["/usr/bin/setsid"] : [];
+    private static readonly string[] OwnSession = OperatingSystem.IsLinux() && File.Exists("/usr/bin/setsid") ? ["/usr/bin/setsid"] : [];
 
     private static readonly Ability Proxies = new(true, "proxies in the harness");
 
