@@ -160,3 +160,53 @@ public sealed class CountsOldDiskVotes : ReplicaRules
 
     public override bool IsForThisDisk(ulong? meant, Incarnation own) => true;
 }
+
+/// <summary>Deletes the snapshot that it has just opened, in place of the one before.</summary>
+public static class DeletesNewSnapshot
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "D15",
+        Source = "invented for this catalog: no known case",
+        Bug = "The node deletes its new snapshot instead of the old one.",
+        Breaks = Property.Durability,
+        Exposure = "Two snapshots without a restart between them.",
+        Hooks = new ReplicaHooks { WrapDisk = static disk => new ConfusedDisk(disk) },
+    };
+
+    private sealed class ConfusedDisk(IDisk disk) : IDisk
+    {
+        private string? _older;
+        private string? _newer;
+
+        public string Describe(string name) => disk.Describe(name);
+
+        public IReadOnlyList<string> List() => disk.List();
+
+        public IDiskFile Open(string name, long expectedBytes = 0) => disk.Open(name, expectedBytes);
+
+        public void Rename(string from, string to)
+        {
+            disk.Rename(from, to);
+            (_older, _newer) = (_newer, to);
+        }
+
+        public void Delete(string name) => disk.Delete(name == _older ? _newer! : name);
+    }
+}
+
+/// <summary>Compacts its log in memory, but not on its disk (section 7).</summary>
+public static class KeepsSegments
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "D16",
+        Source = "invented for this catalog: no known case",
+        Bug = "The node never deletes a log segment.",
+        Breaks = Property.Availability,
+        Exposure = "More entries than a few snapshots cover.",
+        Hooks = new ReplicaHooks { Effects = static effects => [.. effects.Select(Break)] },
+    };
+
+    private static Effect Break(Effect effect) => effect is Effect.Compact ? new Effect.Compact(LogIndex.Zero) : effect;
+}

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 
@@ -65,4 +66,54 @@ public sealed class NeverCommitsOldEntries : RaftRules
     };
 
     public override bool BringsOlderAlong(Term oldestTerm, Term currentTerm) => oldestTerm == currentTerm;
+}
+
+/// <summary>Refuses the entry with which it could commit those of earlier leaders (section 5.4.2).</summary>
+public sealed class RefusesFirstEntry : RaftRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "L14",
+        Source = "the reference node of this project, in version 0.1.0",
+        Bug = "A new leader refuses all commands, because inherited entries fill its limit of uncommitted bytes.",
+        Breaks = Property.Availability,
+        Exposure = "A change of leader at that limit, without no-op entries.",
+        Hooks = new ReplicaHooks { Rules = new RefusesFirstEntry() },
+    };
+
+    public override bool HasRoom(long uncommittedBytes, int commandBytes, long maxBytes, bool hasOwnEntry) =>
+        base.HasRoom(uncommittedBytes, commandBytes, maxBytes, hasOwnEntry: true);
+}
+
+/// <summary>Counts bytes as uncommitted for ever, until it refuses all commands.</summary>
+public sealed class LeaksUncommittedBytes : RaftRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "L15",
+        Source = "invented for this catalog: no known case",
+        Bug = "A leader that commits several entries at once releases only the bytes of the last.",
+        Breaks = Property.Availability,
+        Exposure = "Concurrent writes.",
+        Hooks = new ReplicaHooks { Rules = new LeaksUncommittedBytes() },
+    };
+
+    public override long ReleasedBytes(ImmutableArray<Entry> committed, long payloadBytes) => committed[^1].Payload.Length;
+}
+
+/// <summary>Forgets the reads that it has not confirmed when its role changes.</summary>
+public static class DropsPendingReads
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "L16",
+        Source = "invented for this catalog: no known case",
+        Bug = "A leader that steps down never answers the reads that wait.",
+        Breaks = Property.Availability,
+        Exposure = "A change of leader during a read.",
+        Hooks = new ReplicaHooks { Effects = Break },
+    };
+
+    private static ImmutableArray<Effect> Break(ImmutableArray<Effect> effects) =>
+        effects is [.., Effect.RoleChanged] ? effects.RemoveAll(static effect => effect is Effect.RejectRead) : effects;
 }

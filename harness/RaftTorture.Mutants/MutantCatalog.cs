@@ -52,6 +52,8 @@ public static class MutantCatalog
         TakesTermFromSnapshot.Mutant,
         SendsBeforeItPersists.Mutant,
         CountsOldDiskVotes.Mutant,
+        DeletesNewSnapshot.Mutant,
+        KeepsSegments.Mutant,
         InstallsOldSnapshots.Mutant,
         KeepsLogBesideSnapshot.Mutant,
         DropsLogAtSnapshot.Mutant,
@@ -61,6 +63,9 @@ public static class MutantCatalog
         ForgetsLearners.Mutant,
         MixesSnapshots.Mutant,
         CompactsBeforeItSaves.Mutant,
+        OvertakesTransfers.Mutant,
+        NeverRewindsTransfer.Mutant,
+        SendsReplacedSnapshot.Mutant,
         ReconfiguresBeforeCommitting.Mutant,
         ChangesTwoAtOnce.Mutant,
         KeepsTruncatedConfiguration.Mutant,
@@ -77,17 +82,27 @@ public static class MutantCatalog
         LooksAtLeaseFirst.Mutant,
         VotesDespiteLeader.Mutant,
         ReadsWithoutLeader.Mutant,
+        ForgetsLeaseAtRestart.Mutant,
         RepeatsRetries.Mutant,
         RepeatsCas.Mutant,
         ExpiresByItsClock.Mutant,
+        SkipsRollback.Mutant,
+        HidesTooLong.Mutant,
+        FailsPendingCommands.Mutant,
         LeadsUnheard.Mutant,
         TakesPreVotesForLeaders.Mutant,
         LeaksWindow.Mutant,
         NeverCommitsOldEntries.Mutant,
+        RefusesFirstEntry.Mutant,
+        LeaksUncommittedBytes.Mutant,
+        DropsPendingReads.Mutant,
     ];
 
     /// <summary>The mutant with an id; null if there is none.</summary>
     public static Mutant? Find(string? id) => All.SingleOrDefault(mutant => mutant.Id == id);
+
+    /// <summary>The same for a real node, which can also have one of the <see cref="EdgeMutants"/>.</summary>
+    public static Mutant? FindForRealRun(string? id) => Find(id) ?? EdgeMutants.All.SingleOrDefault(mutant => mutant.Id == id);
 
     /// <summary>The hooks of a mutant's replicas; those of correct nodes for null.</summary>
     public static ReplicaHooks HooksOf(Mutant? mutant) => mutant?.Hooks ?? ReplicaHooks.None;
@@ -99,11 +114,14 @@ public static class MutantCatalog
     public static string? WhyHidden(Mutant mutant) => mutant.Id switch
     {
         _ when mutant.Equivalent is not null => "it is equivalent",
-        "Q08" or "Q09" or "Q10" or "Q12" => "it needs reads by lease",
+        "Q08" or "Q09" or "Q10" or "Q12" or "Q14" => "it needs reads by lease",
         "C10" or "K01" or "K02" or "K04" or "S04" => "it needs client sessions",
         "C06" or "S08" or "D10" or "D14" or ['M', ..] => "it needs a change of members, or a replaced disk",
         "E09" => "it needs a duplicated message, which TCP does not deliver",
         "R07" => "it only wastes bandwidth",
+        "K05" or "K06" => "it needs transactions or appends",
+        "D16" or "L14" or "L15" or "S12" => "it needs a limit that a short run with default options does not reach",
+        "L16" => "its clients only see a timeout",
         _ => null,
     };
 }

@@ -184,3 +184,19 @@ public sealed class ReadsWithoutLeader : RaftRules
 
     public override bool MayReadAlone(bool knowsLeader) => !knowsLeader;
 }
+
+/// <summary>Votes right after a restart, although a lease may rely on its last reply (thesis 6.4.1).</summary>
+public sealed class ForgetsLeaseAtRestart : RaftRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "Q14",
+        Source = "invented for this catalog: no known case",
+        Bug = "A restarted node votes at once, while its leader still has a lease.",
+        Breaks = Property.Linearizability,
+        Exposure = "A voter that restarts within the lease, while another one campaigns.",
+        Hooks = new ReplicaHooks { Rules = new ForgetsLeaseAtRestart() },
+    };
+
+    public override bool MaySupportLease(bool isRestarted, ReadMode readMode) => false;
+}

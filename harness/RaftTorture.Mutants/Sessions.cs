@@ -54,3 +54,65 @@ public sealed class ExpiresByItsClock : ReplicaRules
     public override KvResult Apply(KvMachine machine, LogIndex index, long timeMs, long nowMs, LogCommand command) =>
         base.Apply(machine, index, nowMs, nowMs, command);
 }
+
+/// <summary>Keeps what a transaction did before the operation that failed.</summary>
+public sealed class SkipsRollback : ReplicaRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "K05",
+        Source = "invented for this catalog: no known case",
+        Bug = "A transaction that fails is not rolled back.",
+        Breaks = Property.Linearizability,
+        Exposure = "A transaction that writes, and then adds to a text.",
+        Hooks = new ReplicaHooks { ReplicaRules = new SkipsRollback() },
+    };
+
+    public override KvResult Apply(KvMachine machine, LogIndex index, long timeMs, long nowMs, LogCommand command)
+    {
+        var result = base.Apply(machine, index, timeMs, nowMs, command);
+        if (result is not KvResult.NotANumber || command is not LogCommand.InSession { Command: KvCommand.Txn txn })
+            return result;
+
+        foreach (var operation in txn.Compares.All(compare => compare.Holds(machine.Read(compare.Key))) ? txn.OnSuccess : txn.OnFailure)
+        {
+            if (machine.Apply(index.Value, timeMs, new LogCommand.Once(operation)) is not KvResult.Done)
+                break;
+        }
+
+        return result;
+    }
+}
+
+/// <summary>Drops the error of a command that exceeds a limit of the store.</summary>
+public sealed class HidesTooLong : ReplicaRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "K06",
+        Source = "invented for this catalog: no known case",
+        Bug = "A command whose value or result is too long is reported as done.",
+        Breaks = Property.Linearizability,
+        Exposure = "A value of the greatest length.",
+        Hooks = new ReplicaHooks { ReplicaRules = new HidesTooLong() },
+    };
+
+    public override KvResult Apply(KvMachine machine, LogIndex index, long timeMs, long nowMs, LogCommand command) =>
+        base.Apply(machine, index, timeMs, nowMs, command) is var result and not KvResult.TooLong ? result : new KvResult.Done(null);
+}
+
+/// <summary>Reports uncommitted commands as failed when it steps down (section 5.4: the next leader may commit them).</summary>
+public sealed class FailsPendingCommands : ReplicaRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "K07",
+        Source = "invented for this catalog: no known case",
+        Bug = "A leader that steps down tells its clients that their commands were not done.",
+        Breaks = Property.Linearizability,
+        Exposure = "A change of leader during a write, and a client that does not retry.",
+        Hooks = new ReplicaHooks { ReplicaRules = new FailsPendingCommands() },
+    };
+
+    public override ClientAnswer AnswerAfterLeadership() => new ClientAnswer.NotLeader(Leader: null);
+}

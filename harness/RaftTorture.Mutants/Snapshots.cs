@@ -157,3 +157,51 @@ public static class CompactsBeforeItSaves
     private static ImmutableArray<Effect> Break(ImmutableArray<Effect> effects) =>
         [.. effects.SelectMany(static effect => effect is Effect.TakeSnapshot take ? [new Effect.Compact(take.Snapshot.LastIndex), take] : new[] { effect })];
 }
+
+/// <summary>Takes snapshots regardless of transfers, each of which then starts again.</summary>
+public sealed class OvertakesTransfers : RaftRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "S12",
+        Source = "invented for this catalog: no known case",
+        Bug = "Each new snapshot restarts the transfer to a follower, which never catches up under load.",
+        Breaks = Property.Availability,
+        Exposure = "A transfer that takes longer than the clients need to reach the snapshot threshold.",
+        Hooks = new ReplicaHooks { Rules = new OvertakesTransfers() },
+    };
+
+    public override bool PostponesSnapshot(bool isBeingFetched) => false;
+}
+
+/// <summary>Takes the request for an earlier chunk for a late reply.</summary>
+public sealed class NeverRewindsTransfer : RaftRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "S13",
+        Source = "invented for this catalog: no known case",
+        Bug = "A leader does not send a snapshot from its start again to a follower that has restarted.",
+        Breaks = Property.Availability,
+        Exposure = "A follower that restarts during a transfer, and few writes after that.",
+        Hooks = new ReplicaHooks { Rules = new NeverRewindsTransfer() },
+    };
+
+    public override long NextChunk(long requestedOffset, long lastSentOffset) => Math.Max(requestedOffset, lastSentOffset);
+}
+
+/// <summary>Goes on with the transfer of a snapshot whose file is gone.</summary>
+public sealed class SendsReplacedSnapshot : RaftRules
+{
+    public static readonly Mutant Mutant = new()
+    {
+        Id = "S14",
+        Source = "invented for this catalog: no known case",
+        Bug = "A leader keeps trying to send a snapshot that a newer one has replaced.",
+        Breaks = Property.Availability,
+        Exposure = "A follower that is away in the middle of a transfer until the next snapshot.",
+        Hooks = new ReplicaHooks { Rules = new SendsReplacedSnapshot() },
+    };
+
+    public override bool MayGoOnSending(LogIndex sent, LogIndex latest) => true;
+}

@@ -30,7 +30,7 @@ internal sealed class SimulatedCluster
     public SimulatedCluster(
         NodeSetup setup, int nodes, NetworkConditions climate, Prng prng, Func<string> story, IReadOnlyList<string>? overlooked = null, RunTrace? trace = null)
     {
-        Setup = setup;
+        (Setup, MaxInboxMessages) = (setup, setup.MaxInboxMessages);
         Trace = trace is null ? null : new WorldTrace(trace, this);
         Steps = new StepLog(() => Timeline.NowUs, story);
         _connections = new (int, int)[nodes + 1, nodes + 1];
@@ -53,6 +53,9 @@ internal sealed class SimulatedCluster
     public StepLog Steps { get; }
 
     public RunHash Hash { get; } = new();
+
+    /// <summary>At first <see cref="NodeSetup.MaxInboxMessages"/>. The heal lifts it, because dropping messages is a fault.</summary>
+    public int MaxInboxMessages { get; set; }
 
     /// <summary>Null for no trace.</summary>
     public WorldTrace? Trace { get; }

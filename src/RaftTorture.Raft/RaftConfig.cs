@@ -48,7 +48,13 @@ public sealed record RaftConfig
     public long MaxBytesInFlight { get; init; } = 16 * 1024 * 1024;
 
     /// <summary>
-    /// Maximum payload bytes that a leader holds uncommitted. Beyond that it refuses proposals, except if nothing else is uncommitted.
+    /// Counts all entries after the match index as in flight while the leader probes, as version 0.1.0 did. A new leader with a long log
+    /// then sends nothing until its first heartbeat. Only the simulator sets it, to replay the plans that this version recorded.
+    /// </summary>
+    public bool CountsUnmatchedAsInFlight { get; init; }
+
+    /// <summary>
+    /// Maximum payload bytes that a leader holds uncommitted. See <see cref="RaftRules.HasRoom"/>.
     /// </summary>
     public long MaxUncommittedBytes { get; init; } = 64 * 1024 * 1024;
 

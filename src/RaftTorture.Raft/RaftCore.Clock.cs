@@ -20,7 +20,7 @@ public sealed partial class RaftCore
     /// A reply that this server sent before its restart may support a leader's lease. Until that lease is over, it must not vote, not even
     /// for itself.
     /// </summary>
-    private bool MaySupportLease => _isReborn && _config.ReadMode == ReadMode.Lease;
+    private bool MaySupportLease => _rules.MaySupportLease(_isReborn, _config.ReadMode);
 
     private void SetClock(long nowMs)
     {

@@ -50,7 +50,7 @@ public sealed partial class RaftCore
         TakeSnapshotIfDue();
         if (_leaderState is not { } leaderState)
             return;
-        leaderState.UncommittedBytes -= committedBytes;
+        leaderState.UncommittedBytes -= _rules.ReleasedBytes(committed, committedBytes);
         if (committed.Any(static entry => entry.Kind == EntryKind.Configuration))
             OnConfigurationCommitted(leaderState);
     }

@@ -10,9 +10,11 @@ public sealed partial class RaftCore
         var entries = ImmutableArray.CreateBuilder<Entry>(proposals.Length);
         foreach (var proposal in proposals)
         {
-            if (_leaderState is null || ReasonToRefuse(_leaderState, proposal) is not null)
+            var hasOwnEntry = entries.Count > 0 || _log.LastTerm == Term;
+            var reason = _leaderState is null ? null : ReasonToRefuse(_leaderState, proposal, hasOwnEntry);
+            if (_leaderState is null || reason is not null)
             {
-                _effects.Add(new Effect.RejectProposal(proposal.Id, _leader, _leaderState is null ? null : ReasonToRefuse(_leaderState, proposal)));
+                _effects.Add(new Effect.RejectProposal(proposal.Id, _leader, reason));
                 continue;
             }
 
@@ -26,10 +28,10 @@ public sealed partial class RaftCore
             AppendOwn(entries.DrainToImmutable());
     }
 
-    /// <summary>Why this leader refuses a proposal now, or null. If nothing is uncommitted, it accepts one of any size.</summary>
-    private string? ReasonToRefuse(LeaderState leaderState, Proposal proposal) =>
+    /// <summary>Why this leader refuses a proposal now, or null.</summary>
+    private string? ReasonToRefuse(LeaderState leaderState, Proposal proposal, bool hasOwnEntry) =>
         leaderState.LeadershipTransfer is { } leadershipTransfer ? $"leadership is being transferred to {leadershipTransfer.Target}"
-        : leaderState.UncommittedBytes > 0 && leaderState.UncommittedBytes + proposal.Command.Length > _config.MaxUncommittedBytes
+        : !_rules.HasRoom(leaderState.UncommittedBytes, proposal.Command.Length, _config.MaxUncommittedBytes, hasOwnEntry)
             ? $"{leaderState.UncommittedBytes} bytes wait to be committed: the cluster is slower than its clients"
         : null;
 
@@ -84,10 +86,14 @@ public sealed partial class RaftCore
     }
 
     /// <summary>The next entries for a follower, within the limits for entries in flight.</summary>
+    /// <remarks>
+    /// While the leader probes, the entries between the match index and the next one are not in flight: a new leader's match indexes are 0.
+    /// </remarks>
     private ImmutableArray<Entry> EntriesFor(Progress follower)
     {
-        var inFlight = _rules.InFlight(follower.Match, follower.Next);
-        var roomBytes = _config.MaxBytesInFlight - _log.BytesBetween(follower.Match, follower.Next.Previous);
+        var settled = follower.IsProbing && !_config.CountsUnmatchedAsInFlight ? follower.Next.Previous : follower.Match;
+        var inFlight = _rules.InFlight(settled, follower.Next);
+        var roomBytes = _config.MaxBytesInFlight - _log.BytesBetween(settled, follower.Next.Previous);
         return inFlight >= _config.MaxEntriesInFlight || roomBytes <= 0
             ? []
             : _log.From(follower.Next, (int)Math.Min(_config.MaxEntriesInFlight - inFlight, _config.MaxEntriesPerAppend), Math.Min(roomBytes, _config.MaxBytesPerAppend));

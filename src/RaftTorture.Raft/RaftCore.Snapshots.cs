@@ -32,7 +32,7 @@ public sealed partial class RaftCore
     /// </summary>
     private void TakeSnapshot()
     {
-        if (_takingSnapshotAt is not null || CommitIndex == _snapshot.LastIndex || IsBeingFetched)
+        if (_takingSnapshotAt is not null || CommitIndex == _snapshot.LastIndex || _rules.PostponesSnapshot(IsBeingFetched))
             return;
         _takingSnapshotAt = CommitIndex;
         _effects.Add(new Effect.TakeSnapshot(new SnapshotMeta(CommitIndex, _log.TermAt(CommitIndex)!.Value, _configurations.At(CommitIndex))));
@@ -61,7 +61,10 @@ public sealed partial class RaftCore
         CompactBehind(taken.LastIndex);
 
         foreach (var follower in _leaderState?.Followers ?? [])
-            follower.Transfer = null; // The file of the transfer is gone. The next heartbeat finds out what the follower needs now.
+        {
+            if (follower.Transfer is { } transfer && !_rules.MayGoOnSending(transfer.Snapshot.Index, taken.LastIndex))
+                follower.Transfer = null; // The next heartbeat finds out what the follower needs now.
+        }
     }
 
     private void CompactBehind(LogIndex snapshot)
@@ -99,8 +102,11 @@ public sealed partial class RaftCore
         if (reply.Term != Term || _leaderState?.Find(reply.From) is not { } follower)
             return;
         follower.HeardMs = NowMs;
-        if (follower.Transfer is { } transfer && transfer.Stream == reply.Stream && transfer.Offset != reply.NextOffset)
-            SendChunk(follower, transfer, reply.NextOffset);
+        if (follower.Transfer is not { } transfer || transfer.Stream != reply.Stream)
+            return;
+
+        if (_rules.NextChunk(reply.NextOffset, transfer.Offset) is var offset && offset != transfer.Offset)
+            SendChunk(follower, transfer, offset);
     }
 
     private void OnInstallSnapshot(Message.InstallSnapshot piece)

@@ -80,6 +80,17 @@ public sealed partial class RaftCore
     /// <summary>The replication progress of each follower; empty unless this server leads. Not a copy.</summary>
     public ImmutableArray<Progress> Followers => _leaderState?.Followers ?? [];
 
+    /// <summary>The counters and queues of unfinished work, by name. All are 0 in an idle cluster.</summary>
+    public IReadOnlyList<(string Name, long Count)> Backlog =>
+    [
+        ("uncommitted bytes", _leaderState?.UncommittedBytes ?? 0),
+        ("reads that wait for a round of confirmation", _leaderState?.Reads.Waiting.Count ?? 0),
+        ("reads that are being confirmed", _leaderState?.Reads.Confirming?.Requests.Length ?? 0),
+        ("reads that were forwarded to the leader", _forwardedReads.Count),
+        ("leadership transfers", _leaderState?.LeadershipTransfer is null ? 0 : 1),
+        ("snapshots that were started", _takingSnapshotAt is null ? 0 : 1),
+    ];
+
     /// <summary>Whether this server leads and has received an acknowledgement from this follower.</summary>
     public bool HasAcknowledged(NodeId peer) => _leaderState?.Find(peer) is { } progress && progress.Match > LogIndex.Zero;
 

@@ -109,6 +109,18 @@ public class RaftRules
     /// <summary>The number of entries sent to a follower and not acknowledged yet.</summary>
     public virtual long InFlight(LogIndex match, LogIndex next) => next.Value - match.Value - 1;
 
+    /// <summary>
+    /// A leader accepts a command that fits in its limit for uncommitted bytes. It accepts one of any size if nothing is uncommitted, and
+    /// as the first entry of its term: without that entry it could never commit those of earlier leaders (section 5.4.2).
+    /// </summary>
+    public virtual bool HasRoom(long uncommittedBytes, int commandBytes, long maxBytes, bool hasOwnEntry) =>
+        uncommittedBytes <= 0 || !hasOwnEntry || uncommittedBytes + commandBytes <= maxBytes;
+
+    /// <summary>Committed entries no longer count for the limit of uncommitted bytes.</summary>
+    /// <param name="committed">The entries that were just committed.</param>
+    /// <param name="payloadBytes">Their size.</param>
+    public virtual long ReleasedBytes(ImmutableArray<Entry> committed, long payloadBytes) => payloadBytes;
+
     /// <summary>A follower needs a snapshot if the entry before its next one was compacted away (section 7).</summary>
     /// <param name="previousTerm">Term of that entry; null if it was compacted away.</param>
     public virtual bool NeedsSnapshot(Term? previousTerm) => previousTerm is null;
@@ -183,6 +195,18 @@ public class RaftRules
     /// 3.10, 6.4.1).
     /// </summary>
     public virtual bool MayHoldLease(bool hasHandedOver) => !hasHandedOver;
+
+    /// <summary>A restarted server does not know when it last answered a leader, so it assumes that a lease relies on it.</summary>
+    public virtual bool MaySupportLease(bool isRestarted, ReadMode readMode) => isRestarted && readMode == ReadMode.Lease;
+
+    /// <summary>A leader takes no snapshot while a follower downloads the last one, which would have to start again.</summary>
+    public virtual bool PostponesSnapshot(bool isBeingFetched) => isBeingFetched;
+
+    /// <summary>A transfer ends when a newer snapshot replaces its file.</summary>
+    public virtual bool MayGoOnSending(LogIndex sent, LogIndex latest) => sent == latest;
+
+    /// <summary>A leader sends the chunk that the follower asks for, also an earlier one: a restarted follower has lost them all.</summary>
+    public virtual long NextChunk(long requestedOffset, long lastSentOffset) => requestedOffset;
 
     /// <summary>
     /// A snapshot is installed only if it covers more than is committed here. An older one would undo committed entries (section 7).

@@ -117,7 +117,7 @@ public sealed partial class RaftReplica
     private void AnswerPendingAsUnknown()
     {
         foreach (var requestId in _pending.TakeAllProposals())
-            _outbox.Answer(requestId, new ClientAnswer.Unknown("leadership was lost before the command was committed"));
+            _outbox.Answer(requestId, _options.Rules.AnswerAfterLeadership());
     }
 }
 
@@ -126,6 +126,10 @@ internal sealed class PendingRequests(ReplicaRules rules)
 {
     private readonly Dictionary<LogIndex, (Term Term, long RequestId)> _proposals = [];
     private readonly Dictionary<long, string> _readKeys = [];
+
+    public int Proposals => _proposals.Count;
+
+    public int Reads => _readKeys.Count;
 
     public void AddProposal(LogIndex index, Term term, long requestId) => _proposals.Add(index, (term, requestId));
 

@@ -79,6 +79,19 @@ public sealed partial class RaftReplica
     /// <summary>The number of flushes. Many commands can share one.</summary>
     public long Flushes { get; private set; }
 
+    /// <summary>Whether a snapshot is partly written. The next batch continues it.</summary>
+    public bool IsWritingSnapshot => _snapshotInProgress is not null;
+
+    /// <inheritdoc cref="RaftCore.Backlog"/>
+    public IReadOnlyList<(string Name, long Count)> Backlog =>
+    [
+        .. _core.Backlog,
+        ("pending commands", _pending.Proposals),
+        ("pending reads", _pending.Reads),
+        ("requests for a snapshot", _snapshotRequests.Count),
+        ("effects that wait for a flush", _waitingForFlush.Count),
+    ];
+
     /// <summary>A hash of the state machine. It is equal on all replicas that have applied the same index.</summary>
     public ulong StateHash => _machine.StateHash;
 

@@ -45,6 +45,9 @@ public class ReplicaRules
     /// </summary>
     public virtual bool IsSameEntry(Term accepted, Term applied) => accepted == applied;
 
+    /// <summary>A leader that steps down does not know the outcome of its uncommitted commands: the next one may commit them.</summary>
+    public virtual ClientAnswer AnswerAfterLeadership() => new ClientAnswer.Unknown("leadership was lost before the command was committed");
+
     /// <summary>
     /// A member with a different disk has lost its vote and its log, so its messages are ignored (Figure 2, persistent state).
     /// </summary>

@@ -131,4 +131,14 @@ public class SimulationCommandTests
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.BadArguments));
         Assert.That(answer.Error, Does.Contain(complaint));
     }
+
+    [TestCase("--test-count", "2")]
+    [TestCase("--explore-new", "--verbose")]
+    public async Task Coverage_lists_what_the_runs_reached_and_what_they_never_did(string flag, string next)
+    {
+        var answer = await Invocation.OfAsync("sim", "--coverage", flag, next);
+
+        Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.Valid));
+        Assert.That(answer.Output, Does.Match(@"\n +[12]  limit: ").And.Contain("never  a follower has lost acknowledged entries"));
+    }
 }

@@ -167,4 +167,30 @@ public sealed class ReplicationTests
         cluster.Write("x=8");
         return cluster.NowMs - startMs;
     }
+
+    [TestCase(2, 1_000)]
+    [TestCase(1_000, 20)]
+    public void A_new_leader_sends_at_once_although_its_log_is_longer_than_what_may_be_in_flight(int entries, int bytes)
+    {
+        var cluster = new ScriptedCluster(new ClusterOptions
+        {
+            TimersRun = false,
+            Configure = config => config with
+            {
+                MaxEntriesPerAppend = 1,
+                MaxEntriesInFlight = entries,
+                MaxBytesPerAppend = 20,
+                MaxBytesInFlight = bytes,
+            },
+        });
+        cluster.Elect(N1);
+        for (var i = 0; i < 5; i++)
+            cluster.Propose(N1, $"x={i}");
+
+        cluster.Settle();
+        cluster.Transfer(N1, N2);
+        cluster.Settle(); // No heartbeat is due.
+
+        Assert.That((cluster[N2].IsLeader, cluster[N2].Core.CommitIndex.Value), Is.EqualTo((true, 7)));
+    }
 }

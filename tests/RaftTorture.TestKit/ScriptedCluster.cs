@@ -36,7 +36,7 @@ internal sealed partial class ScriptedCluster
             MaxFlushUs = options.MaxFlushUs,
             TickUs = options.TimersRun ? TickMs * 1000 : 0,
             Hooks = options.Hooks with { Effects = effects => Seen(options.Hooks.Effects(effects)) },
-            Invariants = [_applied],
+            Invariants = [_applied, new RefusalIsFinal()],
         };
         _cluster = new SimulatedCluster(
             setup, options.Nodes + options.Spares, options.Network, new Prng(options.Seed), () => $"seed {options.Seed}", options.Overlooked, options.Trace)

@@ -17,6 +17,7 @@ public static class SimCommand
         var exploresNew = CommonOptions.Guided();
         var points = new Option<bool>("--points") { Description = "Strike nodes at every write, flush, rename and message of three short runs. --test-count then limits the strikes. Default: all." };
         var mutant = MutantOptions.One("correct nodes");
+        var coverage = new Option<bool>("--coverage") { Description = "Also print which limits and rare branches were reached." };
         var verbose = new Option<bool>("--verbose", "-v") { Description = "For one seed, also print its settings, its faults, and the steps before the finding." };
         var command = new DocumentedCommand("sim", "Simulate clusters in virtual time. The same seed gives the same run on every machine.")
         {
@@ -24,12 +25,15 @@ public static class SimCommand
             new Example("raft-torture sim --test-count 1000", "Simulates 1000 clusters, and prints the findings."),
             new Example("raft-torture sim --test-count 1000 --explore-new", "Does the same with a coverage-guided search."),
             new Example("raft-torture sim --points", "Strikes the nodes of a cluster at every point of their work."),
-            { "Options", seed, count, exploresNew, points, mutant, verbose },
+            { "Options", seed, count, exploresNew, points, mutant, coverage, verbose },
         };
         command.Validators.Add(result =>
         {
             if (result.GetValue(points) && result.GetValue(exploresNew))
                 result.AddError("--points and --explore-new cannot be combined: give one of them");
+
+            if (result.GetValue(points) && result.GetValue(coverage))
+                result.AddError("--points and --coverage cannot be combined: give one of them");
         });
         command.SetAction((parsed, _) =>
         {
@@ -40,20 +44,22 @@ public static class SimCommand
                 return Task.FromResult(SimulatedPoints.Play(parsed.GetValue(seed), most, broken, parsed.GetValue(verbose), parsed.InvocationConfiguration));
             }
 
-            if (parsed.GetValue(exploresNew))
-                return Task.FromResult(Explore(parsed.GetValue(seed), parsed.GetValue(count), broken, parsed.InvocationConfiguration));
-            if (parsed.GetValue(count) > 1)
-                return Task.FromResult(Sweep(parsed.GetValue(seed), parsed.GetValue(count), broken, parsed.InvocationConfiguration));
-            var only = SimulatedRun.Of(SwarmPlanGenerator.Of(parsed.GetValue(seed)), MutantCatalog.HooksOf(broken));
-            return Task.FromResult(Report(only, broken, parsed.GetValue(verbose), parsed.InvocationConfiguration.Output));
+            var (first, runs, console) = (parsed.GetValue(seed), parsed.GetValue(count), parsed.InvocationConfiguration);
+            var (hooks, tally) = (MutantCatalog.HooksOf(broken), parsed.GetValue(coverage) ? new CoverageTally() : null);
+            var exitCode = parsed.GetValue(exploresNew) ? Explore(first, runs, broken, tally, console)
+                : runs > 1 ? Sweep(first, runs, broken, tally, console)
+                : Report(SeedSweep.Run(SwarmPlanGenerator.Of(first), hooks, tally), broken, parsed.GetValue(verbose), console.Output);
+            tally?.Write(console.Output);
+            return Task.FromResult(exitCode);
         });
         return command;
     }
 
-    private static int Explore(ulong seed, int count, Mutant? mutant, InvocationConfiguration console)
+    private static int Explore(ulong seed, int count, Mutant? mutant, CoverageTally? tally, InvocationConfiguration console)
     {
         using var interrupt = new Interrupt("Stopping, and printing the findings so far. Press Ctrl-C again to quit at once.");
-        var result = GuidedSweep.Play(seed, count, MutantCatalog.HooksOf(mutant), new Throttle(console.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
+        var progress = new Throttle(console.Error, TimeSpan.FromSeconds(2));
+        var result = GuidedSweep.Play(seed, count, MutantCatalog.HooksOf(mutant), tally, progress, interrupt.Token);
         return Report(result, mutant, console.Output);
     }
 
@@ -80,10 +86,11 @@ public static class SimCommand
         return ExitCode.Of(count.Validity);
     }
 
-    private static int Sweep(ulong first, int count, Mutant? mutant, InvocationConfiguration console)
+    private static int Sweep(ulong first, int count, Mutant? mutant, CoverageTally? tally, InvocationConfiguration console)
     {
         using var interrupt = new Interrupt("Stopping, and printing the findings so far. Press Ctrl-C again to quit at once.");
-        var results = SeedSweep.Play(first, count, MutantCatalog.HooksOf(mutant), new Throttle(console.Error, TimeSpan.FromSeconds(2)), interrupt.Token);
+        var progress = new Throttle(console.Error, TimeSpan.FromSeconds(2));
+        var results = SeedSweep.Play(first, count, MutantCatalog.HooksOf(mutant), tally, progress, interrupt.Token);
         return Report(results, count, mutant, console.Output);
     }
 

@@ -10,9 +10,11 @@ internal static class GuidedSweep
     /// <param name="seed">The seed of the search.</param>
     /// <param name="count">The number of runs.</param>
     /// <param name="hooks">The rules of the nodes.</param>
+    /// <param name="tally">Receives what each run has reached; null if nobody asks.</param>
     /// <param name="progress">Receives the progress.</param>
     /// <param name="interrupt">No round starts after this.</param>
-    public static GuidedResult Play(ulong seed, int count, ReplicaHooks hooks, Throttle progress, CancellationToken interrupt)
+    public static GuidedResult Play(
+        ulong seed, int count, ReplicaHooks hooks, CoverageTally? tally, Throttle progress, CancellationToken interrupt)
     {
         var search = new GuidedSearch(seed);
         var result = new GuidedResult(count, search);
@@ -20,7 +22,12 @@ internal static class GuidedSweep
         {
             var plans = search.Draw(Math.Min(GuidedSearch.PlansPerRound, count - result.Count.Played));
             var round = new (RunResult Run, ReachedStates Reached)[plans.Count];
-            Parallel.For(0, plans.Count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, i => round[i] = GuidedSearch.Play(plans[i], hooks));
+            Parallel.For(0, plans.Count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, i =>
+            {
+                var coverage = tally is null ? null : new Coverage(plans[i]);
+                round[i] = GuidedSearch.Play(plans[i], hooks, coverage);
+                tally?.Add(coverage!);
+            });
             search.Learn(round);
             foreach (var (run, _) in round)
                 result.Add(run);

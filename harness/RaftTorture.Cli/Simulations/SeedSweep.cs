@@ -10,10 +10,12 @@ internal static class SeedSweep
     /// <param name="first">The first seed.</param>
     /// <param name="count">The number of seeds.</param>
     /// <param name="hooks">The rules of the nodes.</param>
+    /// <param name="tally">Receives what each run has reached; null if nobody asks.</param>
     /// <param name="progress">Receives the progress.</param>
     /// <param name="interrupt">No run starts after this.</param>
     /// <returns>A result for each seed that was run, in the order of the seeds.</returns>
-    public static IReadOnlyList<SeedResult> Play(ulong first, int count, ReplicaHooks hooks, Throttle progress, CancellationToken interrupt)
+    public static IReadOnlyList<SeedResult> Play(
+        ulong first, int count, ReplicaHooks hooks, CoverageTally? tally, Throttle progress, CancellationToken interrupt)
     {
         var results = new SeedResult?[count];
         var (played, found) = (0, 0);
@@ -25,13 +27,24 @@ internal static class SeedSweep
                 return;
             }
 
-            results[i] = SeedResult.Of(SimulatedRun.Of(SwarmPlanGenerator.Of(first + (ulong)i), hooks));
+            results[i] = SeedResult.Of(Run(SwarmPlanGenerator.Of(first + (ulong)i), hooks, tally));
             Interlocked.Increment(ref played);
             if (results[i]!.Found is not null)
                 Interlocked.Increment(ref found);
             progress.Tell(() => $"{played:N0} of {count:N0} seeds run, {found:N0} with a finding");
         });
         return [.. results.OfType<SeedResult>()];
+    }
+
+    /// <summary>Runs a plan, and adds what it has reached to the tally, if there is one.</summary>
+    public static RunResult Run(RunPlan plan, ReplicaHooks hooks, CoverageTally? tally)
+    {
+        if (tally is null)
+            return SimulatedRun.Of(plan, hooks);
+
+        var (run, coverage) = SimulatedRun.Cover(plan, hooks);
+        tally.Add(coverage);
+        return run;
     }
 }
 

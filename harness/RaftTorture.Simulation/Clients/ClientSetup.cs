@@ -35,11 +35,20 @@ public sealed record ClientSetup
     /// <summary>Written values are at least this long.</summary>
     public int ValueChars { get; init; }
 
+    /// <summary>
+    /// Further clients, which send the commands of <see cref="StoreCommands"/>, also if the plan lists the operations of the others.
+    /// </summary>
+    public int StoreClients { get; init; }
+
+    /// <summary>The values of those clients have all lengths up to this one.</summary>
+    public int MaxValueChars { get; init; } = 300;
+
     public override string ToString() =>
         $"{Count} clients with pauses of {ThinkUs} us and {PatienceMs} ms of patience, {Keys} keys, {ReadPercent} % reads and {CasPercent} % cas, "
         + $"{LossPermille} permille of requests and answers lost"
         + (OtherPercent > 0 ? $", {OtherPercent} % other commands" : "")
         + (Pipelined > 0 ? $", {Pipelined} at a time are sent without waiting" : "")
         + (SessionCommands > 0 ? $", a new session after {SessionCommands} commands" : "")
-        + (ValueChars > 0 ? $", values of {ValueChars} characters" : "");
+        + (ValueChars > 0 ? $", values of {ValueChars} characters" : "")
+        + (StoreClients > 0 ? $"; {StoreClients} more with all kinds of commands and values of up to {MaxValueChars} characters" : "");
 }

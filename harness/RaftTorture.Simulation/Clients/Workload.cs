@@ -23,6 +23,9 @@ internal sealed class Workload(Prng prng, ClientSetup setup, Script? script)
     private int _generation;
     private int _made;
 
+    /// <summary>If set, all commands come from here, and none is in the history.</summary>
+    public StoreCommands? Store { get; init; }
+
     /// <summary>Set after the heal: operations alternate between reads and writes, so that both occur soon.</summary>
     public bool Alternates { get; set; }
 
@@ -32,6 +35,9 @@ internal sealed class Workload(Prng prng, ClientSetup setup, Script? script)
     /// <summary>The next command of a client; null if it has none for now.</summary>
     public ClientCommand? Next(int client)
     {
+        if (Store is not null)
+            return ClientCommand.Other(Store.Next());
+
         if (Alternates || script is null)
             return Draw();
         if (script.Take(client) is not { } operation)

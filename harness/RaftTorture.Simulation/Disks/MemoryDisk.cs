@@ -53,6 +53,13 @@ public sealed class MemoryDisk : IDisk
         }
     }
 
+    /// <summary>Whether an exception is the last fault that this disk injected, or was caused by it. </summary>
+    public bool HasInjected(Exception? exception) =>
+        exception is not null && (ReferenceEquals(exception, _power.LastFault) || HasInjected(exception.InnerException));
+
+    /// <summary>The name and length of each file, in order of name.</summary>
+    public IReadOnlyList<(string Name, long Bytes)> Sizes() => [.. _files.Select(file => (file.Key, file.Value.LengthBytes))];
+
     public string Describe(string name) => $"/memory/{name}";
 
     public IReadOnlyList<string> List() => [.. _files.Keys];
@@ -172,6 +179,9 @@ internal sealed class MemoryDiskFaults
 
     public int FlushCount { get; private set; }
 
+    /// <summary>The exception of the last injected fault; null if there was none.</summary>
+    public IOException? LastFault { get; private set; }
+
     public bool FailsNextFlush { get; set; }
 
     /// <summary>While true, every flush fails.</summary>
@@ -194,7 +204,7 @@ internal sealed class MemoryDiskFaults
         if (!fails || (isFirst && _prng!.Between(0, 1) == 0))
             operation();
         if (fails)
-            throw Failure();
+            throw PowerFailure();
     }
 
     /// <summary>
@@ -212,17 +222,20 @@ internal sealed class MemoryDiskFaults
     public void Flush()
     {
         if (FailsNow(out _))
-            throw Failure();
+            throw PowerFailure();
         if (FailsNextFlush || FailsFlushes)
         {
             FailsNextFlush = false;
-            throw new IOException("the disk failed");
+            throw Inject("the disk failed");
         }
 
         FlushCount++;
     }
 
-    public static IOException Failure() => new("the power has failed");
+    public IOException PowerFailure() => Inject("the power has failed");
+
+    /// <summary>Creates the exception of a fault, and remembers it.</summary>
+    public IOException Inject(string message) => LastFault = new IOException(message);
 
     private bool FailsNow(out bool isFirst)
     {

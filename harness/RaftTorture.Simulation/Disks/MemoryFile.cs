@@ -36,6 +36,8 @@ internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
 
     public bool IsDurable => _pending.Count == 0;
 
+    public long LengthBytes => _written.Count;
+
     /// <summary>Creates a file with durable content.</summary>
     public static MemoryFile Holding(MemoryDiskFaults power, byte[] content)
     {
@@ -180,9 +182,9 @@ internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
             if (Power.LetsWrite(out var fails))
                 file.Write((int)offset, fitting);
             if (fails)
-                throw MemoryDiskFaults.Failure();
+                throw Power.PowerFailure();
             if (fitting.Length < bytes.Length)
-                throw new IOException("no space is left on the disk");
+                throw Power.Inject("no space is left on the disk");
         }
 
         public void Truncate(long lengthBytes)
@@ -190,7 +192,7 @@ internal sealed class MemoryFile(MemoryDiskFaults power, long expectedBytes = 0)
             if (Power.LetsWrite(out var fails))
                 file.Truncate((int)lengthBytes);
             if (fails)
-                throw MemoryDiskFaults.Failure();
+                throw Power.PowerFailure();
         }
 
         public void Flush()

@@ -44,10 +44,10 @@ public sealed class GuidedSearch(ulong seed)
     public IReadOnlyList<RunPlan> Draw(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
     /// <summary>Plays a plan that <see cref="Draw"/> returned.</summary>
-    public static (RunResult Run, ReachedStates Reached) Play(RunPlan plan, ReplicaHooks hooks)
+    public static (RunResult Run, ReachedStates Reached) Play(RunPlan plan, ReplicaHooks hooks, Coverage? coverage = null)
     {
         var reached = new ReachedStates();
-        var run = new SimulatedRun(plan, hooks) { Cluster = { Stepped = reached.Stepped, Stopped = reached.Stopped } };
+        var run = new SimulatedRun(plan, hooks, coverage) { Cluster = { Stepped = reached.Stepped, Stopped = reached.Stopped } };
         return (run.Play(), reached);
     }
 

@@ -25,6 +25,8 @@ internal static class PlanLimits
     {
         var (servers, hasLeases, changesMembers) = (plan.Nodes + plan.Spares, plan.ReadMode == ReadMode.Lease, plan.Spares > 0);
         var isCareful = plan.PreVoteAndCheckQuorum || hasLeases || changesMembers || plan.LeavesLeaderDeaf;
+        var registerBytes = plan.Clients.Keys * plan.Clients.ValueChars;
+        var minChunkBytes = Math.Max(registerBytes / MostChunks, SwarmPlanGenerator.MinChunkBytes(plan.Clients));
         return plan with
         {
             PreVoteAndCheckQuorum = isCareful,
@@ -32,7 +34,7 @@ internal static class PlanLimits
             HealsQuorumFirst = plan.HealsQuorumFirst && !changesMembers,
             LeavesLeaderDeaf = plan.LeavesLeaderDeaf && !changesMembers && plan.Nodes >= 3,
             MaxEntriesInFlight = Math.Clamp(plan.MaxEntriesInFlight, plan.MaxEntriesPerAppend, MostAppendsInFlight * plan.MaxEntriesPerAppend),
-            SnapshotChunkBytes = Math.Max(plan.SnapshotChunkBytes, plan.Clients.Keys * plan.Clients.ValueChars / MostChunks),
+            SnapshotChunkBytes = Math.Max(plan.SnapshotChunkBytes, minChunkBytes),
             Faults =
             [
                 .. plan.Faults

@@ -2,6 +2,7 @@ using RaftTorture.Raft;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;
+using RaftTorture.Simulation.Networks;
 using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Simulation.Guided;
@@ -44,6 +45,10 @@ internal sealed class TellingSituations(Prng prng)
         DeafLeader,
         InterruptedSnapshot,
         WipedVoter,
+        RestartWithinLease,
+        RestartedTransfer,
+        OvertakenTransfer,
+        TransferUnderLoad,
     ];
 
     /// <summary>The leader is cut off with clients on its side until another one leads. Then it hears the others before they hear it.</summary>
@@ -124,7 +129,10 @@ internal sealed class TellingSituations(Prng prng)
             new(atMs + Between(0, 1), new Fault.Mute(new FaultTarget(successor), ForMs: 400)));
     }
 
-    /// <summary>A node wins an election that the old leader does not hear of, and loses its disk. Then old vote requests arrive again.</summary>
+    /// <summary>
+    /// A node wins an election that the old leader does not hear of, and loses its disk. Then old vote requests arrive again. Its first
+    /// entry is lost, because voters that had it would refuse them.
+    /// </summary>
     private RunPlan LateVotes(RunPlan plan)
     {
         var (atMs, successor) = (Moment(plan), DrawNode(plan));
@@ -133,6 +141,7 @@ internal sealed class TellingSituations(Prng prng)
             [
                 new(atMs, new Fault.Transfer(successor)),
                 new(atMs, new Fault.Deaf(FaultTarget.Leader, ForMs: 500)),
+                new(atMs + 1, new Fault.Filter(MessageKind.Append, DropPermille: 1_000, ForMs: 500)),
                 new(atMs + Between(5, 15), new Fault.Wipe(new FaultTarget(successor), ForMs: 1)),
                 .. Enumerable.Range(0, 20).Select(i => new TimedFault(atMs + 60 + (i * 10), new Fault.Replay(Count: 40))),
             ]);
@@ -230,6 +239,63 @@ internal sealed class TellingSituations(Prng prng)
     private RunPlan InterruptedSnapshot(RunPlan plan) => InSequence(
         plan with { SnapshotThreshold = 10, EntriesKept = prng.Pick([0, 5]), SnapshotChunkBytes = 100 },
         static sequences => sequences.InterruptedSnapshot);
+
+    /// <summary>
+    /// One follower campaigns, because it does not reach the leader. The other one, on which the lease relies, restarts at once and is
+    /// then cut off from the leader too. Nobody writes, so the first could win.
+    /// </summary>
+    private RunPlan RestartWithinLease(RunPlan plan)
+    {
+        var (leader, candidate, voter) = (new NodeId(1), new NodeId(2), new NodeId(3));
+        plan = WithLeases(plan, readPercent: 100) with { Nodes = 3, Spares = 0, StartUs = 0, NoOpOnElection = true, Faults = [] };
+        for (var atMs = 500; atMs + 1_000 < plan.FaultsForMs; atMs += 1_200)
+        {
+            var restartMs = atMs + Between(450, 600);
+            plan = With(
+                plan,
+                new(atMs, new Fault.Transfer(leader)),
+                new(atMs + 150, new Fault.CutPairs([(leader, candidate)], ForMs: 800)),
+                new(restartMs, new Fault.CutPairs([(leader, voter)], ForMs: 300)),
+                new(restartMs, new Fault.Kill(new FaultTarget(voter), ForMs: 1)));
+        }
+
+        return plan;
+    }
+
+    /// <summary>Shortly before the faults end, a follower dies in the middle of a snapshot, and needs all of it again.</summary>
+    private RunPlan RestartedTransfer(RunPlan plan) => Transferring(plan, plan.FaultsForMs - Between(300, 600), downMs: Between(1, 150));
+
+    /// <summary>A follower stays away in the middle of a snapshot, until the leader has replaced that by a newer one.</summary>
+    private RunPlan OvertakenTransfer(RunPlan plan) =>
+        Transferring(plan with { FaultsForMs = Math.Max(plan.FaultsForMs, 5_000) }, atMs: 1_200, downMs: Between(3_100, 3_600));
+
+    /// <summary>A follower needs a snapshot when the faults end, and the leader's next one is due long before it has arrived.</summary>
+    private RunPlan TransferUnderLoad(RunPlan plan) => With(
+        Quiet(WithLongTransfers(plan) with { CatchesUpUnderLoad = true }, plan.FaultsForMs - 800),
+        new TimedFault(plan.FaultsForMs - 500, new Fault.Isolate(new FaultTarget(DrawNode(plan)), ForMs: 500)));
+
+    /// <summary>A node needs a snapshot at this moment, and is killed after some of its chunks.</summary>
+    private RunPlan Transferring(RunPlan plan, int atMs, int downMs)
+    {
+        var follower = new FaultTarget(DrawNode(plan));
+        var reply = new SystemCallPoint(SystemCallKind.Send, "SnapshotReply");
+        var kill = new PointFault(PointFaultKind.Kill, reply) { Number = Between(2, 10) };
+        return With(
+            Quiet(WithLongTransfers(plan) with { CatchesUpUnderLoad = false }, atMs - 600),
+            new(atMs - 500, new Fault.Isolate(follower, ForMs: 500)),
+            new(atMs, new Fault.StrikePoint(follower, kill, With: null, downMs)));
+    }
+
+    /// <summary>Clients write much, and a snapshot has dozens of chunks.</summary>
+    private static RunPlan WithLongTransfers(RunPlan plan) => plan with
+    {
+        Nodes = Math.Max(3, plan.Nodes),
+        SnapshotThreshold = 10,
+        EntriesKept = 5,
+        SnapshotChunkBytes = 100,
+        LeavesLeaderDeaf = false,
+        Clients = new ClientSetup { Count = 4, ThinkUs = 10_000, Keys = 50, ReadPercent = 20, ValueChars = 100 },
+    };
 
     private RunPlan WipedVoter(RunPlan plan) => InSequence(plan with { Nodes = 3, Spares = 0 }, static sequences => sequences.WipedVoter);
 

@@ -4,14 +4,14 @@ using RaftTorture.Raft;
 
 namespace RaftTorture.Simulation.Invariants;
 
-/// <summary>Clients are told what a state machine answers that applies the committed entries one by one.</summary>
+/// <summary>Clients are told what <see cref="StoreSpecification"/> answers when it applies the committed entries one by one.</summary>
 /// <remarks>An entry counts as committed when the first node applies it: <see cref="StateMachineSafety"/> checks the others.</remarks>
 public sealed class CorrectAnswer : Invariant
 {
-    private readonly KvMachine _machine = new();
+    private readonly StoreSpecification _store = new();
 
-    /// <summary>The result of each entry from index 1 on; null if it has none.</summary>
-    private readonly List<KvResult?> _results = [];
+    /// <summary>Each entry from index 1 on, with its result; null if it has no command.</summary>
+    private readonly List<(Term Term, LogCommand Command, KvResult Result)?> _results = [];
 
     /// <summary>All values of each key, with the entry that wrote them.</summary>
     private readonly Dictionary<string, List<(LogIndex At, string? Value)>> _values = new(StringComparer.Ordinal);
@@ -27,7 +27,7 @@ public sealed class CorrectAnswer : Invariant
         }
 
         var (timeMs, command) = CommandCodec.Decode(entry.Payload.Span);
-        _results.Add(_machine.Apply(entry.Index.Value, timeMs, command));
+        _results.Add((entry.Term, command, _store.Apply(entry.Index.Value, timeMs, command)));
         switch (command)
         {
             case LogCommand.InSession inSession:
@@ -43,14 +43,30 @@ public sealed class CorrectAnswer : Invariant
     {
         var expected = _values.TryGetValue(key, out var values) ? values.FindLast(written => written.At <= applied).Value : null;
         if (value != expected)
-            throw Broken($"{node} answers that {key} is {value ?? "absent"}, but at {applied} it is {expected ?? "absent"}");
+            throw Broken($"{node} answers that {Brief(key)} is {Brief(value)}, but at {applied} it is {Brief(expected)}");
     }
 
     public override void OnResultAnswered(NodeId node, LogIndex command, KvResult result)
     {
-        if (command.Value <= _results.Count && _results[(int)command.Value - 1] is { } expected && !expected.Equals(result))
-            throw Broken($"{node} answers {result} to the command at {command}, but its result is {expected}");
+        if (Find(command) is { Result: var expected } && !expected.Equals(result))
+            throw Broken($"{node} answers {Describe(result)} to the command at {command}, but its result is {Describe(expected)}");
     }
+
+    /// <remarks>The specification reads the log with the node's codec. Without this check it would repeat the codec's errors.</remarks>
+    public override void OnCommandAnswered(NodeId node, LogPosition position, LogCommand asked)
+    {
+        if (Find(position.Index) is var (term, logged, _) && term == position.Term && !logged.Equals(asked))
+            throw Broken($"{node} was asked for {Brief($"{asked}")}, but its entry {position} has {Brief($"{logged}")}");
+    }
+
+    private (Term Term, LogCommand Command, KvResult Result)? Find(LogIndex index) =>
+        index.Value <= _results.Count ? _results[(int)index.Value - 1] : null;
+
+    private static string Describe(KvResult result) => result is KvResult.TxnDone txn
+        ? $"{(txn.Succeeded ? "then" : "else")} [{string.Join(", ", txn.Results.Select(Brief))}]"
+        : Brief($"{result}");
+
+    private static string Brief(string? text) => text is null ? "absent" : StepText.Shorten(text);
 
     private void Note(KvCommand command, LogIndex at)
     {
@@ -73,7 +89,7 @@ public sealed class CorrectAnswer : Invariant
 
     private void Note(string key, LogIndex at)
     {
-        var value = _machine.Read(key);
+        var value = _store.Read(key);
         if (!_values.TryGetValue(key, out var values))
             _values.Add(key, values = []);
         if (values.Count == 0 || values[^1].Value != value)

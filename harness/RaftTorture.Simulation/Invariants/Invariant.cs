@@ -16,7 +16,7 @@ public abstract class Invariant
     /// <summary>True time, milliseconds.</summary>
     public Func<long> Now { get; set; } = () => 0;
 
-    /// <summary>A new instance of each invariant.</summary>
+    /// <summary>A new instance of each invariant, except those that only whole simulated runs check.</summary>
     public static IReadOnlyList<Invariant> All() =>
     [
         new ElectionSafety(),
@@ -132,6 +132,16 @@ public abstract class Invariant
     /// <param name="command">The index of the command.</param>
     /// <param name="result">Its result.</param>
     public virtual void OnResultAnswered(NodeId node, LogIndex command, KvResult result)
+    {
+    }
+
+    /// <summary>A client is told the result of the entry at this position, in answer to this command.</summary>
+    public virtual void OnCommandAnswered(NodeId node, LogPosition position, LogCommand asked)
+    {
+    }
+
+    /// <summary>A client is told that its command was not done, although the node had put it in its log at this position.</summary>
+    public virtual void OnWriteRefused(NodeId node, LogPosition command)
     {
     }
 

@@ -23,6 +23,7 @@ internal sealed class InvariantMonitor
     private readonly Invariant[] _ofWrites;
     private readonly Invariant[] _ofValues;
     private readonly Invariant[] _ofResults;
+    private readonly Invariant[] _ofCommands;
     private readonly IReadOnlyList<DurableStateView> _disks;
 
     /// <param name="disks">The disks of all nodes, in order of id.</param>
@@ -33,7 +34,7 @@ internal sealed class InvariantMonitor
     public InvariantMonitor(IReadOnlyList<DurableStateView> disks, Func<long> nowMs, Func<string> story, IReadOnlyList<string> overlooked, IReadOnlyList<Invariant> more)
     {
         _disks = disks;
-        _invariants = [.. Invariant.All().Where(invariant => !overlooked.Contains(invariant.Name)), .. more];
+        _invariants = [.. Invariant.All().Concat(more).Where(invariant => !overlooked.Contains(invariant.Name))];
         foreach (var invariant in _invariants)
             (invariant.Now, invariant.Story) = (nowMs, story);
         _ofSteps = Overriding(nameof(Invariant.OnStep));
@@ -46,6 +47,7 @@ internal sealed class InvariantMonitor
         _ofWrites = Overriding(nameof(Invariant.OnWriteAnswered));
         _ofValues = Overriding(nameof(Invariant.OnValueAnswered));
         _ofResults = Overriding(nameof(Invariant.OnResultAnswered));
+        _ofCommands = Overriding(nameof(Invariant.OnCommandAnswered));
     }
 
     public void Started(NodeView node, NodeId? votedFor, DurableStateView disk)
@@ -125,6 +127,21 @@ internal sealed class InvariantMonitor
         foreach (var invariant in _ofResults)
             invariant.OnResultAnswered(node, command, result);
     }
+
+    public void CommandAnswered(NodeId node, LogPosition position, LogCommand asked)
+    {
+        foreach (var invariant in _ofCommands)
+            invariant.OnCommandAnswered(node, position, asked);
+    }
+
+    public void WriteRefused(NodeId node, LogPosition command)
+    {
+        foreach (var invariant in _invariants)
+            invariant.OnWriteRefused(node, command);
+    }
+
+    /// <summary>The invariants of a kind that are checked.</summary>
+    public IEnumerable<T> Find<T>() => _invariants.OfType<T>();
 
     /// <param name="members">Each member with the hash of its state.</param>
     public void Settled(IEnumerable<(RaftCore Core, int Life, ulong StateHash)> members)

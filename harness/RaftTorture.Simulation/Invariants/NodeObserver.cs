@@ -22,6 +22,9 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
     /// <summary>The node's state, not a copy; null until it has recovered.</summary>
     public RaftCore? Core { get; private set; }
 
+    /// <inheritdoc cref="SimulatedNode.SnapshotBytesReceived"/>
+    public long SnapshotBytesReceived { get; private set; }
+
     public void Started(RaftCore core, Recovered recovered, ulong stateHash)
     {
         Core = core;
@@ -37,6 +40,7 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
     /// <summary>Steps without effects are skipped: they change neither the log nor the vote nor the commit index.</summary>
     public void Stepped(Input input, ImmutableArray<Effect> effects, RaftCore core)
     {
+        cluster.Setup.Coverage?.Stepped(core, input, effects);
         if (SavedIn(input) is { } snapshot)
             durability.Save(snapshot);
         if (effects.IsEmpty)
@@ -78,6 +82,11 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
         {
             _monitor.WriteAnswered(node.Id, command, applied);
             _monitor.ResultAnswered(node.Id, command.Index, result);
+            if (request is ClientRequest.Write write)
+            {
+                _monitor.CommandAnswered(node.Id, command, write.Command);
+                cluster.Setup.Coverage?.Answered(write.Command, result);
+            }
         }
 
         if (!_reads.Remove(request.Id, out var read))
@@ -87,6 +96,13 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
         _monitor.ReadAnswered(request.Id, read.Index, applied);
         if (request is ClientRequest.Read { Key: var key } && result is KvResult.Done { Value: var value })
             _monitor.ValueAnswered(node.Id, key, value, applied);
+    }
+
+    /// <summary>A client is told that its request was not done.</summary>
+    public void Refused(ClientRequest request)
+    {
+        if (_writes.Remove(request.Id, out var command))
+            _monitor.WriteRefused(node.Id, command);
     }
 
     private void Applied(Entry entry, ulong stateHash)
@@ -120,6 +136,10 @@ internal sealed class NodeObserver(SimulatedNode node, DurabilityModel durabilit
         else if (effect is Effect.AnswerRead answer)
         {
             _reads[answer.ReadId] = (answer.ReadIndex, term, answer.LeaseEndMs);
+        }
+        else if (effect is Effect.StoreSnapshot { Piece: var piece })
+        {
+            SnapshotBytesReceived = piece.IsLast ? 0 : piece.Offset + piece.Data.Length;
         }
     }
 }

@@ -81,7 +81,7 @@ internal static class StepText
             {
                 EntryKind.NoOp => "-",
                 EntryKind.Configuration => $"[{ConfigurationCodec.Decode(entry.Payload.Span)}]",
-                _ => Of(CommandCodec.Decode(entry.Payload.Span).Command),
+                _ => Shorten(Of(CommandCodec.Decode(entry.Payload.Span).Command)),
             };
         }
         catch (FormatException damaged)
@@ -89,6 +89,10 @@ internal static class StepText
             return $"[{damaged.Message}]"; // It may be the very bug that these steps explain.
         }
     }
+
+    /// <summary>Cuts a long text, because a value may have a million characters.</summary>
+    internal static string Shorten(string text) =>
+        text.Length <= 240 ? text : $"{text[..(char.IsHighSurrogate(text[199]) ? 199 : 200)]}… ({text.Length} characters)";
 
     private static string Of(LogCommand command) => command switch
     {

@@ -3,6 +3,7 @@ using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
 using RaftTorture.Simulation.Invariants;
+using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Simulation.Nodes;
 
@@ -37,6 +38,15 @@ public sealed record NodeSetup
 
     /// <summary>How long a session may be idle before it expires, milliseconds of log time.</summary>
     public long SessionTtlMs { get; init; } = 60_000;
+
+    /// <summary>How many messages may wait for a busy node. It drops further ones, as a real node does.</summary>
+    public int MaxInboxMessages { get; init; } = int.MaxValue;
+
+    /// <summary>How many requests may wait for a busy node. It refuses further ones.</summary>
+    public int MaxInboxRequests { get; init; } = int.MaxValue;
+
+    /// <summary>Records the limits and rare branches that nodes reach; null if nobody asks.</summary>
+    public Coverage? Coverage { get; init; }
 
     /// <summary>Checked in addition to those of <see cref="Invariant.All"/>.</summary>
     public ImmutableArray<Invariant> Invariants { get; init; } = [];

@@ -5,6 +5,7 @@ using RaftTorture.Replica.Storage;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Simulation.Disks;
 using RaftTorture.Simulation.Invariants;
+using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Time;
 
 namespace RaftTorture.Simulation.Nodes;
@@ -79,6 +80,12 @@ internal sealed partial class SimulatedNode : IOutbox
     /// <summary>What is durable on its disk.</summary>
     public DurableStateView Storage => _durability.Storage;
 
+    /// <summary>The requests that it has received since its start and not answered, oldest first.</summary>
+    public IEnumerable<ClientRequest> Unanswered => _asked.OrderBy(asked => asked.Key).Select(asked => asked.Value.Request);
+
+    /// <summary>How much it has stored of the snapshot that it is receiving, bytes; 0 if there is none.</summary>
+    public long SnapshotBytesReceived => _watch?.SnapshotBytesReceived ?? 0;
+
     /// <summary>The number of flushes so far.</summary>
     public long Flushes { get; private set; }
 
@@ -100,6 +107,12 @@ internal sealed partial class SimulatedNode : IOutbox
 
     public void Receive(Received received)
     {
+        if (_inbox.Messages.Count >= _cluster.MaxInboxMessages)
+        {
+            _cluster.Setup.Coverage?.Reach(CoverageGoal.InboxMessages);
+            return;
+        }
+
         _inbox.Messages.Add(received);
         HandleWhenFree();
     }
@@ -145,6 +158,9 @@ internal sealed partial class SimulatedNode : IOutbox
             return;
         if (answer is ClientAnswer.Done { Result: var result })
             _watch!.Answered(asked.Request, result, Replica.AppliedIndex);
+        else if (answer is ClientAnswer.NotLeader or ClientAnswer.Refused)
+            _watch!.Refused(asked.Request);
+
         _cluster.Timeline.At(_cursorUs, GiveAnswer, new PendingAnswer(this, Life, _cursorUs, answer, asked.Answered));
     }
 
@@ -166,6 +182,13 @@ internal sealed partial class SimulatedNode : IOutbox
 
     private void Ask(ClientRequest request, Action<ClientAnswer?> answered)
     {
+        if (_inbox.Requests.Count >= _cluster.Setup.MaxInboxRequests)
+        {
+            _cluster.Setup.Coverage?.Reach(CoverageGoal.InboxRequests);
+            _cluster.Timeline.After(0, () => answered(new ClientAnswer.Refused("too many requests wait for this node")));
+            return;
+        }
+
         if (request is ClientRequest.Read)
             _cluster.InvariantMonitor.ReadAsked(request.Id);
         _asked.Add(request.Id, (request, answered));
@@ -201,6 +224,9 @@ internal sealed partial class SimulatedNode : IOutbox
         _free.Stop();
         Guarded(_handleBatch);
         _handling.Clear();
+        if (IsUp)
+            _cluster.Setup.Coverage?.Handled(Replica, _storage!);
+
         _busyUntilUs = _cursorUs;
         if (IsUp && _cluster.Setup.TickUs > 0)
             _tick.Set(_busyUntilUs + _cluster.Setup.TickUs);
@@ -213,14 +239,17 @@ internal sealed partial class SimulatedNode : IOutbox
         file.Flush();
     }
 
-    /// <summary>A disk failure ends the process; messages that it has sent are still delivered. Any other exception is a finding.</summary>
+    /// <summary>
+    /// An injected disk fault ends the process; messages that it has sent are still delivered. Any other exception is a finding, also
+    /// another <see cref="IOException"/>.
+    /// </summary>
     private void Guarded(Action action)
     {
         try
         {
             action();
         }
-        catch (IOException)
+        catch (IOException failure) when (Disk.HasInjected(failure))
         {
             StopAfterDiskFailure();
         }

@@ -22,6 +22,25 @@ public sealed record PlanSetting(Func<RunPlan, string> Words, Func<RunPlan, RunP
             plan => $"entries that a leader sends at once: {plan.MaxEntriesPerAppend}; before it waits for an answer: {plan.MaxEntriesInFlight}",
             plan => plan with { MaxEntriesPerAppend = Usual.MaxEntriesPerAppend, MaxEntriesInFlight = Usual.MaxEntriesInFlight }),
         new(
+            plan => $"bytes that a leader sends at once: {plan.MaxBytesPerAppend}; before it waits for an answer: {plan.MaxBytesInFlight}",
+            plan => plan with { MaxBytesPerAppend = Usual.MaxBytesPerAppend, MaxBytesInFlight = Usual.MaxBytesInFlight }),
+        new(
+            plan => $"a leader holds up to {plan.MaxUncommittedBytes} uncommitted bytes",
+            plan => plan with { MaxUncommittedBytes = Usual.MaxUncommittedBytes }),
+        new(
+            plan => $"a snapshot after {plan.SnapshotThresholdBytes} bytes",
+            plan => plan with { SnapshotThresholdBytes = Usual.SnapshotThresholdBytes }),
+        new(
+            plan => $"bytes of a snapshot that are written between two batches: {plan.SnapshotBytesPerBatch}",
+            plan => plan with { SnapshotBytesPerBatch = Usual.SnapshotBytesPerBatch }),
+        new(plan => $"sessions expire after {plan.SessionTtlMs} ms", plan => plan with { SessionTtlMs = Usual.SessionTtlMs }),
+        new(
+            plan => $"{plan.MaxInboxMessages} messages may wait for a node",
+            plan => plan with { MaxInboxMessages = Usual.MaxInboxMessages }),
+        new(
+            plan => $"{plan.MaxInboxRequests} requests may wait for a node",
+            plan => plan with { MaxInboxRequests = Usual.MaxInboxRequests }),
+        new(
             plan => plan.SnapshotThreshold == 0 ? "no automatic snapshots" : $"a snapshot after {plan.SnapshotThreshold} entries",
             plan => plan with { SnapshotThreshold = Usual.SnapshotThreshold }),
         new(plan => $"{plan.EntriesKept} entries are kept after a snapshot", plan => plan with { EntriesKept = Usual.EntriesKept }),
@@ -33,6 +52,7 @@ public sealed record PlanSetting(Func<RunPlan, string> Words, Func<RunPlan, RunP
         new(plan => $"up to {plan.MaxDisksLost} nodes may lose their disk", plan => plan with { MaxDisksLost = Usual.MaxDisksLost }),
         new(_ => "after the faults, only a quorum restarts at first", plan => plan with { HealsQuorumFirst = Usual.HealsQuorumFirst }),
         new(_ => "after the faults, the leader receives no messages at first", plan => plan with { LeavesLeaderDeaf = Usual.LeavesLeaderDeaf }),
+        new(_ => "after the faults, members catch up under load", plan => plan with { CatchesUpUnderLoad = Usual.CatchesUpUnderLoad }),
     ];
 
     public bool IsUnusual(RunPlan plan) => Reset(plan) != plan;

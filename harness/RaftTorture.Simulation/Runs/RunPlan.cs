@@ -11,8 +11,17 @@ namespace RaftTorture.Simulation.Runs;
 /// </summary>
 public sealed record RunPlan
 {
+    /// <summary>The revision of new plans.</summary>
+    public const int LatestRevision = 2;
+
     /// <summary>Decides every delay, loss, timeout and command.</summary>
     public required ulong Seed { get; init; }
+
+    /// <summary>
+    /// Which simulator the plan is for, so that recorded runs stay the same. In revision 1, that of version 0.1.0, nodes have
+    /// <see cref="RaftConfig.CountsUnmatchedAsInFlight"/>, refusals are not checked, and the run ends when the members agree.
+    /// </summary>
+    public int Revision { get; init; } = LatestRevision;
 
     /// <summary>The number of founding members.</summary>
     public int Nodes { get; init; } = 3;
@@ -36,14 +45,33 @@ public sealed record RunPlan
     /// </summary>
     public int MaxEntriesInFlight { get; init; } = 4_096;
 
+    public int MaxBytesPerAppend { get; init; } = 1024 * 1024;
+
+    public int MaxBytesInFlight { get; init; } = 16 * 1024 * 1024;
+
+    public int MaxUncommittedBytes { get; init; } = 64 * 1024 * 1024;
+
     /// <summary>The number of applied entries after which a snapshot is taken; 0 for never.</summary>
     public int SnapshotThreshold { get; init; } = 200;
+
+    public int SnapshotThresholdBytes { get; init; } = 32 * 1024 * 1024;
 
     public int EntriesKept { get; init; } = 20;
 
     public int SnapshotChunkBytes { get; init; } = 1024;
 
     public int SegmentBytes { get; init; } = 16 * 1024;
+
+    /// <summary>How much of a snapshot is written between two batches, rounded up to whole blocks.</summary>
+    public int SnapshotBytesPerBatch { get; init; } = 16 * 1024;
+
+    public int SessionTtlMs { get; init; } = 60_000;
+
+    /// <summary>How many messages may wait for a busy node until the faults end. It drops further ones.</summary>
+    public int MaxInboxMessages { get; init; } = 65_536;
+
+    /// <summary>How many requests may wait for a busy node. It refuses further ones.</summary>
+    public int MaxInboxRequests { get; init; } = 16_384;
 
     public int MaxFlushUs { get; init; } = 1_000;
 
@@ -81,11 +109,19 @@ public sealed record RunPlan
     /// </summary>
     public bool LeavesLeaderDeaf { get; init; }
 
+    /// <summary>
+    /// After the faults, clients go on writing until all members have caught up. Not every plan does that, because new entries and
+    /// snapshots also free a follower that would be stuck for ever in an idle cluster.
+    /// </summary>
+    public bool CatchesUpUnderLoad { get; init; }
+
     /// <summary>Names of invariants that are disabled, to see which other checks detect a bug.</summary>
     public ImmutableArray<string> Overlooked { get; init; } = [];
 
     /// <summary>By default a cluster tolerates one lost disk: the other nodes must hold all committed entries and form a quorum.</summary>
     internal int DisksToLose => MaxDisksLost ?? (Nodes >= 3 ? 1 : 0);
+
+    internal bool IsFirstRevision => Revision == 1;
 
     /// <summary>The seed first, then every setting.</summary>
     public override string ToString() =>
@@ -93,6 +129,9 @@ public sealed record RunPlan
         + $"at followers {FollowerReads}, {MaxEntriesPerAppend} entries an append, {MaxEntriesInFlight} in flight, "
         + $"snapshot each {SnapshotThreshold}, {EntriesKept} kept, "
         + $"pieces of {SnapshotChunkBytes}, segments of {SegmentBytes}, "
+        + $"{MaxBytesPerAppend} bytes an append, {MaxBytesInFlight} in flight, {MaxUncommittedBytes} uncommitted, "
+        + $"{SnapshotThresholdBytes} between snapshots, {SnapshotBytesPerBatch} of a snapshot a batch, sessions of {SessionTtlMs} ms, "
+        + $"an inbox of {MaxInboxMessages} messages and {MaxInboxRequests} requests, catches up under load {CatchesUpUnderLoad}, "
         + $"flush up to {MaxFlushUs} us, start {StartUs} us, drift {ClockDriftPermille} permille, "
         + $"network {Climate}, {Clients}, disks lost up to {DisksToLose}, heals a quorum first {HealsQuorumFirst}, leaves the leader deaf {LeavesLeaderDeaf}, "
         + $"{Faults.Length} faults in {FaultsForMs} ms"
@@ -116,6 +155,11 @@ public sealed record RunPlan
         FollowerReads = FollowerReads,
         MaxEntriesPerAppend = MaxEntriesPerAppend,
         MaxEntriesInFlight = MaxEntriesInFlight,
+        MaxBytesPerAppend = MaxBytesPerAppend,
+        MaxBytesInFlight = MaxBytesInFlight,
+        CountsUnmatchedAsInFlight = IsFirstRevision,
+        MaxUncommittedBytes = MaxUncommittedBytes,
+        SnapshotThresholdBytes = SnapshotThresholdBytes,
         SnapshotThreshold = SnapshotThreshold,
         EntriesKept = EntriesKept,
         SnapshotChunkBytes = SnapshotChunkBytes,

@@ -1,3 +1,4 @@
+using RaftTorture.Kv;
 using RaftTorture.Raft;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;
@@ -11,6 +12,7 @@ public static class RunPlanValidation
     private const int MostServers = 9;
 
     private const int LongestMs = 600_000;
+    private const int MinSessionTtlMs = 100;
 
     /// <returns>For each problem the property of the plan, the index if it is a list, and a message; empty if the plan is valid.</returns>
     public static IEnumerable<(string Field, int? Item, string What)> ProblemsOf(RunPlan plan) =>
@@ -22,11 +24,23 @@ public static class RunPlanValidation
 
     private static IEnumerable<(bool IsWrong, string Field, string What)> ProblemsOfSizes(RunPlan plan) =>
     [
+        (plan.Revision is < 1 or > RunPlan.LatestRevision, nameof(plan.Revision), $"must be 1 to {RunPlan.LatestRevision}"),
         (plan.Nodes is < 1 or > MostServers, nameof(plan.Nodes), $"there must be 1 to {MostServers} nodes"),
         (plan.Spares is < 0 or > MostServers, nameof(plan.Spares), $"there must be 0 to {MostServers} spares"),
         (plan.ReadMode == ReadMode.Lease && !plan.PreVoteAndCheckQuorum, nameof(plan.ReadMode), "leases need pre-vote-and-check-quorum"),
         (plan.MaxEntriesPerAppend is < 1 or > 10_000, nameof(plan.MaxEntriesPerAppend), "must be 1 to 10000"),
         (plan.MaxEntriesInFlight < plan.MaxEntriesPerAppend, nameof(plan.MaxEntriesInFlight), "must be at least max-entries-per-append"),
+        (plan.MaxBytesPerAppend is < 1 or > 16_000_000, nameof(plan.MaxBytesPerAppend), "must be 1 to 16000000"),
+        (plan.MaxBytesInFlight < plan.MaxBytesPerAppend, nameof(plan.MaxBytesInFlight), "must be at least max-bytes-per-append"),
+        (plan.MaxUncommittedBytes is < 1 or > 1_000_000_000, nameof(plan.MaxUncommittedBytes), "must be 1 to 1000000000"),
+        (plan.SnapshotThresholdBytes < 1, nameof(plan.SnapshotThresholdBytes), "must be 1 or more"),
+        (plan.SnapshotBytesPerBatch < 1, nameof(plan.SnapshotBytesPerBatch), "must be 1 or more"),
+        (plan.SessionTtlMs < MinSessionTtlMs, nameof(plan.SessionTtlMs), $"must be {MinSessionTtlMs} or more, for a command to fit in"),
+        (plan.MaxInboxMessages < 1, nameof(plan.MaxInboxMessages), "must be 1 or more"),
+        (plan.MaxInboxRequests < 1, nameof(plan.MaxInboxRequests), "must be 1 or more"),
+        (plan.Clients.StoreClients is < 0 or > 100, nameof(plan.Clients), "store-clients must be 0 to 100"),
+        (plan.Clients.MaxValueChars is < 0 or > KvLimits.MaxValueChars, nameof(plan.Clients),
+            $"max-value-chars must be 0 to {KvLimits.MaxValueChars}"),
         (plan.SnapshotThreshold < 0, nameof(plan.SnapshotThreshold), "must be 0, for never, or more"),
         (plan.EntriesKept < 0, nameof(plan.EntriesKept), "must be 0 or more"),
         (plan.SnapshotChunkBytes is < 1 or > 1_000_000, nameof(plan.SnapshotChunkBytes), "must be 1 to 1000000"),

@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
-using RaftTorture.Kv.Api;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
@@ -12,7 +11,7 @@ using RaftTorture.Simulation.Nodes;
 namespace RaftTorture.Simulation.Runs;
 
 /// <summary>Runs a plan: a safety phase with faults, then a liveness phase without them, and finally a check of the clients' history.</summary>
-public sealed class SimulatedRun
+public sealed partial class SimulatedRun
 {
     /// <summary>The time limit for serving again after the heal, and for reaching the same state; many election timeouts.</summary>
     private const int RecoveryMs = 15_000;
@@ -33,8 +32,8 @@ public sealed class SimulatedRun
     private int _begun;
 
     /// <summary>Starts the nodes. The caller may watch or disturb <see cref="Cluster"/>, and then calls <see cref="Play"/> once.</summary>
-    internal SimulatedRun(RunPlan plan, ReplicaHooks hooks)
-        : this(plan, SetupOf(plan, hooks), trace: null)
+    internal SimulatedRun(RunPlan plan, ReplicaHooks hooks, Coverage? coverage = null)
+        : this(plan, SetupOf(plan, hooks) with { Coverage = coverage }, trace: null)
     {
     }
 
@@ -47,6 +46,7 @@ public sealed class SimulatedRun
         _history = new HistoryRecorder(_cluster.Timeline, _cluster.Hash);
         _workload = new Workload(_prng.Split(), plan.Clients, plan.Operations is { } operations ? new Script(operations, plan.Clients.Count) : null);
         _clients = [.. Enumerable.Range(0, plan.Clients.Count).Select(i => new SimulatedClient(i, _cluster, plan.Clients, _workload, _history, _prng.Split()))];
+        _clients = [.. _clients, .. Enumerable.Range(plan.Clients.Count, plan.Clients.StoreClients).Select(CreateStoreClient)];
     }
 
     internal SimulatedCluster Cluster => _cluster;
@@ -64,6 +64,13 @@ public sealed class SimulatedRun
         var run = new SimulatedRun(plan, SetupOf(plan, hooks ?? ReplicaHooks.None), trace).Play();
         trace?.Close(run);
         return run;
+    }
+
+    /// <summary>Runs a plan, and also returns the limits and rare branches that its nodes reached.</summary>
+    public static (RunResult Run, Coverage Coverage) Cover(RunPlan plan, ReplicaHooks hooks)
+    {
+        var coverage = new Coverage(plan);
+        return (new SimulatedRun(plan, hooks, coverage).Play(), coverage);
     }
 
     /// <summary>Runs a plan with nodes that are set up in another way.</summary>
@@ -100,6 +107,13 @@ public sealed class SimulatedRun
             Flushes = _cluster.Nodes.Sum(node => node.Flushes),
             Crashes = _cluster.Nodes.SelectMany(node => node.CrashesUs).Distinct().Count(),
         };
+    }
+
+    private SimulatedClient CreateStoreClient(int number)
+    {
+        var store = new StoreCommands(_prng.Split(), _plan.Clients.MaxValueChars);
+        var workload = new Workload(_prng.Split(), _plan.Clients, script: null) { Store = store };
+        return new SimulatedClient(number, _cluster, _plan.Clients with { Pipelined = 0 }, workload, _history, _prng.Split());
     }
 
     /// <summary>Whether correct nodes without faults serve such clients in time.</summary>
@@ -159,107 +173,23 @@ public sealed class SimulatedRun
             throw new StormException($"{_cluster.Timeline.Played} events by {untilMs} ms: a node probably repeats a message or step without end");
     }
 
-    /// <summary>Ends all faults. A quorum must then serve a new write and a new read, and after that all members must reach the same state.</summary>
-    private Finding? Recover()
-    {
-        _faults.HealAll();
-        _cluster.Network.Climate = Networks.NetworkConditions.Calm;
-        _workload.Alternates = true;
-        SimulatedNode[] absent = _plan.HealsQuorumFirst ? [.. FoundersToSpare()] : [];
-        foreach (var node in absent)
-            node.Kill();
-        if (_plan is { LeavesLeaderDeaf: true, HealsQuorumFirst: false } && !_cluster.Nodes.Any(node => node.WasWiped))
-            _faults.Begin(new Fault.Deaf(FaultTarget.Leader, 2 * RecoveryMs));
-        if (AwaitService() is { } stuck)
-            return stuck;
-        foreach (var node in absent)
-            node.Start();
-        _faults.HealAll();
-        foreach (var client in _clients)
-            client.IsStopping = true;
-        if (!Within(HasConvergedIfAsked))
-            return Stuck("the members do not reach the same state");
-        _cluster.InvariantMonitor.Settled(MembersWaitedFor().Select(node => (node.Core, node.Life, node.Replica.StateHash)));
-        return null;
-    }
-
-    private Finding? AwaitService()
-    {
-        var healedAt = _history.Events.Count;
-        return Within(() => HasDone("write", healedAt) && HasDone("read", healedAt))
-            ? null
-            : Stuck("no write and no read that started after the heal has succeeded");
-    }
-
-    /// <summary>Founders that a quorum does not need. Nodes with a lost disk come first.</summary>
-    private IEnumerable<SimulatedNode> FoundersToSpare()
-    {
-        var founders = _cluster.Nodes.Take(_plan.Nodes).ToList();
-        for (var left = (_plan.Nodes - 1) / 2; left > 0; left--)
-        {
-            var node = founders.Find(node => node.WasWiped) ?? _prng.Pick(founders);
-            founders.Remove(node);
-            yield return node;
-        }
-    }
-
-    private bool Within(Func<bool> condition)
-    {
-        for (var untilMs = _cluster.Timeline.NowMs + RecoveryMs; _cluster.Timeline.NowMs < untilMs;)
-        {
-            RunOn(_cluster.Timeline.NowMs + CheckIntervalMs);
-            if (condition())
-                return true;
-        }
-
-        return false;
-    }
-
-    private Finding Stuck(string what) => new(Layer.Liveness, "Progress", $"{what} within {RecoveryMs} ms\n{_cluster.Steps}", _cluster.Timeline.NowMs);
-
-    private bool HasDone(string f, int since)
-    {
-        var begun = new SortedSet<int>();
-        for (var i = since; i < _history.Events.Count; i++)
-        {
-            var e = _history.Events[i];
-            if (e.F == f && e.Type == EventType.Invoke)
-                begun.Add(e.Process.Number);
-            else if (e.F == f && e.Type == EventType.Ok && begun.Contains(e.Process.Number))
-                return true;
-        }
-
-        return false;
-    }
-
-    /// <summary>
-    /// Entries of earlier terms are committed only through an entry of the current term (section 5.4.2). A leader that appends no entry on election
-    /// waits for a client, and the clients have stopped. So the simulation sends it a request that changes no key.
-    /// </summary>
-    private bool HasConvergedIfAsked()
-    {
-        if (!_plan.NoOpOnElection && _cluster.Leader is { Core: { Entries: [.., var last] } core } leader && core.CommitIndex < last.Index && last.Term < core.Term)
-            leader.Ask(new KvCall.Open(), static _ => { });
-        return HasConverged();
-    }
-
-    /// <summary>
-    /// Whether all clients are idle and all members have applied every entry. The invariant <see cref="Convergence"/> checks whether they agree.
-    /// </summary>
-    private bool HasConverged() =>
-        _cluster.Leader is { } leader
-        && _clients.All(client => client.IsIdle)
-        && MembersWaitedFor().All(node => node.IsUp && node.Replica.AppliedIndex == leader.Replica.LastIndex);
-
-    /// <summary>All members, except those that lost their disk. Other nodes ignore such a member until it is removed and added again.</summary>
-    private IEnumerable<SimulatedNode> MembersWaitedFor() =>
-        _cluster.Leader!.Replica.Configuration.Members.Select(member => _cluster[member.Id]).Where(node => !node.WasWiped);
-
     private Verdict CheckHistory()
     {
         var asked = 0;
         return new LinearizabilityChecker().Check(_history.Events, new CheckLimits(256L * 1024 * 1024, () => ++asked > MaxCheckWork));
     }
+
+    /// <summary>The invariants that a run checks beside <see cref="Invariant.All"/>.</summary>
+    internal static IEnumerable<Invariant> InvariantsOf(RunPlan plan) => plan.IsFirstRevision
+        ? [new PromotedHasCaughtUp(plan.MaxEntriesPerAppend)]
+        :
+        [
+            new PromotedHasCaughtUp(plan.MaxEntriesPerAppend),
+            new RefusalIsFinal(),
+            new RequestsAreAnswered(),
+            new BacklogDrains(),
+            new DiskIsBounded(plan.SnapshotThreshold, plan.EntriesKept, plan.SegmentBytes),
+        ];
 
     private static NodeSetup SetupOf(RunPlan plan, ReplicaHooks hooks) => new()
     {
@@ -270,7 +200,11 @@ public sealed class SimulatedRun
         MaxFlushUs = plan.MaxFlushUs,
         StartUs = plan.StartUs,
         ClockDriftPermille = plan.ClockDriftPermille,
-        Invariants = plan.Overlooked.Contains(nameof(PromotedHasCaughtUp)) ? [] : [new PromotedHasCaughtUp(plan.MaxEntriesPerAppend)],
+        SnapshotBytesPerBatch = plan.SnapshotBytesPerBatch,
+        SessionTtlMs = plan.SessionTtlMs,
+        MaxInboxMessages = plan.MaxInboxMessages,
+        MaxInboxRequests = plan.MaxInboxRequests,
+        Invariants = [.. InvariantsOf(plan)],
         Hooks = hooks,
         Points = PointWatch.For(plan.Faults, plan.DisksToLose),
     };

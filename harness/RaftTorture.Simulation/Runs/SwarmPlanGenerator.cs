@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Kv;
 using RaftTorture.Raft;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;
@@ -24,7 +25,14 @@ public sealed class SwarmPlanGenerator
         _hasLeases = _prng.OneIn(4);
     }
 
-    public static RunPlan Of(ulong seed) => new SwarmPlanGenerator(seed).Draw();
+    public static RunPlan Of(ulong seed)
+    {
+        var generator = new SwarmPlanGenerator(seed);
+        return generator.WithLimits(generator.Draw());
+    }
+
+    /// <summary>The size of a chunk with which a snapshot of the store clients' values is sent in time.</summary>
+    internal static int MinChunkBytes(ClientSetup clients) => clients.StoreClients > 0 ? clients.MaxValueChars / 10 : 0;
 
     private RunPlan Draw()
     {
@@ -57,6 +65,39 @@ public sealed class SwarmPlanGenerator
             Faults = DrawFaults(faultsForMs),
         };
     }
+
+    /// <summary>
+    /// Every other plan gets some limits that are small enough to be reached, and clients that use the whole store. The others stay
+    /// without, because refused commands and dropped messages make other coincidences rarer.
+    /// </summary>
+    private RunPlan WithLimits(RunPlan plan)
+    {
+        if (_prng.OneIn(2))
+            return plan;
+
+        var bytesPerAppend = Sometimes(plan.MaxBytesPerAppend, 100, 1_000);
+        var clients = plan.Clients with
+        {
+            StoreClients = _prng.Pick([0, 1, 1, 2]),
+            MaxValueChars = _prng.OneIn(12) ? KvLimits.MaxValueChars : _prng.Pick([20, 300, 300, 5_000, 70_000]),
+        };
+        return plan with
+        {
+            MaxBytesPerAppend = bytesPerAppend,
+            MaxBytesInFlight = bytesPerAppend * _prng.Pick([1, 4, 16]),
+            MaxUncommittedBytes = Sometimes(plan.MaxUncommittedBytes, 60, 1_000),
+            SnapshotThresholdBytes = Sometimes(plan.SnapshotThresholdBytes, 500, 5_000),
+            SnapshotBytesPerBatch = Sometimes(plan.SnapshotBytesPerBatch, 1),
+            SnapshotChunkBytes = Math.Max(plan.SnapshotChunkBytes, MinChunkBytes(clients)),
+            SessionTtlMs = Sometimes(plan.SessionTtlMs, 300, 1_000),
+            MaxInboxMessages = Sometimes(plan.MaxInboxMessages, 8, 32),
+            MaxInboxRequests = Sometimes(plan.MaxInboxRequests, 2, 4),
+            Clients = clients.StoreClients > 0 ? clients : plan.Clients,
+            CatchesUpUnderLoad = _prng.OneIn(2),
+        };
+    }
+
+    private int Sometimes(int usual, params int[] small) => _prng.OneIn(2) ? usual : _prng.Pick(small);
 
     private NetworkConditions DrawNetwork() => _prng.Pick([NetworkConditions.Calm, new NetworkConditions(100, 20_000), new NetworkConditions(1_000, 4_000)]) with
     {

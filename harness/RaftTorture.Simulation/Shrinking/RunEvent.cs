@@ -35,7 +35,8 @@ public abstract record RunEvent(long AtUs)
     /// <param name="Number">Its place among all requests that arrive, from 0.</param>
     public sealed record ClientRequest(long AtUs, int Number, NodeId Node, int Client, string F, string Key) : RunEvent(AtUs)
     {
-        public override string Words => $"{Node} received the {F} of client {Client} on {Key}";
+        public override string Words =>
+            Key == "" ? $"{Node} received a command of client {Client}" : $"{Node} received the {F} of client {Client} on {Key}";
     }
 
     /// <summary>After the faults, one is left in force on purpose.</summary>

@@ -39,11 +39,22 @@ public sealed class Shrinker
 
     private RunResult Shrink()
     {
+        RemoveStoreClients();
         Rounds();
         LowerSnapshotThreshold();
         _seeds = 8;
         Rounds();
         return SimulatedRun.Of(Until(_smallest, slackMs: 1), _hooks);
+    }
+
+    /// <summary>
+    /// Their commands cannot be removed one by one. They must go first: once the other operations are gone, a finding that needs any
+    /// load would need theirs.
+    /// </summary>
+    private void RemoveStoreClients()
+    {
+        if (_smallest.Plan is { Clients.StoreClients: > 0 } plan)
+            Try([plan with { Clients = plan.Clients with { StoreClients = 0 } }], seeds: 32);
     }
 
     /// <summary>Repeats rounds until one changes nothing.</summary>

@@ -65,6 +65,7 @@ public sealed class SimulatedPlanTests
     private static readonly RunPlan Plan = new()
     {
         Seed = 15,
+        Revision = 1,
         Nodes = 4,
         Spares = 1,
         PreVoteAndCheckQuorum = true,

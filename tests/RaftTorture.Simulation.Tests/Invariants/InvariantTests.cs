@@ -176,9 +176,10 @@ public sealed class InvariantTests
     [Test]
     public void Every_invariant_is_watched()
     {
-        var written = typeof(Invariant).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Invariant))).Select(type => type.Name);
-        var added = nameof(PromotedHasCaughtUp); // By each run, because it needs a setting of the nodes.
-        Assert.That(Invariant.All().Select(invariant => invariant.Name).Append(added), Is.EquivalentTo(written));
+        var written = typeof(Invariant).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Invariant)) && !type.IsAbstract)
+            .Select(type => type.Name);
+        var added = SimulatedRun.InvariantsOf(new RunPlan { Seed = 1 });
+        Assert.That(Invariant.All().Concat(added).Select(invariant => invariant.Name), Is.EquivalentTo(written));
     }
 
     /// <summary>Plans, campaigns and stories that people keep have these names, and a finding is known again by them.</summary>

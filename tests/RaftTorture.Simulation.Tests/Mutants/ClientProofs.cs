@@ -1,8 +1,10 @@
+using RaftTorture.Kv;
 using RaftTorture.Raft;
 using RaftTorture.Simulation.Clients;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Invariants;
 using RaftTorture.Simulation.Runs;
+using RaftTorture.TestKit;
 using static RaftTorture.Simulation.Tests.Mutants.KillProof;
 using static RaftTorture.TestKit.Nodes;
 
@@ -24,6 +26,9 @@ internal static class ClientProofs
         OfRun(RepeatsRetries.Mutant, Linearizability, AnswersAreLost with { Overlooked = [nameof(ExactlyOnce), nameof(CorrectAnswer)] }),
         OfRun(RepeatsCas.Mutant, nameof(CorrectAnswer), AnswersAreLost),
         OfRun(RepeatsCas.Mutant, Linearizability, AnswersAreLost with { Overlooked = [nameof(CorrectAnswer)] }),
+        OfRun(SkipsRollback.Mutant, nameof(CorrectAnswer), Calm with { Clients = new ClientSetup { Count = 1, StoreClients = 4 } }),
+        OfScript(HidesTooLong.Mutant, nameof(CorrectAnswer), new ClusterOptions { Nodes = 1 }, AnAppendToTheLongestValue),
+        OfScript(FailsPendingCommands.Mutant, nameof(RefusalIsFinal), 3, TheNextLeaderCommitsAPendingCommand),
     ];
 
     private static RunPlan Calm { get; } = new() { Seed = 1, FaultsForMs = 2_000 };
@@ -60,5 +65,22 @@ internal static class ClientProofs
             yield return new TimedFault(atMs, new Fault.CutOneWay(new FaultTarget(node), new FaultTarget(other), ForMs: 1_700));
             yield return new TimedFault(atMs, new Fault.CutOneWay(new FaultTarget(other), new FaultTarget(node), ForMs: 1_600));
         }
+    }
+
+    private static void AnAppendToTheLongestValue(ScriptedCluster cluster)
+    {
+        cluster.Do(new LogCommand.Once(new KvCommand.Put("x", new string('.', KvLimits.MaxValueChars))));
+        cluster.Do(new LogCommand.Once(new KvCommand.Append("x", "+")));
+    }
+
+    private static void TheNextLeaderCommitsAPendingCommand(ScriptedCluster cluster)
+    {
+        cluster.Elect(N1);
+        cluster.Catch(message => message is Message.AppendReply && message.To == N1);
+        cluster.Propose(N1, "x=1");
+        cluster.Settle();
+        cluster.Elect(N2);
+        cluster.Propose(N2, "x=2");
+        cluster.Settle();
     }
 }

@@ -18,6 +18,7 @@ internal static class LeaseProofs
         OfScript(LeasesFromAnswer.Mutant, nameof(FreshRead), Leases, AnswersComeWhenTheLeaseIsOver),
         OfScript(KeepsLeaseAfterHandover.Mutant, nameof(FreshRead), Leases, AReadAfterAHandover),
         OfRun(TrustsWallClock.Mutant, nameof(LeaseDisjoint), MostlyReads),
+        OfScript(ForgetsLeaseAtRestart.Mutant, nameof(LeaseDisjoint), Leases, AVoterRestartsUnderALease),
     ];
 
     private static ClusterOptions Leases { get; } = new() { TimersRun = false, Configure = config => config with { ReadMode = ReadMode.Lease } };
@@ -90,5 +91,16 @@ internal static class LeaseProofs
         cluster.Settle();
         cluster.Read(N1, "x");
         cluster.Settle();
+    }
+
+    private static void AVoterRestartsUnderALease(ScriptedCluster cluster)
+    {
+        Lead(cluster);
+        cluster.Beat(N1);
+        cluster.Read(N1, "x");
+        cluster.Isolate(N1);
+        cluster.Crash(N3);
+        cluster.Restart(N3);
+        cluster.Campaign(N2);
     }
 }

@@ -1,4 +1,8 @@
 using RaftTorture.Raft;
+using RaftTorture.Simulation.Clients;
+using RaftTorture.Simulation.Faults;
+using RaftTorture.Simulation.Invariants;
+using RaftTorture.Simulation.Runs;
 using RaftTorture.TestKit;
 using static RaftTorture.Simulation.Tests.Mutants.KillProof;
 using static RaftTorture.TestKit.Nodes;
@@ -18,9 +22,31 @@ internal static class LivenessProofs
         OfScript(LeadsUnheard.Mutant, NoProgress, new ClusterOptions(), ALeaderThatHearsNobody),
         OfScript(TakesPreVotesForLeaders.Mutant, NoProgress, new ClusterOptions(), cluster => cluster.ElectLeader()),
         OfScript(LeaksWindow.Mutant, NoProgress, AWindowOfTwo, MoreWritesThanTheWindowHolds),
+        OfScript(RefusesFirstEntry.Mutant, NoProgress, OneUncommittedByte, ANewLeaderInheritsAnEntry),
+        OfRun(LeaksUncommittedBytes.Mutant, nameof(BacklogDrains), Busy),
+        OfRun(DropsPendingReads.Mutant, nameof(RequestsAreAnswered), Busy.With(500, new Fault.Isolate(FaultTarget.Leader, ForMs: 500))),
     ];
 
     private static ClusterOptions AWindowOfTwo { get; } = new() { Configure = config => config with { MaxEntriesPerAppend = 1, MaxEntriesInFlight = 2 } };
+
+    private static ClusterOptions OneUncommittedByte { get; } = ClusterOptions.AsInTheFigures(3) with
+    {
+        Configure = config => ClusterOptions.AsInTheFigures(3).Configure(config) with { MaxUncommittedBytes = 1 },
+    };
+
+    private static RunPlan Busy { get; } =
+        new() { Seed = 1, FaultsForMs = 1_000, Clients = new ClientSetup { Count = 8, ThinkUs = 2_000 } };
+
+    private static void ANewLeaderInheritsAnEntry(ScriptedCluster cluster)
+    {
+        cluster.Elect(N1);
+        cluster.Propose(N1, "x=1");
+        cluster.Settle();
+        cluster.Elect(N2);
+        var write = cluster.Propose(N2, "x=2");
+        cluster.Settle();
+        Must(write.Outcome == Outcome.Ok, "n2 refuses its first command");
+    }
 
     private static void ACandidateHearsTheLeaderOfItsTerm(ScriptedCluster cluster)
     {

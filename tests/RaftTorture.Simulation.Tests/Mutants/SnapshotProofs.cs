@@ -26,6 +26,11 @@ internal static class SnapshotProofs
         OfScript(MixesSnapshots.Mutant, NoProgress, SmallSnapshots with { Nodes = 5 }, TheLeaderIsReplacedWhileItSendsASnapshot),
         OfRun(CompactsBeforeItSaves.Mutant, "ArgumentException", ThePowerFailsWhileSnapshotsAreWritten),
         OfScript(TakesTermFromSnapshot.Mutant, nameof(RestartFidelity), SmallSnapshots, ARestartBehindASnapshotOfAnEarlierTerm),
+        OfRun(DeletesNewSnapshot.Mutant, nameof(IOException), Often),
+        OfRun(KeepsSegments.Mutant, nameof(DiskIsBounded), Often),
+        OfRun(OvertakesTransfers.Mutant, "Progress", ALongTransferUnderLoad),
+        OfScript(NeverRewindsTransfer.Mutant, NoProgress, SmallSnapshots, AFollowerRestartsDuringATransfer),
+        OfScript(SendsReplacedSnapshot.Mutant, NoProgress, SmallSnapshots, ANewerSnapshotOvertakesATransfer),
     ];
 
     internal static RunPlan Often { get; } = new()
@@ -55,6 +60,13 @@ internal static class SnapshotProofs
 
     private static RunPlan ThePowerFailsWhileSnapshotsAreWritten { get; } = Enumerable.Range(0, 20)
         .Aggregate(Often, (plan, i) => plan.With(1_000 + (i * 100), new Fault.PowerCut(new FaultTarget(new NodeId(1 + (i % 3))), Operations: i, ForMs: 50)));
+
+    internal static RunPlan ALongTransferUnderLoad { get; } = Often.With(1_000, new Fault.Partition([N3], ForMs: 500)) with
+    {
+        FaultsForMs = 1_500,
+        CatchesUpUnderLoad = true,
+        Clients = new ClientSetup { ThinkUs = 10_000, Keys = 50, ValueChars = 1_000 },
+    };
 
     /// <summary>Entries for n3 are late, so n1 sends it a snapshot. Then the entries arrive, and the snapshot after them.</summary>
     private static void ASnapshotComesAfterLaterEntries(ScriptedCluster cluster)
@@ -157,5 +169,32 @@ internal static class SnapshotProofs
         var other = cluster.Ids.First(id => id != old && id != next);
         cluster.Crash(other);
         cluster.Restart(other);
+    }
+
+    private static NodeId ATransferStopsHalfWay(ScriptedCluster cluster)
+    {
+        var late = AFollowerMissesMuch(cluster);
+        var pieces = cluster.Catch(message => message is Message.InstallSnapshot { Offset: > 0 });
+        cluster.Restart(late);
+        cluster.RunUntil(() => pieces.Caught.Count > 0);
+        cluster.Isolate(late);
+        cluster.RemoveTraps();
+        return late;
+    }
+
+    private static void AFollowerRestartsDuringATransfer(ScriptedCluster cluster)
+    {
+        cluster.Crash(ATransferStopsHalfWay(cluster));
+        cluster.Converge();
+    }
+
+    private static void ANewerSnapshotOvertakesATransfer(ScriptedCluster cluster)
+    {
+        ATransferStopsHalfWay(cluster);
+        cluster.Run(3_500);
+        for (var i = 0; i < 10; i++)
+            cluster.Write($"l{i}={i}");
+
+        cluster.Converge();
     }
 }

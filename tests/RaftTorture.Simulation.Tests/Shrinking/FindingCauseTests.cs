@@ -12,11 +12,11 @@ public sealed class FindingCauseTests
 
     /// <summary>A fault, a message, an election.</summary>
     [TestCase("E01", "all nodes lose power")]
-    [TestCase("E06", "started an election in term 2")]
-    [TestCase("C01", "received the vote request")]
+    [TestCase("E06", "received the vote of")]
+    [TestCase("C01", "asked for votes in term 2")]
     [TestCase("C10", "received the pre-vote")]
     [TestCase("D07", "the next flush of n1 fails")]
-    [TestCase("R10", "the network is bad")]
+    [TestCase("R10", "has all entries up to")]
     public void Without_it_the_run_is_saved_whatever_the_delays_after_it(string mutant, string expected)
     {
         var (run, hooks) = ShrunkRunOf(mutant);

@@ -1,0 +1,191 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using RaftTorture.Kv;
+using RaftTorture.Raft;
+using RaftTorture.Replica;
+using RaftTorture.Replica.Storage;
+
+namespace RaftTorture.Simulation.Runs;
+
+/// <summary>The limits and rare branches of the node that one run has reached. </summary>
+/// <param name="plan">The plan of the run.</param>
+public sealed class Coverage(RunPlan plan)
+{
+    private readonly SortedSet<CoverageGoal> _reached = [];
+
+    /// <summary>The leaders that were sending a snapshot after their last step.</summary>
+    private readonly HashSet<NodeId> _sending = [];
+
+    /// <summary>How far each snapshot transfer has come, bytes.</summary>
+    private readonly Dictionary<(Term Term, long Stream), long> _offsets = [];
+
+    public IReadOnlyCollection<CoverageGoal> Reached => _reached;
+
+    public static string Describe(CoverageGoal goal) => goal switch
+    {
+        CoverageGoal.EntriesPerAppend => "limit: entries of an append",
+        CoverageGoal.BytesPerAppend => "limit: bytes of an append",
+        CoverageGoal.EntriesInFlight => "limit: entries in flight",
+        CoverageGoal.BytesInFlight => "limit: bytes in flight",
+        CoverageGoal.UncommittedBytes => "limit: uncommitted bytes",
+        CoverageGoal.SnapshotThreshold => "limit: entries between snapshots",
+        CoverageGoal.SnapshotThresholdBytes => "limit: bytes between snapshots",
+        CoverageGoal.SnapshotBytesPerBatch => "limit: bytes of a snapshot in a batch",
+        CoverageGoal.SnapshotChunkBytes => "limit: bytes of a snapshot chunk",
+        CoverageGoal.SegmentBytes => "limit: bytes of a log segment",
+        CoverageGoal.InboxMessages => "limit: messages in the inbox",
+        CoverageGoal.InboxRequests => "limit: requests in the inbox",
+        CoverageGoal.SessionTtl => "limit: lifetime of a session",
+        CoverageGoal.KeyChars => "limit: length of a key",
+        CoverageGoal.ValueChars => "limit: length of a value",
+        CoverageGoal.ReplyChars => "limit: length of a transaction's results",
+        CoverageGoal.TxnItems => "limit: operations of a transaction",
+        CoverageGoal.OversizedEntry => "an entry is larger than an append",
+        CoverageGoal.RolledBack => "a transaction is rolled back",
+        CoverageGoal.StaleSequence => "a command arrives after a later one of its session",
+        CoverageGoal.TornTail => "a start cuts a torn write off the log",
+        CoverageGoal.SnapshotKeepsLog => "an installed snapshot keeps the log",
+        CoverageGoal.SnapshotReplacesLog => "an installed snapshot replaces the log",
+        CoverageGoal.SnapshotRefused => "a received snapshot is damaged or outdated",
+        CoverageGoal.TransferRestarted => "a snapshot transfer starts again",
+        CoverageGoal.TransferOvertaken => "a newer snapshot overtakes a transfer",
+        CoverageGoal.VoteWithinOldLease => "a restarted voter ignores a candidate because of a lease",
+        CoverageGoal.HandoverFailed => "a leadership transfer times out",
+        CoverageGoal.LeaderRemoved => "a leader commits its own removal or demotion",
+        CoverageGoal.DataLost => "a follower has lost acknowledged entries",
+        _ => throw new UnreachableException($"{goal}"),
+    };
+
+    internal void Reach(CoverageGoal goal, bool isReached = true)
+    {
+        if (isReached)
+            _reached.Add(goal);
+    }
+
+    /// <summary>A node has handled a batch.</summary>
+    internal void Handled(RaftReplica replica, ReplicaStorage storage)
+    {
+        Reach(CoverageGoal.SnapshotBytesPerBatch, replica.IsWritingSnapshot);
+        Reach(CoverageGoal.SegmentBytes, storage.Log.SegmentCount > 1);
+        Reach(CoverageGoal.TornTail, storage.TornTailBytes > 0);
+    }
+
+    internal void Stepped(RaftCore core, Input input, ImmutableArray<Effect> effects)
+    {
+        var wasSending = core.SnapshotTo.IsEmpty ? _sending.Remove(core.Id) : !_sending.Add(core.Id);
+        Reach(CoverageGoal.TransferOvertaken, wasSending && input is Input.SnapshotTaken);
+        Reach(CoverageGoal.SnapshotRefused, input is Input.SnapshotSpoiled);
+        Reach(CoverageGoal.VoteWithinOldLease, effects.IsEmpty && IsIgnoredWithoutLeader(core, input));
+        foreach (var effect in effects)
+            Note(core, input, effect);
+    }
+
+    /// <summary>A client gets the result of a command.</summary>
+    internal void Answered(LogCommand logged, KvResult result)
+    {
+        var command = (logged as LogCommand.InSession)?.Command ?? (logged as LogCommand.Once)?.Command;
+        var appends = command is KvCommand.Append
+            || (command is KvCommand.Txn txn && txn.OnSuccess.Concat(txn.OnFailure).Any(operation => operation is KvCommand.Append));
+        Reach(CoverageGoal.SessionTtl, result is KvResult.SessionExpired && command is not null && plan.Clients.SessionCommands == 0);
+        Reach(CoverageGoal.StaleSequence, result is KvResult.StaleSequence);
+        Reach(appends ? CoverageGoal.ValueChars : CoverageGoal.ReplyChars, result is KvResult.TooLong);
+        Reach(CoverageGoal.KeyChars, command is KvCommand.Simple { Key.Length: KvLimits.MaxKeyChars });
+        Reach(CoverageGoal.TxnItems, result is KvResult.TxnDone { Results.Length: KvLimits.MaxTxnItems });
+        Reach(CoverageGoal.RolledBack, command is KvCommand.Txn && result is KvResult.NotANumber or KvResult.TooLong);
+    }
+
+    /// <summary>A follower that has heard no leader since its start can have only one reason to ignore a candidate.</summary>
+    private bool IsIgnoredWithoutLeader(RaftCore core, Input input) =>
+        plan.ReadMode == ReadMode.Lease && input is Input.Receive { Message: Message.RequestVote } && core.Leader is null
+        && core.CommitIndex == core.Snapshot.LastIndex;
+
+    private void Note(RaftCore core, Input input, Effect effect)
+    {
+        switch (effect)
+        {
+            case Effect.Send { Message: Message.AppendEntries { Entries.IsEmpty: false } append }:
+                NoteAppend(core, append);
+                break;
+            case Effect.RejectProposal { Reason: { } reason }:
+                Reach(CoverageGoal.UncommittedBytes, reason.Contains("wait to be committed", StringComparison.Ordinal));
+                break;
+            case Effect.TakeSnapshot take when input is not Input.RequestSnapshot:
+                var isByCount = take.Snapshot.LastIndex.Value - core.Snapshot.LastIndex.Value >= plan.SnapshotThreshold;
+                Reach(isByCount ? CoverageGoal.SnapshotThreshold : CoverageGoal.SnapshotThresholdBytes);
+                break;
+            case Effect.SendSnapshot send:
+                Reach(CoverageGoal.SnapshotChunkBytes, send.Offset > 0);
+                Reach(CoverageGoal.TransferRestarted, send.Offset == 0 && _offsets.GetValueOrDefault((send.Term, send.Stream)) > 0);
+                _offsets[(send.Term, send.Stream)] = send.Offset;
+                break;
+            case Effect.InstallSnapshot install:
+                Reach(install.KeepsLog ? CoverageGoal.SnapshotKeepsLog : CoverageGoal.SnapshotReplacesLog);
+                break;
+            case Effect.TransferEnded:
+                Reach(CoverageGoal.HandoverFailed, input is Input.Tick && core.Role == Role.Leader);
+                break;
+            case Effect.Apply:
+                var isLeadersInput = input is Input.Persisted or Input.Receive { Message: Message.AppendReply };
+                Reach(CoverageGoal.LeaderRemoved, isLeadersInput && core.Role != Role.Leader);
+                break;
+            case Effect.DataLost:
+                Reach(CoverageGoal.DataLost);
+                break;
+        }
+    }
+
+    private void NoteAppend(RaftCore core, Message.AppendEntries append)
+    {
+        var (bytes, last) = (append.Entries.Sum(entry => entry.Payload.Length), append.Entries[^1].Index);
+        Reach(CoverageGoal.EntriesPerAppend, append.Entries.Length == plan.MaxEntriesPerAppend);
+        Reach(CoverageGoal.OversizedEntry, bytes > plan.MaxBytesPerAppend);
+        Reach(CoverageGoal.BytesPerAppend, bytes + BytesBetween(last, last.Next) > plan.MaxBytesPerAppend);
+
+        // The next index moves past the entries only if the leader does not probe.
+        if (core.Followers.FirstOrDefault(follower => follower.Peer == append.To) is not { } receiver || receiver.Next <= last)
+            return;
+
+        Reach(CoverageGoal.EntriesInFlight, last.Value - receiver.Match.Value >= plan.MaxEntriesInFlight);
+        Reach(CoverageGoal.BytesInFlight, BytesBetween(receiver.Match, last) >= plan.MaxBytesInFlight);
+
+        long BytesBetween(LogIndex after, LogIndex upTo) =>
+            core.Entries.Take(Offset(after)..Offset(upTo)).Sum(entry => (long)entry.Payload.Length);
+
+        int Offset(LogIndex index) => (int)Math.Max(0, index.Value - core.LogStart.Index.Value);
+    }
+}
+
+/// <summary>A limit or a rare branch of the node. <see cref="Coverage.Describe"/> has the words.</summary>
+public enum CoverageGoal
+{
+    EntriesPerAppend,
+    BytesPerAppend,
+    EntriesInFlight,
+    BytesInFlight,
+    UncommittedBytes,
+    SnapshotThreshold,
+    SnapshotThresholdBytes,
+    SnapshotBytesPerBatch,
+    SnapshotChunkBytes,
+    SegmentBytes,
+    InboxMessages,
+    InboxRequests,
+    SessionTtl,
+    KeyChars,
+    ValueChars,
+    ReplyChars,
+    TxnItems,
+    OversizedEntry,
+    RolledBack,
+    StaleSequence,
+    TornTail,
+    SnapshotKeepsLog,
+    SnapshotReplacesLog,
+    SnapshotRefused,
+    TransferRestarted,
+    TransferOvertaken,
+    VoteWithinOldLease,
+    HandoverFailed,
+    LeaderRemoved,
+    DataLost,
+}
