@@ -28,14 +28,15 @@ internal sealed record MutantChoice(NodeHooks Hooks, IReadOnlyList<string> NodeA
             : Environment.GetEnvironmentVariable(Variable) ?? Environment.GetEnvironmentVariable(OldVariable);
         if (id is null && arguments.Contains("--help"))
             return new MutantChoice(new NodeHooks(), arguments); // The help needs no mutant.
-        var mutant = MutantCatalog.Find(id) ?? throw new FormatException(
-            $"{(id is null ? "no mutant is named" : $"there is no mutant {id}")}: give {Option} and one of these, or {Variable}: {string.Join(" ", MutantCatalog.All.Select(each => each.Id))}");
+        var mutant = MutantCatalog.FindForRealRun(id) ?? throw new FormatException(
+            $"{(id is null ? "no mutant is named" : $"there is no mutant {id}")}: give {Option} and one of these, or {Variable}: "
+            + string.Join(" ", MutantCatalog.All.Concat(EdgeMutants.All).Select(each => each.Id)));
         return new MutantChoice(HooksOf(mutant), [.. arguments.Take(place), .. arguments.Skip(place + 2)]);
     }
 
     private static NodeHooks HooksOf(Mutant mutant) => mutant.IsOnWallClock
         ? new NodeHooks { Replica = mutant.Hooks with { Clock = ReplicaHooks.None.Clock }, NowMs = WallClockMs }
-        : new NodeHooks { Replica = mutant.Hooks };
+        : new NodeHooks { Replica = mutant.Hooks, Peers = EdgeRules.For(mutant) };
 
     /// <summary>The wall clock can be set back. A lease that is measured with it may then last too long.</summary>
     private static long WallClockMs() => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();

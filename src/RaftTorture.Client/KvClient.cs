@@ -47,6 +47,36 @@ public sealed class KvClient
     /// <exception cref="InvalidOperationException">Another command is in progress.</exception>
     public Task<KvOutcome> ExecuteAsync(KvCommand command, CancellationToken deadline) => RunAsync(_session.Begin(command), deadline);
 
+    /// <summary>
+    /// Sends a command to one node, once and without a session. It follows no redirect, so the outcome is what that node says.
+    /// </summary>
+    /// <param name="node">The name of the node.</param>
+    /// <param name="command">The command. After <see cref="KvOutcome.Unknown"/> it may be applied at any later time.</param>
+    /// <param name="deadline">Ends the wait for the answer. This does not throw.</param>
+    public async Task<KvOutcome> ExecuteOnceAsync(string node, KvCommand command, CancellationToken deadline)
+    {
+        var call = new ClientCall(KvRequest.From(command), command is KvCommand.Get ? ClientCall.Kinds.Read : ClientCall.Kinds.Write, node);
+        var attempt = await _transport.SendAsync(node, call.Request, deadline);
+        if (attempt is AttemptResult.Replied)
+            AnsweredBy = node;
+
+        return attempt switch
+        {
+            AttemptResult.Replied replied when call.ResultIn(replied.Reply) is { } result => new KvOutcome.Done(result),
+            AttemptResult.Replied { Reply: KvReply.NotLeader or KvReply.NoLeader } => new KvOutcome.Failed($"{node} is not the leader"),
+            AttemptResult.Replied { Reply: KvReply.Overloaded overloaded } => new KvOutcome.Failed(overloaded.Reason),
+            AttemptResult.Replied { Reply: KvReply.BadRequest bad } => new KvOutcome.Failed(bad.Reason),
+            AttemptResult.Replied { Reply: KvReply.Unknown unknown } => InDoubt(unknown.Reason),
+            AttemptResult.Replied replied => InDoubt($"unexpected reply to {call.Request.Op}: {replied.Reply}"),
+            AttemptResult.NotSent notSent => new KvOutcome.Failed(notSent.Reason),
+            AttemptResult.NoAnswer noAnswer => InDoubt(noAnswer.Reason),
+            _ => throw new UnreachableException($"{attempt}"),
+        };
+
+        KvOutcome InDoubt(string reason) =>
+            call.Kind == ClientCall.Kinds.Read ? new KvOutcome.Failed(reason) : new KvOutcome.Unknown(reason);
+    }
+
     /// <summary>Closes the session, if one is open. The client can be used again and then opens a new one.</summary>
     /// <param name="deadline">Cancels further attempts. The session then expires.</param>
     /// <exception cref="InvalidOperationException">A command is in progress.</exception>

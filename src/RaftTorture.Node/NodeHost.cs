@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using RaftTorture.Node.Options;
+using RaftTorture.Node.Peers;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
@@ -89,6 +90,9 @@ public sealed record NodeHooks
 
     /// <summary>The replaceable parts of its replica.</summary>
     public ReplicaHooks Replica { get; init; } = ReplicaHooks.None;
+
+    /// <summary>The rules of its connections to peers.</summary>
+    public PeerRules Peers { get; init; } = PeerRules.AsWritten;
 
     /// <summary>The monotonic clock for elections and leases, in milliseconds. Only differences matter.</summary>
     public Func<long> NowMs { get; init; } = static () => Stopwatch.GetTimestamp() / (Stopwatch.Frequency / 1000);

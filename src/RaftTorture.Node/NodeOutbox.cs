@@ -13,10 +13,15 @@ internal sealed class NodeOutbox(NodeId self, PeerLinks links, RateLimitedLog lo
     private volatile Configuration _configuration = Configuration.Empty;
     private long _messagesSent;
     private long _roleChanges;
+    private long _leaderChanges;
+    private Term _lastLedTerm;
 
     public long MessagesSent => Interlocked.Read(ref _messagesSent);
 
     public long RoleChanges => Interlocked.Read(ref _roleChanges);
+
+    /// <summary>The number of terms in which this node has known a leader. Hearing the same one again is no change.</summary>
+    public long LeaderChanges => Interlocked.Read(ref _leaderChanges);
 
     /// <summary>The configuration in force.</summary>
     public Configuration Configuration => _configuration;
@@ -37,6 +42,12 @@ internal sealed class NodeOutbox(NodeId self, PeerLinks links, RateLimitedLog lo
     public void RoleChanged(Role role, Term term, NodeId? leader)
     {
         Interlocked.Increment(ref _roleChanges);
+        if (leader is not null && term != _lastLedTerm)
+        {
+            _lastLedTerm = term;
+            Interlocked.Increment(ref _leaderChanges);
+        }
+
         NodeLog.Write($"{self} is {role} in term {term}, leader {leader?.ToString() ?? "unknown"}");
     }
 

@@ -48,7 +48,8 @@ internal sealed class RunningNode : IAsyncDisposable
             NodeLog.Write($"warning: other nodes refuse this one: {fault}");
         var token = TokenOf(options.Ports);
         _disk = new FileDisk(options.DataDirectory);
-        var disk = WithFlushDelay(options, hooks.Replica.WrapDisk(_disk));
+        var flushLatency = new Histogram();
+        IDisk disk = Timed(WithFlushDelay(options, hooks.Replica.WrapDisk(_disk)), flushLatency);
         _periodicFlushDisk = options.FlushIntervalMs > 0 ? WithAsyncFlush(options, disk) : null;
         _storage = Recover(options, _periodicFlushDisk ?? disk);
         _trace = options.TraceFile is { } file ? TraceFile.Open(file) : null;
@@ -60,15 +61,20 @@ internal sealed class RunningNode : IAsyncDisposable
         var transport = new PeerTransport(tls, _peersLog);
         var greeting = new Greeting(options.Id, _storage.Incarnation, (options.Ports with { PeerPort = _peerPort }).Reachable, options.ClusterId);
         var handshake = GreetingCodec.Write(greeting);
-        _links = new PeerLinks(options.Id, options.Peers, (peer, address) => new PeerLink(peer, address, handshake, transport), _peersLog);
+        _links = new PeerLinks(
+            options.Id,
+            options.Peers,
+            (peer, address) => new PeerLink(peer, address, handshake, transport, options.PeerQueueMessages) { Rules = hooks.Peers },
+            _peersLog);
         _outbox = new NodeOutbox(options.Id, _links, _peersLog, _trace);
         var replica = new RaftReplica(options.ConfigOf((ulong)Random.Shared.NextInt64()), hooks.Replica.Rules, _storage, _outbox, ReplicaOptions(options, hooks));
         _loop = new EventLoop(replica, inbox, options.ApplyDelayMs, _trace, new LeaderlessReport(options.Id, NodeLog.Write));
 
         var receiver = new PeerReceiver(greeting, transport, inbox, OnGreeting, _strangersLog);
-        _peers = new PeerListener(listener, receiver, _strangersLog);
+        _peers = new PeerListener(listener, receiver, _strangersLog, hooks.Peers);
         var kv = new KvEndpoint(inbox, _outbox, options.Clients, options.SessionTtlMs);
-        _clients = ClientHttpServer.Open(options.Ports, tls, kv, new ObserverEndpoints(options.Id, _storage.Incarnation, _loop, _outbox, kv));
+        var observers = new ObserverEndpoints(options.Id, _storage.Incarnation, _loop, _outbox, kv, flushLatency);
+        _clients = ClientHttpServer.Open(options.Ports, tls, kv, observers);
         _operators = token is null ? null : AdminHttpServer.Open(options.Ports, tls, token, new AdminEndpoints(inbox, _outbox, _loop));
     }
 
@@ -103,6 +109,13 @@ internal sealed class RunningNode : IAsyncDisposable
         _strangersLog.Dispose();
         _peersLog.Dispose();
     }
+
+    private static FlushOverrideDisk Timed(IDisk disk, Histogram latency) => new(disk, file =>
+    {
+        var start = Stopwatch.GetTimestamp();
+        file.Flush();
+        latency.Observe(Stopwatch.GetElapsedTime(start));
+    });
 
     private static IDisk WithFlushDelay(NodeOptions options, IDisk disk) => options.FsyncDelayMs > 0
         ? new FlushOverrideDisk(disk, file =>

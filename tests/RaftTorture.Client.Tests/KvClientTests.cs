@@ -26,6 +26,21 @@ public sealed class KvClientTests : IDisposable
     }
 
     [Test]
+    public async Task A_command_that_is_sent_once_has_the_outcome_that_its_node_reports()
+    {
+        _nodes.Answer("n1", new KvReply.NotLeader("n3", Location: null));
+        _nodes.Answer("n2", new KvReply.Unknown("deposed"));
+        _nodes.Answer("n3", new KvReply.Ok(null));
+        var addresses = new[] { "n1", "n2", "n3" }.ToDictionary(node => node, node => new Uri($"http://{node}.test"));
+        var client = new KvClient(_http, addresses, "n1", seed: 1);
+
+        Assert.That(await client.ExecuteOnceAsync("n1", Put, CancellationToken.None), Is.TypeOf<KvOutcome.Failed>());
+        Assert.That(await client.ExecuteOnceAsync("n2", Put, CancellationToken.None), Is.TypeOf<KvOutcome.Unknown>());
+        Assert.That(await client.ExecuteOnceAsync("n3", Put, CancellationToken.None), Is.TypeOf<KvOutcome.Done>());
+        Assert.That(_nodes.Arrived.Select(request => request.Request), Is.EqualTo(Enumerable.Repeat(KvRequest.From(Put), 3)));
+    }
+
+    [Test]
     public async Task A_node_that_hangs_is_left_for_the_next_and_the_retry_is_the_same_request()
     {
         _nodes.Hang("n1");

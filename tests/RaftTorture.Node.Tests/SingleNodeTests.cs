@@ -164,7 +164,10 @@ public class SingleNodeTests
         var lines = (await _node.GetAsync("/metrics")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
         Assert.That(lines, Has.Some.EqualTo("raft_is_leader 1"));
-        Assert.That(lines.Where(line => line[0] != '#'), Has.All.Match(@"^[a-z_]+ \d+$"));
+        Assert.That(lines, Is.SupersetOf(new[] { "raft_has_leader 1", "raft_leader_changes_total 1" }));
+        Assert.That(lines, Has.Some.Match("^kv_request_duration_seconds_count [1-9]"));
+        Assert.That(lines, Has.Some.Match("^raft_flush_duration_seconds_count [1-9]"));
+        Assert.That(lines.Where(line => line[0] != '#'), Has.All.Match(@"^[a-z_]+( \d+|_sum [\d.]+|_bucket{le=""([\d.]+|\+Inf)""} \d+)$"));
     }
 
     private long _written;

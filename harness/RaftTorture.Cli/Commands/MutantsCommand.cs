@@ -52,6 +52,8 @@ public static class MutantsCommand
             var page = new HelpPage(output, Terminal.WidthOf(output));
             foreach (var group in MutantCatalog.All.GroupBy(mutant => mutant.Breaks).OrderBy(group => group.Key))
                 page.WriteList(Regex.Replace($"{group.Key}", "\\B[A-Z]", " $0"), group.Select(mutant => (mutant.Id, Describe(mutant))));
+
+            page.WriteList("Availability, in real runs only", EdgeMutants.All.Select(mutant => (mutant.Id, mutant.Bug)));
             output.WriteLine();
             output.WriteLine($"Try one: {OwnProgram.Name} run --mutant Q02 --time-limit 10");
             return ExitCode.Valid;

@@ -14,12 +14,16 @@ public sealed record NodeAbilities(bool HasAdminPort, bool Compacts)
     public const string AdminTokenEnv = "--admin-token-env";
     public const string SnapshotThreshold = "--snapshot-threshold";
     public const string EntriesKept = "--entries-kept";
+    public const string PeerQueueMessages = "--peer-queue-messages";
 
     public static readonly NodeAbilities None = new(false, false);
 
     public static readonly NodeAbilities All = new(true, true);
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+
+    /// <summary>Whether the length of its send queues can be set. Not in <see cref="All"/>, which is assumed of any image.</summary>
+    public bool SetsPeerQueue { get; init; }
 
     /// <summary>Runs the program with <c>--help</c>. If it prints nothing useful or does not exit in time, no optional feature is assumed.</summary>
     /// <exception cref="ClusterException">There is no such file.</exception>
@@ -47,8 +51,15 @@ public sealed record NodeAbilities(bool HasAdminPort, bool Compacts)
         string[] Unless(string option, int value) => userArguments.Contains(option) ? [] : [option, $"{value}"];
     }
 
+    /// <summary>A length that a leader's heartbeats and reads fill in a few seconds, unless the user has set one.</summary>
+    internal string[] ShortQueueArguments(IReadOnlyList<string> userArguments) =>
+        SetsPeerQueue && !userArguments.Contains(PeerQueueMessages) ? [PeerQueueMessages, "64"] : [];
+
     internal static NodeAbilities Of(string help) =>
-        new(Knows(help, AdminPort, AdminTokenFile, AdminTokenEnv), Knows(help, SnapshotThreshold, EntriesKept));
+        new(Knows(help, AdminPort, AdminTokenFile, AdminTokenEnv), Knows(help, SnapshotThreshold, EntriesKept))
+        {
+            SetsPeerQueue = Knows(help, PeerQueueMessages),
+        };
 
     private static bool Knows(string help, params string[] options) => options.All(help.Contains);
 

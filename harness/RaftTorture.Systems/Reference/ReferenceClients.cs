@@ -12,19 +12,27 @@ namespace RaftTorture.Systems.Reference;
 /// <summary>Selects the client for a workload.</summary>
 internal static class ReferenceClients
 {
-    public static IClient Of(KvClient client, ValueShape shape) => shape switch
+    public static IClient Of(KvClient client, ValueShape shape, bool retriesWrites) => shape switch
     {
         ValueShape.Lock => new LockClient(client),
         ValueShape.Bank => new BankClient(client),
-        _ => new ReferenceClient(client, shape),
+        _ => new ReferenceClient(client, shape, retriesWrites),
     };
 }
 
 /// <summary>Translates operations of a history to commands of the reference system, and results back.</summary>
-internal sealed class ReferenceClient(KvClient client, ValueShape shape) : IClient
+/// <param name="client">The connection.</param>
+/// <param name="shape">What the workload stores in a key.</param>
+/// <param name="retriesWrites">
+/// If false, it sends each write once to the leader, because a retry in a session hides a node that wrongly reports a failure. It retries
+/// only to find the leader: the first write, and the one after a write that was not done.
+/// </param>
+internal sealed class ReferenceClient(KvClient client, ValueShape shape, bool retriesWrites) : IClient
 {
+    private string? _leader;
+
     public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline) =>
-        await client.ExecuteAsync(ToCommand(operation), deadline) switch
+        await ExecuteAsync(ToCommand(operation), deadline) switch
         {
             KvOutcome.Done { Result: KvResult.TxnDone done } => new Completion.Ok(Answer(MicroOperation.In(operation.Value), done.Results, shape)),
             var outcome => ToCompletion(outcome, shape),
@@ -46,6 +54,18 @@ internal sealed class ReferenceClient(KvClient client, ValueShape shape) : IClie
         { F: Functions.Txn } => new KvCommand.Txn([], [.. MicroOperation.In(operation.Value).Select(ToCommand)], []),
         _ => throw new ArgumentException($"the reference system has no operation {operation}"),
     };
+
+    private async Task<KvOutcome> ExecuteAsync(KvCommand command, CancellationToken deadline)
+    {
+        if (retriesWrites || command is KvCommand.Get)
+            return await client.ExecuteAsync(command, deadline);
+
+        var outcome = _leader is null
+            ? await client.ExecuteAsync(command, deadline)
+            : await client.ExecuteOnceAsync(_leader, command, deadline);
+        _leader = outcome is KvOutcome.Done ? client.AnsweredBy : null;
+        return outcome;
+    }
 
     private static KvCommand.Simple ToCommand(MicroOperation part) => part.F switch
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Client;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -31,6 +32,7 @@ internal sealed class ReferenceSystem(ReferenceSystemOptions options) : IOperate
             Token = setting.RunDirectory is { } directory ? new AdminToken(Path.Combine(directory, "admin-token")) : null,
             IsTokenInEnvironment = isTokenInEnvironment,
             SnapshotThreshold = setting.Plan.SnapshotThreshold,
+            HasShortQueues = NemesisCatalog.Kinds(setting.Plan).Contains(FaultKind.Kill),
             ExtraArguments = setting.Plan.NodeArguments,
             ValueShape = setting.ValueShape,
             Seed = setting.Plan.Seed,
@@ -59,6 +61,7 @@ internal sealed class ReferenceSystem(ReferenceSystemOptions options) : IOperate
             .. joins ? ["--join"] : Array.Empty<string>(),
             .. Admin(endpoint),
             .. options.Abilities.SnapshotArguments(options.SnapshotThreshold, options.ExtraArguments),
+            .. options.HasShortQueues ? options.Abilities.ShortQueueArguments(options.ExtraArguments) : [],
             .. options.ExtraArguments.Select(argument => NodeArgument.For(argument, endpoint.DataDirectory)),
         ])
     {
@@ -90,7 +93,8 @@ internal sealed class ReferenceSystem(ReferenceSystemOptions options) : IOperate
     {
         var addresses = all.ToDictionary(endpoint => endpoint.Node, ClientAddress);
         var number = Interlocked.Increment(ref _clients);
-        return ReferenceClients.Of(new KvClient(_http, addresses, node, (ulong)(options.Seed + number)), options.ValueShape);
+        var client = new KvClient(_http, addresses, node, (ulong)(options.Seed + number));
+        return ReferenceClients.Of(client, options.ValueShape, retriesWrites: process.Number % 2 == 0);
     }
 
     public INodeApi ApiOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) => ApiOf(endpoint);
@@ -153,6 +157,9 @@ internal sealed record ReferenceSystemOptions
 
     /// <summary>The number of entries after which a node snapshots and compacts its log, 0 for never. Null uses the node's default.</summary>
     public int? SnapshotThreshold { get; init; }
+
+    /// <summary>Whether send queues are short enough to fill while a killed peer is down.</summary>
+    public bool HasShortQueues { get; init; }
 
     /// <summary>Additional arguments for every node.</summary>
     public ImmutableArray<string> ExtraArguments { get; init; } = [];

@@ -38,6 +38,7 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
     private readonly ConcurrentQueue<string> _notices = new();
     private readonly List<PortReservation> _ports = [];
     private LocalNetwork? _network;
+    private BrokenGreetings? _greetings;
 
     public IKernel Kernel { get; } = options.Kernel ?? new OwnKernel();
 
@@ -67,6 +68,7 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
             PeerPort = system.PeerPort,
             Seed = plan.Seed,
             IsOfOthers = !isReference,
+            BreaksGreetings = isReference,
             HasProxies = isReference || kinds.Any(kind => kind is FaultKind.Partition or FaultKind.Packet),
             Watched = SeccompLaunch.Of(plan, system.PeerPort),
         }));
@@ -94,10 +96,9 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
         try
         {
             var ports = options.Nodes.ToDictionary(node => node, _ => options.Ports.ToImmutableSortedDictionary(port => port, _ => Reserve()));
-            _network = new LocalNetwork(
-                ports.ToDictionary(node => node.Key, node => new IPEndPoint(IPAddress.Loopback, node.Value[options.PeerPort])),
-                new SeededRandom(options.Seed).Fork("links"),
-                options.SetShape);
+            var peerPorts = ports.ToDictionary(node => node.Key, node => new IPEndPoint(IPAddress.Loopback, node.Value[options.PeerPort]));
+            _network = new LocalNetwork(peerPorts, new SeededRandom(options.Seed).Fork("links"), options.SetShape);
+            _greetings = options.BreaksGreetings ? new BrokenGreetings(peerPorts) : null;
             Endpoints = [.. options.Nodes.Select(node => EndpointOf(node, new SharedAddress(ports[node], ProxiesOf(node, _network))))];
         }
         catch (Exception failure) when (Shortage.IsCauseOf(failure))
@@ -124,7 +125,7 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
 
     public IInjector? InjectorOf(FaultKind kind) => kind switch
     {
-        FaultKind.Partition => new PartitionInjector(_network!),
+        FaultKind.Partition => new PartitionInjector(_network!, _greetings),
         FaultKind.Packet => new PacketInjector(_network!),
         _ => null,
     };
@@ -143,6 +144,7 @@ internal sealed class LocalWorld(LocalWorldOptions options) : IWorld
             if (options.IsOfOthers && OperatingSystem.IsLinux())
                 MarkedProcesses.Kill(_mark);
             await Task.WhenAll(_processes.Values.Select(started => started.Ended));
+            _greetings?.Dispose();
             if (_network is not null)
                 await _network.DisposeAsync();
         }
@@ -195,6 +197,9 @@ internal sealed record LocalWorldOptions
 
     /// <summary>Whether the nodes are no reference nodes, which end with their harness by themselves and start no other processes.</summary>
     public bool IsOfOthers { get; init; }
+
+    /// <summary>Whether each partition also leaves <see cref="BrokenGreetings"/> behind, for reference nodes.</summary>
+    public bool BreaksGreetings { get; init; }
 
     /// <summary>How to start nodes whose system calls are struck; null if none are.</summary>
     public SeccompLaunch? Watched { get; init; }

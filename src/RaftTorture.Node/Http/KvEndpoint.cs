@@ -27,11 +27,16 @@ internal sealed class KvEndpoint(
 
     public long Answered => Interlocked.Read(ref _answered);
 
+    /// <summary>The time from a complete request to its answer.</summary>
+    public Histogram Latency { get; } = new();
+
     public async Task HandleAsync(HttpContext context)
     {
         var call = await ReadAsync(context.Request.BodyReader, context.RequestAborted);
+        var start = Stopwatch.GetTimestamp();
         var reply = call is null ? new KvReply.Overloaded("too many large requests arrive") : await AskAsync(call, context.RequestAborted);
         Interlocked.Increment(ref _answered);
+        Latency.Observe(Stopwatch.GetElapsedTime(start));
         await WriteAsync(context.Response, reply);
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using RaftTorture.Node.Peers;
 using RaftTorture.Raft;
 
 namespace RaftTorture.Node.Options;
@@ -38,6 +39,9 @@ internal sealed record NodeOptions
     public ImmutableSortedDictionary<NodeId, Uri> Clients { get; init; } = ImmutableSortedDictionary<NodeId, Uri>.Empty;
 
     public int SegmentBytes { get; init; } = 16 * 1024 * 1024;
+
+    /// <summary>How many messages may wait for one peer. Further ones are dropped.</summary>
+    public int PeerQueueMessages { get; init; } = PeerLink.DefaultQueueMessages;
 
     /// <summary>Interval of background flushes, in milliseconds. 0 flushes before entries are acknowledged.</summary>
     public int FlushIntervalMs { get; init; }

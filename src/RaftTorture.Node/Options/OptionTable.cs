@@ -37,6 +37,11 @@ internal static class OptionTable
         new("--max-entries-in-flight", "N", $"maximum unacknowledged entries per follower ({Defaults.Raft.MaxEntriesInFlight})", Protocol((r, text) => r with { MaxEntriesInFlight = Number(text) })),
         new("--max-bytes-in-flight", "BYTES", $"maximum unacknowledged payload per follower ({Defaults.Raft.MaxBytesInFlight})", Protocol((r, text) => r with { MaxBytesInFlight = BigNumber(text) })),
         new("--max-uncommitted-bytes", "BYTES", $"a leader with more uncommitted payload refuses commands ({Defaults.Raft.MaxUncommittedBytes})", Protocol((r, text) => r with { MaxUncommittedBytes = BigNumber(text) })),
+        new(
+            "--peer-queue-messages",
+            "N",
+            $"messages that may wait for one peer; further ones are dropped ({Defaults.PeerQueueMessages})",
+            (o, text) => o with { PeerQueueMessages = AtLeast(1, text) }),
         new("--pre-vote", "on|off", "ask for votes before raising the term (on)", Protocol((r, text) => r with { PreVote = OnOff(text) })),
         new("--check-quorum", "on|off", "a leader without a quorum steps down (on)", Protocol((r, text) => r with { CheckQuorum = OnOff(text) })),
         new("--no-op-on-election", "on|off", "a new leader appends an empty entry (on)", Protocol((r, text) => r with { NoOpOnElection = OnOff(text) })),

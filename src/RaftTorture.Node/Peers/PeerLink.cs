@@ -14,18 +14,18 @@ namespace RaftTorture.Node.Peers;
 /// </remarks>
 internal sealed class PeerLink : IDisposable
 {
-    private const int QueuedMessages = 4096;
+    public const int DefaultQueueMessages = 4096;
     private static readonly TimeSpan RedialPause = TimeSpan.FromMilliseconds(50);
 
     private readonly NodeId _peer;
     private readonly byte[] _greeting;
     private readonly PeerTransport _transport;
     private readonly CancellationTokenSource _stop = new();
-    private readonly Channel<Message> _queue = Channel.CreateBounded<Message>(
-        new BoundedChannelOptions(QueuedMessages) { SingleReader = true, FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Channel<Message> _queue;
 
-    public PeerLink(NodeId peer, DnsEndPoint address, byte[] greeting, PeerTransport transport)
+    public PeerLink(NodeId peer, DnsEndPoint address, byte[] greeting, PeerTransport transport, int queueMessages = DefaultQueueMessages)
     {
+        _queue = Channel.CreateBounded<Message>(new BoundedChannelOptions(queueMessages) { SingleReader = true });
         _peer = peer;
         Address = address;
         _greeting = greeting;
@@ -35,12 +35,14 @@ internal sealed class PeerLink : IDisposable
 
     public DnsEndPoint Address { get; }
 
+    public PeerRules Rules { get; init; } = PeerRules.AsWritten;
+
     /// <summary>
     /// Completes when the link is closed, or fails with an exception that is not a network error. The owner must observe it.
     /// </summary>
     public Task Ended { get; }
 
-    public void Post(Message message) => _queue.Writer.TryWrite(message);
+    public void Post(Message message) => Rules.Enqueue(_queue.Writer, message);
 
     /// <summary>Closes the link. <see cref="Ended"/> completes when it is closed.</summary>
     public void Close() => _stop.Cancel();

@@ -5,7 +5,7 @@ namespace RaftTorture.Node.Peers;
 /// <summary>
 /// Accepts connections on the peer port. Limits the number of callers that have not identified themselves, and how long they may take.
 /// </summary>
-internal sealed class PeerListener(TcpListener listener, PeerReceiver receiver, RateLimitedLog log) : IAsyncDisposable
+internal sealed class PeerListener(TcpListener listener, PeerReceiver receiver, RateLimitedLog log, PeerRules rules) : IAsyncDisposable
 {
     /// <summary>Maximum number of callers that have not identified themselves.</summary>
     private const int MaxUnidentified = 64;
@@ -34,13 +34,24 @@ internal sealed class PeerListener(TcpListener listener, PeerReceiver receiver, 
         while (await NextAsync() is { } socket)
         {
             open.RemoveAll(static task => task.IsCompleted);
-            if (_unidentified.Wait(0))
-                open.Add(receiver.ReceiveAsync(socket, () => _unidentified.Release(), _stop.Token));
-            else
+            if (!_unidentified.Wait(0))
+            {
                 Refuse(socket);
+                continue;
+            }
+
+            var greeting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            open.Add(receiver.ReceiveAsync(socket, hasGreeted => EndGreeting(greeting, hasGreeted), _stop.Token));
+            await rules.BeforeNextCaller(greeting.Task);
         }
 
         await Task.WhenAll(open);
+    }
+
+    private void EndGreeting(TaskCompletionSource greeting, bool hasGreeted)
+    {
+        if (greeting.TrySetResult() && rules.FreesPlace(hasGreeted))
+            _unidentified.Release();
     }
 
     /// <summary>The next connection; null once the node stops.</summary>

@@ -27,14 +27,14 @@ internal sealed class PeerReceiver(Greeting own, PeerTransport transport, Inbox 
     private readonly PeerConnections _peerConnections = new(inbox.Post);
 
     /// <param name="socket">The connection. It is closed on return.</param>
-    /// <param name="greeted">Called once, when the caller has identified itself or is gone.</param>
+    /// <param name="greeted">Called with true when the caller has identified itself, and with false when it is gone.</param>
     /// <param name="stop">Closes the connection.</param>
-    public async Task ReceiveAsync(Socket socket, Action greeted, CancellationToken stop)
+    public async Task ReceiveAsync(Socket socket, Action<bool> greeted, CancellationToken stop)
     {
         var from = socket.RemoteEndPoint;
         try
         {
-            await ReceiveFromPeerAsync(socket, new Once(greeted), stop);
+            await ReceiveFromPeerAsync(socket, greeted, stop);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
@@ -50,18 +50,22 @@ internal sealed class PeerReceiver(Greeting own, PeerTransport transport, Inbox 
         }
     }
 
-    private async Task ReceiveFromPeerAsync(Socket socket, Once greeted, CancellationToken stop)
+    private async Task ReceiveFromPeerAsync(Socket socket, Action<bool> greeted, CancellationToken stop)
     {
         using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using (socket)
-        using (greeted)
+        try
         {
             var (stream, reader, greeting) = await GreetAsync(socket, hangUp.Token);
             await using (stream)
             {
-                greeted.Dispose();
+                greeted(true);
                 await ReceiveMessagesAsync(reader, greeting, hangUp);
             }
+        }
+        finally
+        {
+            greeted(false);
+            socket.Dispose();
         }
     }
 
@@ -145,14 +149,6 @@ internal sealed class PeerReceiver(Greeting own, PeerTransport transport, Inbox 
     }
 
     private static string Shortened(string text) => text.Length <= 64 ? text : text[..64] + "...";
-
-    /// <summary>Runs an action on the first disposal only.</summary>
-    private sealed class Once(Action action) : IDisposable
-    {
-        private Action? _action = action;
-
-        public void Dispose() => Interlocked.Exchange(ref _action, null)?.Invoke();
-    }
 }
 
 /// <summary>The open connections from peers. Their number is limited, in total and per peer.</summary>

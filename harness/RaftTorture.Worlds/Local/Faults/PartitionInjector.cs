@@ -6,7 +6,9 @@ using RaftTorture.Worlds.Local.Network;
 namespace RaftTorture.Worlds.Local.Faults;
 
 /// <summary>Cuts links and heals them. The receipt is the result of probes on these links.</summary>
-internal sealed class PartitionInjector(LocalNetwork network) : IInjector
+/// <param name="network">The links.</param>
+/// <param name="greetings">Calls the receivers of cut links; null for a system with another protocol.</param>
+internal sealed class PartitionInjector(LocalNetwork network, BrokenGreetings? greetings) : IInjector
 {
     /// <summary>How long a cut link must be silent, in addition to the delay of a packet fault.</summary>
     private const int SilenceMs = 100;
@@ -43,11 +45,13 @@ internal sealed class PartitionInjector(LocalNetwork network) : IInjector
         var halves = await Task.WhenAll(
             standing.SendAsync(1, SilenceMs, cancellation), fresh.SendAsync(1, SilenceMs, cancellation));
         ProbeResult[] after = [.. halves[0], .. halves[1]];
+        var receivers = partition.Cut.Select(link => link.To).Distinct();
+        var broken = greetings is null ? "" : $"; {await greetings.SendAsync(receivers, cancellation)}";
 
         return new FaultEffect(
             after.Length > 0 && before.All(Delivers) && after.All(seen => IsStoppedBy(partition.Mode, seen)),
             $"probes on {partition.Cut.Length} cut links: {ProbeResult.Describe(after)}; before the cut: {ProbeResult.Describe(before)}; "
-            + $"{HeldBytes(partition) - heldBefore} bytes of the nodes held back");
+            + $"{HeldBytes(partition) - heldBefore} bytes of the nodes held back{broken}");
     }
 
     /// <summary>Heals the partition. Confirmed if every link soon delivers a new probe, no later than the current packet fault explains.</summary>

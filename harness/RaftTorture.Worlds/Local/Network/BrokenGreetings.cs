@@ -1,0 +1,77 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace RaftTorture.Worlds.Local.Network;
+
+/// <summary>Connections to reference nodes that break during the greeting, as a failing link leaves them behind.</summary>
+/// <remarks>A cut hardly ever hits a real greeting, which takes microseconds.</remarks>
+/// <param name="peerPorts">The address on which each node listens for its peers.</param>
+internal sealed class BrokenGreetings(IReadOnlyDictionary<string, IPEndPoint> peerPorts) : IDisposable
+{
+    /// <summary>More than the 64 callers that a node lets wait, so that places which it does not free run out.</summary>
+    private const int Resets = 70;
+
+    /// <summary>Far fewer than those 64, so that a correct node still has room for its peers.</summary>
+    private const int Silent = 8;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>The start of a greeting: the length of its frame, and the name of the protocol.</summary>
+    private static readonly byte[] Start = [32, 0, 0, 0, .. "RTP"u8];
+
+    private readonly List<Socket> _silent = [];
+
+    /// <summary>Calls each node that runs. The silent connections stay open until the next call.</summary>
+    /// <returns>What was done, for the receipt.</returns>
+    public async Task<string> SendAsync(IEnumerable<string> nodes, CancellationToken cancellation)
+    {
+        Dispose();
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(Timeout);
+        var calls = await Task.WhenAll(nodes.Select(node => CallAsync(peerPorts[node], timeout.Token)));
+        _silent.AddRange(calls.SelectMany(call => call.Silent));
+        return $"during the greeting {calls.Sum(call => call.Resets)} connections were reset and {_silent.Count} went silent";
+    }
+
+    public void Dispose()
+    {
+        _silent.ForEach(socket => socket.Abort());
+        _silent.Clear();
+    }
+
+    private static async Task<(int Resets, List<Socket> Silent)> CallAsync(IPEndPoint node, CancellationToken cancellation)
+    {
+        var (resets, silent) = (0, new List<Socket>());
+        while (resets < Resets && await TryGreetAsync(node, (resets + silent.Count) % (Start.Length + 1), cancellation) is { } socket)
+        {
+            if (silent.Count < Silent)
+            {
+                silent.Add(socket);
+                continue;
+            }
+
+            socket.Abort();
+            resets++;
+        }
+
+        return (resets, silent);
+    }
+
+    /// <returns>Null if the node is down or does not accept in time.</returns>
+    private static async Task<Socket?> TryGreetAsync(IPEndPoint node, int bytes, CancellationToken cancellation)
+    {
+        Socket? socket = null;
+        try
+        {
+            socket = Sockets.Create();
+            await socket.ConnectAsync(node, cancellation);
+            await socket.SendAllAsync(Start.AsMemory(0, bytes), cancellation);
+            return socket;
+        }
+        catch (Exception gone) when (gone is SocketException or OperationCanceledException)
+        {
+            socket?.Dispose();
+            return null;
+        }
+    }
+}
