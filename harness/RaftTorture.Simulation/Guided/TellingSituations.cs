@@ -136,6 +136,7 @@ internal sealed class TellingSituations(Prng prng)
     private RunPlan LateVotes(RunPlan plan)
     {
         var (atMs, successor) = (Moment(plan), DrawNode(plan));
+        plan = plan with { Climate = NetworkConditions.Calm, MaxFlushUs = 1_000, StartUs = 0 }; // It must win before the wipe.
         return With(
             Quiet(plan with { Nodes = Math.Max(3, plan.Nodes), Spares = 0 }, atMs - 500),
             [
