@@ -108,7 +108,7 @@ public sealed partial class TraceCheckTests
         Assert.That(() => TraceCheck.Of([new TraceSource("n1", lines)]), Throws.TypeOf<TraceFormatException>().With.Message.StartsWith($"n1:{lines.Length}: "));
     }
 
-    [TestCase("{}", "not a line of a trace")]
+    [TestCase("{}", "no line of a trace")]
     [TestCase("hello", "this is no JSON object")]
     [TestCase("""{"event":{"name":"Ready","nid":"1","state":{"term":1},"role":"StateFollower"}}""", "no header of 1")]
     [TestCase("""{"header":{"format":"raft-trace","version":2,"nid":"1"}}""", "version 1, not raft-trace in version 2")]
