@@ -65,9 +65,9 @@ public class CampaignTests
         File.WriteAllText(In("plan.yaml"), "name: night\nseeds: 2\nsystems: [reference]\ncontrols: [E01]");
         var valid = await Invocation.OfAsync("campaign", In("plan.yaml"), "--store", In("store"));
         var nights = new List<string>();
-        foreach (var first in (int[])[1, 6, 5, 1])
+        foreach (var first in (int[])[1, 6, 4, 1])
         {
-            // Seeds 1 and 6 find this mutant, seed 5 does not.
+            // Seeds 1 and 6 find this mutant, seed 4 does not.
             File.WriteAllText(In("plan.yaml"), $"name: mutant\nseeds: 1\nfirst-seed: {first}\nsystems: [C01]");
             nights.Add((await Invocation.OfAsync("campaign", In("plan.yaml"), "--store", In("store"))).Output);
         }

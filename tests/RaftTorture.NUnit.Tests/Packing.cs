@@ -36,6 +36,7 @@ internal static class Packing
         var start = new ProcessStartInfo(program, arguments) { WorkingDirectory = directory, RedirectStandardOutput = true, RedirectStandardError = true };
         foreach (var ours in start.Environment.Keys.Where(name => name.StartsWith("MSBUILD", StringComparison.OrdinalIgnoreCase)).ToArray())
             start.Environment.Remove(ours); // Of the build that runs these tests.
+        start.Environment.Remove("Configuration"); // .ci/run sets it, and MSBuild would take it for the user's project too.
         using var process = Process.Start(start)!;
         var said = string.Concat(await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync()));
         await process.WaitForExitAsync();

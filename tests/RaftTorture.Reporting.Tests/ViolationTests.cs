@@ -35,7 +35,8 @@ public class ViolationTests
     {
         var lines = Written();
 
-        Assert.That(lines, Has.One.StartsWith("stale read  key order-17: process 1004 read 17, but 17 had been overwritten by 21"));
+        Assert.That(lines, Has.One.Contains("key order-17: process 1004 read 17, but 17 had been overwritten by 21"), "only once");
+        Assert.That(lines, Has.One.EqualTo("stale read"));
         Assert.That(lines, Has.One.Match(@"write 17 +1001 +−16 ms +−13 ms +decisive"));
         Assert.That(lines, Has.One.Match(@"write 21 +1002 +−11 ms +−6 ms +necessary"));
         Assert.That(lines, Has.One.Match(@"read → 17 +1004 +−3 ms +0 ns +impossible"));

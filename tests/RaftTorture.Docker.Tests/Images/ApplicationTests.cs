@@ -74,7 +74,8 @@ public sealed class ApplicationTests
     public void Tools_that_are_missing_are_named_with_the_command_that_installs_them() =>
         Assert.That(
             () => HelperTools.Demand(program => program is not ("nft" or "tc" or "ss")),
-            Throws.TypeOf<ClusterException>().With.Message.Contains("wants nft, tc, ss").And.Message.Contains("--no-install-recommends nftables iproute2"));
+            Throws.TypeOf<ClusterException>().With.Message.Contains("needs nft, tc, ss")
+                .And.Message.Contains("--no-install-recommends nftables iproute2"));
 
     /// <remarks>Otherwise each build of the test would make another image.</remarks>
     [Test]
