@@ -48,7 +48,8 @@ public class CommandLineTests
     public void Leases_are_a_choice() => Assert.That(Parse("--read-mode", "lease").Raft.ReadMode, Is.EqualTo(ReadMode.Lease));
 
     /// <summary>People's scripts and unit files have these command lines.</summary>
-    [TestCase("--id n1 --data d --client-port 1 --peer-port 2 --bind 127.0.0.1 --advertise h:2 --peer-queue-messages 8 --max-connections 9 --peer n2=h:3 --client n2=http://h:4 --cluster-id c")]
+    [TestCase("--id n1 --data d --client-port 1 --peer-port 2 --bind 127.0.0.1 --advertise h:2 --peer-queue-messages 8 "
+        + "--max-connections 9 --peer n2=h:3 --client n2=http://h:4 --cluster-id c")]
     [TestCase("--join --admin-port 5 --admin-bind 127.0.0.1 --admin-token-file f --tls-cert c --tls-key k --tls-ca a")]
     [TestCase("--admin-port 5 --admin-token-env V")]
     [TestCase("--election-timeout-ms 150-300 --heartbeat-ms 50 --max-entries-per-append 1 --max-bytes-per-append 1000 --max-entries-in-flight 2 --max-bytes-in-flight 2000")]
