@@ -16,17 +16,24 @@ internal sealed record Installation(string System, ImmutableArray<string> Files,
 {
     private const int MaxVersionLength = 200;
 
+    /// <summary>Debian installs some servers here, and leaves these out of a user's PATH.</summary>
+    private static readonly string[] AdminDirectories = ["/usr/local/sbin", "/usr/sbin", "/sbin"];
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <summary>The version that the user has asked for, which the program must report; null for any.</summary>
     public string? Expected { get; init; }
 
-    /// <summary>The path of a program, found as a shell does; null if it does not exist.</summary>
+    /// <summary>The path of a program, in PATH or among the administrator's programs; null if it does not exist.</summary>
     public static string? Locate(string program) => SystemName.IsPath(program)
         ? Path.Exists(program) ? Path.GetFullPath(program) : null
-        : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+        : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Concat(AdminDirectories)
             .Select(directory => Path.Combine(directory, program))
             .FirstOrDefault(File.Exists);
+
+    /// <summary>The full path of a program that is among the administrator's programs, which PATH may lack; otherwise its name.</summary>
+    public static string ToStart(string program) =>
+        Locate(program) is { } path && AdminDirectories.Contains(Path.GetDirectoryName(path)) ? path : program;
 
     /// <returns>The version; null if it cannot be told.</returns>
     /// <exception cref="ClusterException">The system is not installed, or not in the expected version.</exception>
@@ -36,7 +43,8 @@ internal sealed record Installation(string System, ImmutableArray<string> Files,
             return Hint is null ? null : throw Unavailable($"{missing} is missing");
         if (VersionCommand.IsEmpty)
             return Files is [.., var last] ? HashOf(Locate(last)!) : null;
-        var (whyFailed, output) = await OperatorCommands.RunAsync(VersionCommand, Timeout, cancellationToken);
+        var command = VersionCommand.SetItem(0, ToStart(VersionCommand[0]));
+        var (whyFailed, output) = await OperatorCommands.RunAsync(command, Timeout, cancellationToken);
         if (whyFailed is not null)
             throw Unavailable(whyFailed);
         var line = output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault() ?? "";

@@ -88,7 +88,11 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         string[] command = [.. NodeWords.Fill(target.Command, target, endpoint, all)];
         var words = NodeWords.Of(target, endpoint, all);
         return new NodeLaunch(
-            [.. command.Take(1).Select(program => target.Directory is null ? program : Located(program))],
+            [
+                .. command.Take(1)
+                    .Select(program => target.Image is null ? Installation.ToStart(program) : program)
+                    .Select(program => target.Directory is null ? program : Located(program)),
+            ],
             [
                 .. command.Skip(1),
                 .. NodeWords.Fill(target.Arguments, target, endpoint, all),
