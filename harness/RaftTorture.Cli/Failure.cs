@@ -54,7 +54,7 @@ internal sealed class RunProblems(TextWriter error)
 
     /// <summary>A run that reports here, with its directory in a store.</summary>
     public TestRun TestRunOf(Plan plan, string store) =>
-        TestRunOf(plan, () => RunDirectory.Create(store, plan.Name, DateTimeOffset.UtcNow));
+        TestRunOf(plan, () => RunDirectory.CreateNext(store, plan.Name));
 
     /// <summary>A run that reports here.</summary>
     public TestRun TestRunOf(Plan plan, Func<RunDirectory> createDirectory) => new(plan, createDirectory)
@@ -65,6 +65,9 @@ internal sealed class RunProblems(TextWriter error)
     };
 
     public void Warn(string problem) => Failure.Say(problem, error);
+
+    /// <summary>Prints the standard error of a run in another process.</summary>
+    public void PassOn(string errors) => error.Write(errors);
 
     /// <inheritdoc cref="Failure.Report"/>
     public int Report(Exception failure) => Failure.Report(failure, error);

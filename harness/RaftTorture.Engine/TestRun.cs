@@ -7,6 +7,7 @@ using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Execution;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Recording;
 using RaftTorture.Running.TestData;
@@ -105,9 +106,12 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         var workload = Workload ?? WorkloadOf(Plan, cluster);
         RunEvidence evidence;
         ClusterException? startFailure = null;
+        await using var lateness = new LatenessWatch(journal.Clock);
         try
         {
             evidence = await Runner.RunAsync(Plan, cluster, workload, Faults, journal, interrupt);
+            var latePercent = lateness.PercentSince(Phase.Heal, journal.Phases);
+            evidence = evidence with { Witnessed = [.. evidence.Witnessed.Select(part => LatenessWatch.Excuse(part, latePercent))] };
         }
         catch (ClusterException failure)
         {
@@ -121,6 +125,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         }
         finally
         {
+            environment = [.. environment, new(RunRecord.Lateness, $"{lateness.PercentSince(Phase.Quiet, journal.Phases)}")];
             await teardown.DisposeAsync();
         }
 
@@ -207,6 +212,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         new("raft-torture", Version),
         new("command line", string.Join(' ', Environment.GetCommandLineArgs().Skip(1))),
         new("node", node),
+        .. Programs.Flags.Chunk(2).Select(flag => KeyValuePair.Create(flag[0], FullPath(flag[1]))),
         .. SystemVersion is null ? [] : (KeyValuePair<string, string>[])[new(RunRecord.SystemVersion, SystemVersion)],
         new("started", DateTimeOffset.UtcNow.ToString("yyyy-MM-dd HH:mm:ss 'UTC'")),
         new("machine", $"{RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}, {Environment.ProcessorCount} cores"),

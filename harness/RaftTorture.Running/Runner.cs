@@ -74,7 +74,7 @@ internal sealed class Runner : IDisposable
         await using var watch = ViolationWatch.Of(plan, workload);
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
         var paced =
-            faults is null && PacedRun.IsPaced(plan) ? new PacedRun(plan, workload, new(cluster.TellsStatus, cluster.Voters)) : null;
+            faults is null && PacedRun.HasPacedLoad(plan) ? new PacedRun(plan, workload, new(cluster.TellsStatus, cluster.Voters)) : null;
         using var runner = new Runner(plan, cluster, recorder, journal, watch, paced);
         var liveness = await runner.PlayAsync(workload, faults ?? paced?.Faults() ?? NemesisSchedule.Create(plan), interrupt);
         journal.Retract(runner._stopped.Contradictions);
@@ -246,7 +246,7 @@ internal sealed class Runner : IDisposable
         _journal.Enter(Phase.FinalReads);
         await DelayAsync(workload.SettleSeconds, interrupt);
         var keys = _recorder.Snapshot().Where(e => !e.Process.IsNemesis).SelectMany(workload.KeysOf).Distinct().ToList();
-        if (_paced is null || Liveness().Validity != Validity.Valid)
+        if (_paced is not { CanExamine: true } || Liveness().Validity != Validity.Valid)
         {
             await _finalReads.PlayAsync(interpreter, workload, keys, _livenessLimit, interrupt);
             return;

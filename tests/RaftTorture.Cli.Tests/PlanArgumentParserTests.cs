@@ -30,6 +30,28 @@ public class PlanArgumentParserTests
         Assert.That(MutantArgument.Set(plan, "D01").NodeArguments, Has.One.EqualTo("--mutant").And.No.Member("Q02"));
     }
 
+    [Test]
+    public void Node_arguments_replace_those_of_a_plan_file_but_not_its_mutant()
+    {
+        var file = Path.GetTempFileName();
+        File.WriteAllText(file, "node-arguments: [--old, --mutant, Q02]");
+
+        var (kept, replaced) = (Read("--plan", file, "--node-arg=--new"), Read("--plan", file, "--node-arg=--mutant", "--node-arg=D01"));
+
+        File.Delete(file);
+        Assert.That(kept.NodeArguments, Is.EqualTo(new[] { "--new", "--mutant", "Q02" }));
+        Assert.That(replaced.NodeArguments, Is.EqualTo(new[] { "--mutant", "D01" }));
+    }
+
+    [Test]
+    public void Steps_take_the_place_of_the_nemesis_and_are_in_the_command_that_repeats_them()
+    {
+        var plan = Read("--step", "kill leader", "--step", "wait 1s");
+
+        Assert.That((plan.Nemesis.Length, plan.Concurrency), Is.EqualTo((0, 40)));
+        Assert.That(PlanYaml.Write(Read([.. RepeatCommand.Arguments(plan)])), Is.EqualTo(PlanYaml.Write(plan)));
+    }
+
     [TestCase("--mutant X99", "mutants list")]
     [TestCase("--mutant Q02 --system etcd", "is for the reference system")]
     public void A_mutant_that_cannot_run_is_refused(string line, string reason) =>

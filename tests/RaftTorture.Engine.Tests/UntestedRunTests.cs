@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Running;
@@ -102,11 +103,30 @@ public sealed class UntestedRunTests
         Assert.That(output.Contains("no flush was seen under load"), Is.EqualTo(expected == Validity.Unknown));
     }
 
-    private async Task<(Validity Validity, string Output)> SweepAsync(MemoryCluster cluster, bool onlyLists)
+    [Test]
+    public async Task A_sweep_that_used_up_its_budget_passes_only_with_the_coverage_that_was_asked_for()
+    {
+        var passes = 0;
+        ImmutableArray<PointCount> Passed() => passes++ == 0 ? []
+            : [new(new SystemCallPoint(SystemCallKind.Flush, "/log"), 1), new(new SystemCallPoint(SystemCallKind.Flush, "/vote"), 1)];
+        await SweepAsync(new MemoryCluster { Points = Passed }, onlyLists: false);
+        var journal = Directory.GetFiles(_store.Root, "strikes.jsonl", SearchOption.AllDirectories).Single();
+        File.WriteAllLines(journal, File.ReadAllLines(journal).Take(1));
+
+        var strict = await SweepAsync(new MemoryCluster(), onlyLists: false, budgetHours: 0, minCoverage: 51);
+        var lenient = await SweepAsync(new MemoryCluster(), onlyLists: false, budgetHours: 0, minCoverage: 50);
+
+        Assert.That((strict.Validity, lenient.Validity), Is.EqualTo((Validity.Unknown, Validity.Valid)), lenient.Output);
+        Assert.That(lenient.Output, Does.Contain("1 of 2 strikes: 0 invalid, 0 unknown; not all were run: 50 % covered"));
+    }
+
+    private async Task<(Validity Validity, string Output)> SweepAsync(
+        MemoryCluster cluster, bool onlyLists, int budgetHours = 1, int minCoverage = 100)
     {
         using var output = new StringWriter();
         var sweep = PointSweep.InStore(_store.Root, _store.TestRunOf(Store.Quick, cluster), output);
-        var validity = await sweep.PlayAsync(TimeSpan.FromHours(1), onlyLists, stopsAtViolation: false, CancellationToken.None);
+        var options = new PointSweepOptions(TimeSpan.FromHours(budgetHours), new JobPool(1, output.WriteLine), Program: []);
+        var validity = await sweep.PlayAsync(options with { OnlyLists = onlyLists, MinCoveragePercent = minCoverage }, CancellationToken.None);
         return (validity, output.ToString());
     }
 }

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Replica;
 using RaftTorture.Scenarios.Campaigns;
@@ -13,9 +14,10 @@ using RaftTorture.Simulation.Shrinking;
 namespace RaftTorture.Cli.Campaigns;
 
 /// <summary>Runs in virtual time. The seed decides everything; the system is the reference node or a mutant.</summary>
-internal sealed class SimulatedCases : ICaseRunner
+/// <param name="jobs">How many run at once; null for one on each core.</param>
+internal sealed class SimulatedCases(int? jobs) : ICaseRunner
 {
-    public int AtOnce => Environment.ProcessorCount;
+    public JobPool Jobs { get; } = new(jobs ?? Environment.ProcessorCount, _ => { });
 
     /// <exception cref="PlanException">The system is neither the reference node nor a mutant.</exception>
     public static void Demand(string system)
@@ -24,12 +26,14 @@ internal sealed class SimulatedCases : ICaseRunner
             throw new PlanException($"the system {system} cannot be simulated: use {Plan.ReferenceSystem}, a mutant, or another world");
     }
 
-    public Task<CaseResult?> PlayAsync(CampaignCase each, CancellationToken interrupt)
-    {
-        var watch = Stopwatch.StartNew();
-        var run = Play(each);
-        return Task.FromResult<CaseResult?>(ResultOf(each.Number, run) with { Seconds = watch.Elapsed.TotalSeconds });
-    }
+    public Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt) => Task.Run(
+        (CaseResult?, Overload) () =>
+        {
+            var watch = Stopwatch.StartNew();
+            var run = Play(each);
+            return (ResultOf(each.Number, run) with { Seconds = watch.Elapsed.TotalSeconds }, Overload.None);
+        },
+        CancellationToken.None);
 
     internal static CaseResult ResultOf(int number, RunResult run) => new(number, run.Validity)
     {
@@ -38,8 +42,11 @@ internal sealed class SimulatedCases : ICaseRunner
         Operations = run.History.Count(e => e.Type == EventType.Invoke),
     };
 
-    public Task<ShrunkFailure?> ShrinkAsync(CampaignCase failure, CancellationToken timeIsUp)
+    public Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+        deadline.CancelAfter(budget > TimeSpan.Zero ? budget : TimeSpan.Zero);
+        var (failure, timeIsUp) = (bug.First, deadline.Token);
         var mutant = MutantCatalog.Find(failure.System);
         var run = Play(failure);
         var (hooks, firstOf) = (MutantCatalog.HooksOf(mutant), ParallelFirst.Until(timeIsUp));

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
@@ -35,6 +36,7 @@ public sealed class CampaignCommand
     };
 
     private readonly Option<string> _store = CommonOptions.Store();
+    private readonly Option<int?> _jobs = CommonOptions.Jobs();
     private readonly Option<string?> _out = new("--out")
     {
         HelpName = "DIR",
@@ -53,6 +55,12 @@ public sealed class CampaignCommand
         Description = "Find the first of the plan's systems that fails. They are versions in their order: the first one works, the last one fails.",
     };
 
+    private readonly Option<bool> _defersVerdict = new("--defer-verdict")
+    {
+        Description = "Exit with 0 when the campaign is complete, whatever it found, and leave the verdict to `merge`. "
+            + "For schedulers, which start a failed task again.",
+    };
+
     /// <summary>The same sources, built in the same place, have the same name.</summary>
     private static string BuildName =>
         Convert.ToHexStringLower(SHA256.HashData([.. Deciding.SelectMany(type => type.Module.ModuleVersionId.ToByteArray())])[..8]);
@@ -67,7 +75,7 @@ public sealed class CampaignCommand
             flags._plan,
             new Example("raft-torture campaign quick", "Simulates 200 seeds of the included node, and of known bugs that must be found."),
             new Example("raft-torture campaign plan.yaml --shard 1/2 --out part-1", "Runs the first half, on one of two machines."),
-            { "Options", flags._store, flags._out, flags._shard, flags._bisect, trend },
+            { "Options", flags._store, flags._out, flags._jobs, flags._shard, flags._defersVerdict, flags._bisect, trend },
         };
         command.SetAction(parsed => flags.PlayAsync(parsed, parsed.GetValue(trend)));
         return command;
@@ -78,6 +86,8 @@ public sealed class CampaignCommand
         var plan = CampaignYaml.Load(ShippedFiles.Resolve(ShippedFiles.Campaigns, parsed.GetRequiredValue(_plan)));
         foreach (var system in plan.Worlds.Contains(CampaignPlan.SimulatedWorld) ? plan.Systems.Concat(plan.Controls) : [])
             SimulatedCases.Demand(system);
+        if (parsed.GetValue(_bisect) && parsed.GetValue(_defersVerdict))
+            throw new PlanException("--bisect needs the verdict of each version: leave out --defer-verdict");
         return parsed.GetValue(_bisect)
             ? new Bisection(plan.Systems, system => PlayAsync(parsed, Bisection.Only(plan, system), trend), parsed.InvocationConfiguration.Output).FindAsync()
             : PlayAsync(parsed, plan, trend);
@@ -96,20 +106,26 @@ public sealed class CampaignCommand
         var resumed = before > 0 ? $", resumed after {before} runs" : "";
         error.WriteLine($"campaign {plan.Name}{(shard == Shard.Whole ? "" : $", shard {shard}")}{resumed}, files in {directory.Path}");
         using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
-        var run = new CampaignRun(plan, shard, directory, world => RunnerOf(world, plan, directory), error.WriteLine);
+        var run = new CampaignRun(plan, shard, directory, world => RunnerOf(world, directory, parsed), error.WriteLine);
         var isComplete = directory.IsFinished || await run.PlayAsync(interrupt.Token);
         var outcome = CampaignSummary.Of(plan, shard, directory.Journal());
-        return isComplete
-            ? CampaignResultWriter.Write(outcome, directory.Path, trend ?? TrendOf(directory, shard, parsed), output, error)
-            : CampaignResultWriter.TellInterrupted(outcome, directory.Path, output);
+        if (!isComplete)
+            return CampaignResultWriter.TellInterrupted(outcome, directory.Path, output);
+        var exitCode = CampaignResultWriter.Write(outcome, directory.Path, trend ?? TrendOf(directory, shard, parsed), output, error);
+        return !parsed.GetValue(_defersVerdict) ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
     }
 
     /// <summary>Campaigns in a store are compared with those before. A part of a campaign would say that findings of other parts are gone.</summary>
     private string? TrendOf(CampaignDirectory directory, Shard shard, ParseResult parsed) =>
         shard != Shard.Whole || parsed.GetValue(_bisect) || parsed.GetValue(_out) is not null ? null : Path.Combine(Path.GetDirectoryName(directory.Path)!, "trend.jsonl");
 
-    private static ICaseRunner RunnerOf(string world, CampaignPlan plan, CampaignDirectory directory) =>
-        world == CampaignPlan.SimulatedWorld ? new SimulatedCases() : new RealCases(plan, directory, OwnProgram.Command(), FlagsOf);
+    private ICaseRunner RunnerOf(string world, CampaignDirectory directory, ParseResult parsed)
+    {
+        if (world == CampaignPlan.SimulatedWorld)
+            return new SimulatedCases(parsed.GetValue(_jobs));
+        var jobs = JobPool.For(world, parsed.GetValue(_jobs), parsed.InvocationConfiguration.Error.WriteLine);
+        return new RealCases(directory.Identity.Plan, directory, OwnProgram.Command(), FlagsOf, jobs);
+    }
 
     private static string[] FlagsOf(string system) => MutantCatalog.Find(system) is { } mutant
         ? ["--node-binary", NodeBinary.LocateMutant(), MutantArgument.Flag, mutant.Id]

@@ -32,6 +32,32 @@ internal static class CommonOptions
             + $"Default: {usual}.",
     };
 
+    /// <summary>How many runs are side by side; null for as many as the machine carries.</summary>
+    public static Option<int?> Jobs()
+    {
+        var option = new Option<int?>("--jobs", "-j")
+        {
+            HelpName = "N",
+            Description = "At most so many runs at once. Default: as many as the machine carries, judged by the first run.",
+        };
+        option.Validators.Add(result =>
+        {
+            if (result.Typed() is { } number and < 1)
+                result.AddError($"--jobs {number} runs nothing: give 1 or more");
+        });
+        return option;
+    }
+
+    /// <summary>The time limit of a command that can resume, in minutes.</summary>
+    /// <param name="meaning">Its description, without the default.</param>
+    public static Option<double> Budget(string meaning, double minutes) =>
+        new("--budget") { HelpName = "MIN", Description = $"{meaning} Default: {minutes}.", DefaultValueFactory = _ => minutes };
+
+    /// <exception cref="PlanException">The budget is negative, or longer than a year.</exception>
+    public static TimeSpan Minutes(this ParseResult parsed, Option<double> budget) => parsed.GetValue(budget) is >= 0 and <= 525_600
+        ? TimeSpan.FromMinutes(parsed.GetValue(budget))
+        : throw new PlanException($"--budget {parsed.GetValue(budget)} is not a time: give minutes from 0 up to a year");
+
     public static Option<ulong> FirstSeed() => new("--seed") { HelpName = "N", Description = "The first seed. Default: 1.", DefaultValueFactory = _ => 1 };
 
     /// <summary>Whether a guided search chooses half of the simulated runs.</summary>

@@ -4,7 +4,7 @@ using System.Text.Json;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
-using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Summaries;

@@ -66,7 +66,7 @@ internal static class PlanOptions
         yield return Of<string[]>(
             heading, ["--node-arg"], "ARG",
             $"An argument for every node, such as --node-arg=--heartbeat-ms --node-arg=20. {NodeArgument.Data} stands for the node's data directory. Repeatable.",
-            (plan, arguments) => plan with { NodeArguments = [.. arguments] });
+            WithNodeArguments);
         yield return Of<string>(
             heading, [MutantArgument.Flag], "ID",
             "Give the reference node a known bug, such as Q02. `raft-torture mutants list` shows all.",
@@ -134,6 +134,10 @@ internal static class PlanOptions
             heading, ["--trigger"], "TEXT",
             $"A fault that waits for a condition: '{TriggerText.Form}'. Conditions: {string.Join(", ", Condition.Forms)}. Repeatable.",
             (plan, triggers) => plan with { Triggers = [.. triggers] });
+        yield return Of<string[]>(
+            heading, ["--step"], "TEXT",
+            "A step of a scenario, which takes the place of the nemesis: 'kill leader', 'wait 2s', 'heal'. Repeatable.",
+            (plan, steps) => plan with { Scenario = [.. steps] });
     }
 
     private static IEnumerable<PlanOption> FaultDetails()
@@ -244,6 +248,13 @@ internal static class PlanOptions
     {
         var option = new Option<T>(names[0], names[1..]) { Description = meaning, HelpName = value };
         return new PlanOption(heading, option, (parsed, plan) => parsed.GetResult(option) is { Implicit: false } ? set(plan, parsed.GetRequiredValue(option)) : plan);
+    }
+
+    /// <summary>The mutant of a plan file stays, unless the arguments name another one. It is a setting of its own to the user.</summary>
+    private static Plan WithNodeArguments(Plan plan, string[] arguments)
+    {
+        var replaced = plan with { NodeArguments = [.. arguments] };
+        return MutantArgument.Set(replaced, MutantArgument.Find(replaced) ?? MutantArgument.Find(plan));
     }
 
     private static Plan WithMutant(Plan plan, string id) => plan.System == Plan.ReferenceSystem

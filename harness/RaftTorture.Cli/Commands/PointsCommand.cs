@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using RaftTorture.Cli.Help;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
 
 namespace RaftTorture.Cli.Commands;
 
-/// <summary><c>raft-torture points</c>: strikes every point at which a node touches its disk, one after the other.</summary>
+/// <summary><c>raft-torture points</c>: strikes every point at which a node touches its disk.</summary>
 public sealed class PointsCommand
 {
     /// <summary>Short, because each point has a run of its own. Few entries make a snapshot, so that each run has some.</summary>
@@ -27,11 +28,14 @@ public sealed class PointsCommand
 
     private readonly ImmutableArray<PlanOption> _options = [.. PlanOptions.Create().Where(option => option.Heading is "Cluster" or "Clients" && option.Option.Name != "--bin")];
     private readonly Option<string> _store = CommonOptions.Store();
-    private readonly Option<double> _budget = new("--budget")
+    private readonly Option<int?> _jobs = CommonOptions.Jobs();
+    private readonly Option<double> _budget = CommonOptions.Budget("Minutes for all strikes. The most promising come first.", 60);
+
+    private readonly Option<int> _minCoverage = new("--min-coverage")
     {
-        HelpName = "MIN",
-        Description = "Minutes for all strikes. The most promising come first. Default: 60.",
-        DefaultValueFactory = _ => 60,
+        HelpName = "PERCENT",
+        Description = "The share of the strikes that must have run within the budget, or the verdict is unknown. Default: 100.",
+        DefaultValueFactory = _ => 100,
     };
 
     private readonly Option<long> _seed = new("--seed") { HelpName = "N", Description = "Decides what the clients do. Default: 1.", DefaultValueFactory = _ => 1 };
@@ -47,7 +51,8 @@ public sealed class PointsCommand
         {
             new Example("raft-torture points", "Strikes every point of the included node."),
             new Example("raft-torture points --system etcd --budget 10", "Strikes the most promising points of etcd, for ten minutes."),
-            { "Options", flags._budget, flags._stops, flags._list, flags._seed, flags._store, flags._nodeBinary },
+            { "Options", flags._budget, flags._minCoverage, flags._jobs, flags._stops, flags._list },
+            { "Options", flags._seed, flags._store, flags._nodeBinary },
         };
         foreach (var option in flags._options)
             command.Add(option.Heading, option.Option);
@@ -60,14 +65,22 @@ public sealed class PointsCommand
         var plan = PlanOf(parsed);
         var programs = new NodeProgramOptions(parsed.GetValue(_nodeBinary));
         programs.DemandFor(plan);
-        WorldSelector.Enter(plan);
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+        var jobs = JobPool.For(plan.World, parsed.GetValue(_jobs), output.WriteLine);
+        var options = new PointSweepOptions(parsed.Minutes(_budget), jobs, OwnProgram.Command())
+        {
+            OnlyLists = parsed.GetValue(_list),
+            StopsAtViolation = parsed.GetValue(_stops),
+            MinCoveragePercent = parsed.GetValue(_minCoverage) is >= 0 and <= 100 and var percent
+                ? percent
+                : throw new PlanException($"--min-coverage {parsed.GetValue(_minCoverage)} is not a percentage: give 0 to 100"),
+        };
+        WorldSelector.Enter(plan);
         using var interrupt = new Interrupt("Stopping after this strike. Run the same command again to resume. Press Ctrl-C again to quit at once.");
         var store = parsed.GetRequiredValue(_store);
         var problems = new RunProblems(error);
         var sweep = PointSweep.InStore(store, problems.TestRunOf(plan, store) with { Programs = programs }, output);
-        var budget = TimeSpan.FromMinutes(parsed.GetValue(_budget));
-        return problems.ExitCodeOf(await sweep.PlayAsync(budget, parsed.GetValue(_list), parsed.GetValue(_stops), interrupt.Token));
+        return problems.ExitCodeOf(await sweep.PlayAsync(options, interrupt.Token));
     }
 
     private Plan PlanOf(ParseResult parsed)

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Terminal;
 using RaftTorture.Running.Files;
@@ -19,6 +21,12 @@ public static class RunCommand
         var flags = new PlanArgumentParser();
         var testCount = new Option<int>("--test-count") { HelpName = "N", Description = "The number of runs, each with the next seed. Default: 1.", DefaultValueFactory = _ => 1 };
         var store = CommonOptions.Store();
+        var jobs = CommonOptions.Jobs();
+        var target = new Option<string?>("--out")
+        {
+            HelpName = "DIR",
+            Description = "The directory of a single run. Default: a new one in the store.",
+        };
         var noReport = new Option<bool>("--no-report") { Description = "Do not write report.html." };
         var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the node: an executable or a .NET assembly." };
         var otherNodeBinary = new Option<string?>("--other-node-binary") { HelpName = "PATH", Description = "A second version of the node. The fault `restart` then switches between the two." };
@@ -39,7 +47,7 @@ public static class RunCommand
                 "As `test`, and with --bin, it has Maelstrom's defaults, such as no faults and 5 operations per second."),
         };
         command.Aliases.Add(PlanArgumentParser.MaelstromCommand);
-        command.Add("Run", testCount, store, noReport);
+        command.Add("Run", testCount, jobs, store, target, noReport);
         flags.AddTo(command);
         command.Add("Programs of the reference node", nodeBinary, otherNodeBinary, nodeImage, otherNodeImage);
         command.SetAction(async parsed =>
@@ -55,8 +63,17 @@ public static class RunCommand
                 Programs = programs,
                 WritesReport = _ => !parsed.GetValue(noReport),
             };
-            return await RunBatchAsync(
-                run, TestCount(parsed.GetValue(testCount)), Terminal.Open(parsed.InvocationConfiguration.Output), problems);
+            var count = TestCount(parsed.GetValue(testCount));
+            if (parsed.GetValue(target) is { } path)
+            {
+                run = count == 1
+                    ? run with { CreateDirectory = () => RunDirectory.At(path) }
+                    : throw new PlanException("--out is the directory of one run: use --store with --test-count");
+            }
+
+            var console = Terminal.Open(parsed.InvocationConfiguration.Output);
+            var pool = JobPool.For(plan.World, count == 1 ? 1 : parsed.GetValue(jobs), console.Profile.Out.Writer.WriteLine);
+            return await RunBatchAsync(run, count, pool, console, problems);
         });
         return command;
     }
@@ -64,23 +81,61 @@ public static class RunCommand
     private static int TestCount(int count) =>
         count > 0 ? count : throw new PlanException($"--test-count {count} runs nothing: give 1 or more");
 
-    /// <summary>One run after the other. A run that cannot be completed does not end the batch, and does not hide what other runs found.</summary>
-    private static async Task<int> RunBatchAsync(TestRun first, int testCount, IAnsiConsole console, RunProblems problems)
+    /// <summary>A run that cannot be completed does not end the batch, and does not hide what other runs found.</summary>
+    private static async Task<int> RunBatchAsync(TestRun first, int testCount, JobPool jobs, IAnsiConsole console, RunProblems problems)
     {
         using var interrupt = new Interrupt();
         var codes = new List<int>();
-        for (var n = 0; n < testCount && !interrupt.Token.IsCancellationRequested; n++)
+        var seeds = Enumerable.Range(0, testCount).Select(n => new Seeded(first with { Plan = first.Plan with { Seed = first.Plan.Seed + n } }));
+        await jobs.ForEachAsync(
+            seeds.TakeWhile(_ => !interrupt.Token.IsCancellationRequested),
+            async each =>
+            {
+                var (show, record) = jobs.Limit > 1
+                    ? await RunChildAsync(each.Run, console, problems, interrupt.Token)
+                    : await RunHereAsync(each.Run, console, problems, interrupt.Token);
+                return (show, interrupt.Token.IsCancellationRequested ? Overload.None : record.ToOverload());
+            },
+            (_, show) => codes.Add(show()));
+        return ExitCode.OfBatch(codes);
+    }
+
+    /// <summary>Runs in a process of its own, so that it has its own namespaces. Several runs at once show no progress.</summary>
+    /// <returns>What prints the result and returns its exit code, and the record if there is one.</returns>
+    private static async Task<(Func<int> Show, RunRecord? Record)> RunChildAsync(
+        TestRun run, IAnsiConsole console, RunProblems problems, CancellationToken interrupt)
+    {
+        try
         {
-            var run = first with { Plan = first.Plan with { Seed = first.Plan.Seed + n } };
-            codes.Add(await RunAsync(run, console, problems, interrupt.Token));
+            var directory = run.CreateDirectory();
+            console.Profile.Out.Writer.WriteLine(StartLine(run.Plan, directory));
+            string[] flags = [.. run.Programs.Flags, .. run.WritesReport(Validity.Valid) ? [] : (string[])["--no-report"]];
+            var child = await ChildRun.RunAsync([.. OwnProgram.Command(), "run", .. flags], run.Plan, directory, interrupt);
+            return (() => Show(child, directory), child.Record);
+        }
+        catch (Exception failure)
+        {
+            return (() => problems.Report(failure), null);
         }
 
-        return ExitCode.OfBatch(codes);
+        int Show(ChildRun child, RunDirectory directory)
+        {
+            problems.PassOn(child.Errors);
+            if (child.Record is { } record)
+                Summarize(record, directory, hasStarted: record.Phases.Any(each => each.Phase == Phase.Done), console, problems);
+            return child.ExitCode <= ExitCode.Unknown || child.ExitCode == ExitCode.BadArguments ? child.ExitCode : ExitCode.InternalError;
+        }
     }
 
     /// <summary>Shows the progress of one run, and then its summary.</summary>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
-    internal static async Task<int> RunAsync(TestRun run, IAnsiConsole console, RunProblems problems, CancellationToken interrupt)
+    internal static async Task<int> RunAsync(TestRun run, IAnsiConsole console, RunProblems problems, CancellationToken interrupt) =>
+        (await RunHereAsync(run, console, problems, interrupt)).Show();
+
+    /// <summary>Runs in this process, and shows the progress.</summary>
+    /// <inheritdoc cref="RunChildAsync" path="/returns"/>
+    private static async Task<(Func<int> Show, RunRecord? Record)> RunHereAsync(
+        TestRun run, IAnsiConsole console, RunProblems problems, CancellationToken interrupt)
     {
         var output = console.Profile.Out.Writer;
         var started = new TaskCompletionSource<RunMeter>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -91,30 +146,37 @@ public static class RunCommand
             if (started.Task.IsCompleted)
                 await ProgressView.For(console).ShowUntilAsync(running, await started.Task);
             var (record, directory, startFailure) = await running;
-            if (startFailure is null)
-                ConsoleSummary.Write(console, record, Shown(directory.Path), File.Exists(directory.Report));
-            CiJobOutput.Summarize(record, problems.Warn);
-            CiJobOutput.Annotate(RunTestCases.Of(record), output);
-            return startFailure is null ? problems.ExitCodeOf(record.Verdict.Validity) : problems.Report(startFailure);
+            Summarize(record, directory, hasStarted: startFailure is null, console, problems);
+            return (() => startFailure is null ? problems.ExitCodeOf(record.Verdict.Validity) : problems.Report(startFailure), record);
         }
         catch (OperationCanceledException) when (interrupt.IsCancellationRequested)
         {
             problems.Warn("interrupted before the cluster was up");
-            return ExitCode.Unknown;
+            return (() => ExitCode.Unknown, null);
         }
         catch (Exception failure)
         {
-            return problems.Report(failure);
+            return (() => problems.Report(failure), null);
         }
 
         RunMeter Start(RunDirectory directory)
         {
-            var (plan, meter) = (run.Plan, new RunMeter(run.Plan, TimeProvider.System));
-            output.WriteLine(
-                $"seed {plan.Seed}, workload {plan.Workload} on {string.Join(' ', plan.Nodes)}, files in {Shown(directory.Path)}");
+            var meter = new RunMeter(run.Plan, TimeProvider.System);
+            output.WriteLine(StartLine(run.Plan, directory));
             started.SetResult(meter);
             return meter;
         }
+    }
+
+    private static string StartLine(Plan plan, RunDirectory directory) =>
+        $"seed {plan.Seed}, workload {plan.Workload} on {string.Join(' ', plan.Nodes)}, files in {Shown(directory.Path)}";
+
+    private static void Summarize(RunRecord record, RunDirectory directory, bool hasStarted, IAnsiConsole console, RunProblems problems)
+    {
+        if (hasStarted)
+            ConsoleSummary.Write(console, record, Shown(directory.Path), File.Exists(directory.Report));
+        CiJobOutput.Summarize(record, problems.Warn);
+        CiJobOutput.Annotate(RunTestCases.Of(record), console.Profile.Out.Writer);
     }
 
     /// <summary>Relative if the path is below the current directory, which is shorter to type.</summary>
@@ -122,5 +184,11 @@ public static class RunCommand
     {
         var relative = Path.GetRelativePath(Environment.CurrentDirectory, path);
         return relative.StartsWith("..", StringComparison.Ordinal) ? path : relative;
+    }
+
+    /// <summary>A run of a batch, as messages name it.</summary>
+    private sealed record Seeded(TestRun Run)
+    {
+        public override string ToString() => $"seed {Run.Plan.Seed}";
     }
 }

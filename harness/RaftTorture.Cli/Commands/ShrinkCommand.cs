@@ -1,32 +1,91 @@
 using System.CommandLine;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
+using RaftTorture.Engine.Jobs;
+using RaftTorture.Engine.Shrinking;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
 
 namespace RaftTorture.Cli.Commands;
 
-/// <summary><c>raft-torture shrink</c>: finds the smallest simulated run with the same finding, prints it, and writes a plan that repeats it.</summary>
+/// <summary><c>raft-torture shrink</c>: finds the smallest real or simulated run with the same finding, and writes its plan.</summary>
 public static class ShrinkCommand
 {
     public static Command Create()
     {
         var run = new SimulatedRunArgument();
-        var target = new Option<string?>("--out") { HelpName = "FILE", Description = "The plan file to write. Default: shrunk-SEED.yaml, or shrunk-SEED-MUTANT.yaml." };
-        var command = new DocumentedCommand("shrink", "Remove everything from a simulated run that its finding does not need, and write a plan that repeats the rest.")
+        run.Name.HelpName = "SEED|PLAN-FILE|RUN-DIRECTORY";
+        run.Name.Description += " Or the directory of a real run.";
+        var target = new Option<string?>("--out")
         {
-            new Example("raft-torture shrink 1 --mutant C01", "Shrinks the run of seed 1 with a mutant that commits too early."),
+            HelpName = "FILE",
+            Description = "The plan file to write. Default: shrunk-SEED.yaml, shrunk-SEED-MUTANT.yaml, or shrunk.yaml in a run directory.",
+        };
+        var budget = CommonOptions.Budget("Minutes for all runs. The same command again resumes.", RunShrinker.DefaultBudget.TotalMinutes);
+        var jobs = CommonOptions.Jobs();
+        var command = new DocumentedCommand(
+            "shrink", "Remove everything from a run that its finding does not need, and write a plan that repeats the rest.")
+        {
+            new Example("raft-torture shrink store/latest", "Replays fewer and fewer faults of the last run, for up to 15 minutes."),
+            new Example("raft-torture shrink 1 --mutant C01", "Shrinks the simulated run of seed 1 with a mutant that commits too early."),
         };
         run.AddTo(command);
         command.Add("Options", target);
-        command.SetAction((parsed, _) =>
+        command.Add("Real runs", budget, jobs);
+        command.SetAction(async parsed =>
         {
+            var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+            if (parsed.GetValue(run.Name) is { } folder && !ulong.TryParse(folder, out _) && Directory.Exists(folder))
+            {
+                if (run.HasOptions(parsed))
+                    throw new PlanException("--mutant and --strike are for simulated runs: a run directory has its own plan");
+                return await ShrinkAsync(folder, parsed.GetValue(target), parsed.Minutes(budget), parsed.GetValue(jobs), output, error);
+            }
+
             var recorded = run.Read(parsed);
-            var path = parsed.GetValue(target) ?? $"shrunk-{recorded.FileName}.yaml";
-            return Task.FromResult(Shrink(recorded, path, parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error));
+            return Shrink(recorded, parsed.GetValue(target) ?? $"shrunk-{recorded.FileName}.yaml", output, error);
         });
         return command;
+    }
+
+    private static async Task<int> ShrinkAsync(string folder, string? path, TimeSpan budget, int? jobs, TextWriter output, TextWriter error)
+    {
+        // A link such as store/latest may lead to another run before this ends.
+        folder = Directory.ResolveLinkTarget(Path.TrimEndingDirectorySeparator(folder), returnFinalTarget: true)?.FullName ?? folder;
+        var failed = RunDirectory.Load(folder, notice => Failure.Say(notice, error));
+        if (failed.Verdict.Validity != Validity.Invalid)
+        {
+            output.WriteLine(VisibleText.Of($"this run has no finding, so there is nothing to shrink: {failed.Verdict.Summary}"));
+            return ExitCode.Of(failed.Verdict.Validity);
+        }
+
+        var trials = new ShrinkTrials(failed, folder, OwnProgram.Command(), JobPool.For(failed.Plan.World, jobs, error.WriteLine));
+        var shrinker = new RunShrinker(failed, trials, error.WriteLine);
+        output.WriteLine(VisibleText.Of(failed.Verdict.Summary));
+        if (trials.Results.Count > 0)
+            error.WriteLine($"resumed after {trials.Results.Count} runs");
+        using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
+        if (await shrinker.ShrinkAsync(budget, interrupt.Token) is not { } shrunk)
+        {
+            output.WriteLine($"not shrunk: no replay of its faults failed twice, in {trials.Results.Count} runs"
+                + (shrinker.IsCutShort ? "; run the same command again to go on" : ""));
+            return ExitCode.Unknown;
+        }
+
+        path ??= Path.Combine(folder, "shrunk.yaml");
+        AtomicFile.Write(path, shrunk.Yaml);
+        var rate = shrunk.Rate.Runs == 0 ? "its rate was not measured" : $"{shrunk.Rate} new runs failed in the same way";
+        output.WriteLine($"\nshrunk to {shrunk.Size}; {rate}{(shrinker.IsCutShort ? "; run the same command again to go on" : "")}");
+        output.WriteLine(VisibleText.Of(shrunk.Sentence));
+        string[] arguments = [.. failed.ProgramFlags, "--plan", path];
+        output.WriteLine($"\nrepeat: {OwnProgram.Name} run {string.Join(' ', arguments.Select(RepeatCommand.Quoted))}");
+        return ExitCode.Invalid;
     }
 
     private static int Shrink(RecordedRun recorded, string path, TextWriter output, TextWriter error)

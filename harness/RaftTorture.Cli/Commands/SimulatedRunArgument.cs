@@ -40,6 +40,8 @@ internal sealed class SimulatedRunArgument
         command.Add("Options", _mutant, _strike);
     }
 
+    public bool HasOptions(ParseResult parsed) => (parsed.GetValue(_mutant) ?? parsed.GetValue(_strike)) is not null;
+
     /// <exception cref="PlanException">There is no such run: why.</exception>
     public RecordedRun Read(ParseResult parsed)
     {

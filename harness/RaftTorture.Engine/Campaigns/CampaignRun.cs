@@ -2,6 +2,7 @@ using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;
 
@@ -22,7 +23,7 @@ public sealed class CampaignRun(
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
-    private readonly Lock _gate = new();
+    private readonly Dictionary<string, ICaseRunner> _runners = [];
     private TimeSpan _lastReport;
 
     private TimeSpan Budget => TimeSpan.FromMinutes(plan.BudgetMinutes);
@@ -40,89 +41,90 @@ public sealed class CampaignRun(
             }
         }
 
-        using var timeIsUp = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        timeIsUp.CancelAfter(Budget > _watch.Elapsed ? Budget - _watch.Elapsed : TimeSpan.Zero);
-        await new FailureTriage(plan, shard, directory, runners, report).ExamineAsync(timeIsUp.Token, interrupt);
+        await new FailureTriage(plan, shard, directory, RunnerOf, report).ExamineAsync(() => Budget - _watch.Elapsed, interrupt);
         return !interrupt.IsCancellationRequested;
     }
 
+    /// <summary>One for each world, so that shrinking knows what the runs have shown about the machine.</summary>
+    private ICaseRunner RunnerOf(string world) =>
+        _runners.TryGetValue(world, out var runner) ? runner : _runners[world] = new SafeCaseRunner(runners(world));
+
     private async Task RunWorldAsync(string world, TimeSpan until, JsonLineWriter<CaseResult> journal, CancellationToken interrupt)
     {
-        var runner = new SafeCaseRunner(runners(world), report);
+        var runner = RunnerOf(world);
         var played = directory.Journal().Results.Select(result => result.Case).ToHashSet();
         CampaignCase[] cases = [.. CampaignCase.Of(plan).Where(each => each.World == world && shard.Has(each) && !played.Contains(each.Number))];
-        var estimate = new CampaignProgress(world, cases.Length, runner.AtOnce, cases.Where(each => plan.IsControl(each.System)).Select(each => each.Number).ToHashSet());
-        var options = new ParallelOptions { MaxDegreeOfParallelism = runner.AtOnce };
-        await Parallel.ForEachAsync(cases, options, async (each, _) =>
-        {
-            if (_watch.Elapsed > until || interrupt.IsCancellationRequested)
-                return;
-            if (await runner.PlayAsync(each, interrupt) is { } result)
-                Record(result, journal, estimate, until);
-        });
-    }
+        var controls = cases.Where(each => plan.IsControl(each.System)).Select(each => each.Number).ToHashSet();
+        var estimate = new CampaignProgress(world, cases.Length, controls);
+        await runner.Jobs.ForEachAsync(
+            cases.TakeWhile(_ => _watch.Elapsed <= until && !interrupt.IsCancellationRequested),
+            each => runner.PlayAsync(each, interrupt),
+            (_, result) => Record(result),
+            each => SystemName.Parse(each.System).Name);
 
-    private void Record(CaseResult result, JsonLineWriter<CaseResult> journal, CampaignProgress estimate, TimeSpan until)
-    {
-        lock (_gate)
+        void Record(CaseResult? result)
         {
+            if (result is null)
+                return;
             journal.Append(result);
             estimate.Add(result);
             if (_watch.Elapsed - _lastReport < ReportInterval)
                 return;
             _lastReport = _watch.Elapsed;
-            report(estimate.Words(until - _watch.Elapsed));
+            report(estimate.Words(until - _watch.Elapsed, runner.Jobs.Limit));
         }
     }
 }
 
 /// <summary>
-/// Shrinks the first failure of each signature. Where shrinking is impossible, it repeats the run to measure how often the failure occurs. Further
+/// Shrinks the first failure of each signature. Where that fails, it repeats the run to measure how often the failure occurs. Further
 /// failures with the same signature would show nothing new.
 /// </summary>
 internal sealed class FailureTriage(
     CampaignPlan plan, Shard shard, CampaignDirectory directory, Func<string, ICaseRunner> runners, Action<string> report)
 {
     /// <summary>Handles controls last, because their failures are expected.</summary>
-    /// <param name="timeIsUp">After this, no new failure is started, and shrinking returns the smallest plan so far.</param>
+    /// <param name="timeLeft">Each real failure gets an equal share of it, because shrinking one could use all.</param>
     /// <param name="interrupt">Ends it at once. A resumed campaign continues with the unfinished failures.</param>
-    public async Task ExamineAsync(CancellationToken timeIsUp, CancellationToken interrupt)
+    public async Task ExamineAsync(Func<TimeSpan> timeLeft, CancellationToken interrupt)
     {
         using var stories = JsonLines.Continue<ShrunkFailure>(directory.In(CampaignDirectory.StoriesFile));
         using var reruns = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.RerunsFile));
         var journal = directory.Journal();
         var shrunk = journal.Stories.Select(story => story.Case).ToHashSet();
         var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Mistakes; // Without shrunk runs, each signature is a bug of its own.
-        foreach (var mistake in bugs.Where(foundBug => !shrunk.Contains(foundBug.First.Number)).OrderBy(foundBug => foundBug.IsControl))
+        FoundBug[] open = [.. bugs.Where(bug => !shrunk.Contains(bug.First.Number)).OrderBy(bug => bug.IsControl)];
+        foreach (var (index, bug) in open.Index().TakeWhile(_ => !interrupt.IsCancellationRequested))
         {
-            if (interrupt.IsCancellationRequested)
-                return;
-            report($"examining {mistake.First}: {mistake.Signature}");
-            var runner = new SafeCaseRunner(runners(mistake.First.World), report);
-            if (await runner.ShrinkAsync(mistake.First, timeIsUp) is not { } story)
-                await RerunAsync(runner, mistake, reruns, timeIsUp, interrupt);
+            report($"examining {bug.First}: {bug.Signature}");
+            var runner = runners(bug.First.World);
+            var shares = bug.Result.Directory is null ? 1 : Math.Max(1, open.Skip(index).Count(other => !other.IsControl));
+            if (await runner.ShrinkAsync(bug, timeLeft() / shares, report, interrupt) is not { } story)
+                await RerunAsync(runner, bug, reruns, timeLeft, interrupt);
             else if (!interrupt.IsCancellationRequested)
                 stories.Append(story);
         }
     }
 
-    private async Task RerunAsync(
-        SafeCaseRunner runner, FoundBug foundBug, JsonLineWriter<CaseResult> journal, CancellationToken timeIsUp, CancellationToken interrupt)
-    {
-        for (var tried = foundBug.Seen[0].Reruns.Count; tried < plan.Reruns && !timeIsUp.IsCancellationRequested; tried++)
-        {
-            if (await runner.PlayAsync(foundBug.First, interrupt) is { } again)
-                journal.Append(again);
-        }
-    }
+    private Task RerunAsync(
+        ICaseRunner runner, FoundBug bug, JsonLineWriter<CaseResult> journal, Func<TimeSpan> timeLeft, CancellationToken interrupt) =>
+        runner.Jobs.ForEachAsync(
+            Enumerable.Repeat(bug.First, plan.Reruns).Skip(bug.Seen[0].Reruns.Count)
+                .TakeWhile(_ => timeLeft() > TimeSpan.Zero && !interrupt.IsCancellationRequested),
+            each => runner.PlayAsync(each, interrupt),
+            (_, again) =>
+            {
+                if (again is not null)
+                    journal.Append(again);
+            },
+            each => SystemName.Parse(each.System).Name);
 }
 
 /// <summary>Counts the results of one world and estimates the remaining time as a range. There is no estimate before a few runs have ended.</summary>
 /// <param name="world">The world.</param>
 /// <param name="total">The number of cases to run.</param>
-/// <param name="atOnce">The number of cases that run in parallel.</param>
 /// <param name="controls">The numbers of cases with a known bug, whose invalid runs are expected.</param>
-internal sealed class CampaignProgress(string world, int total, int atOnce, IReadOnlySet<int> controls)
+internal sealed class CampaignProgress(string world, int total, IReadOnlySet<int> controls)
 {
     /// <summary>With fewer results the variance is unknown.</summary>
     private const int Few = 5;
@@ -145,13 +147,14 @@ internal sealed class CampaignProgress(string world, int total, int atOnce, IRea
     }
 
     /// <param name="budget">The time left for this world.</param>
-    public string Words(TimeSpan budget) =>
-        $"{world}: {_played} of {total} runs, {_invalid} invalid, {_unknown} unknown{(_harnessFailures > 0 ? $", {_harnessFailures} harness failures" : "")}; {End(budget)}";
+    /// <param name="atOnce">The number of cases that run in parallel.</param>
+    public string Words(TimeSpan budget, int atOnce) =>
+        $"{world}: {_played} of {total} runs, {_invalid} invalid, {_unknown} unknown{(_harnessFailures > 0 ? $", {_harnessFailures} harness failures" : "")}; {End(budget, atOnce)}";
 
     /// <summary>
     /// Two standard deviations around the expected sum of the remaining durations. The deviation includes the uncertainty of the mean itself.
     /// </summary>
-    private string End(TimeSpan budget)
+    private string End(TimeSpan budget, int atOnce)
     {
         if (_played == total)
             return "all done";

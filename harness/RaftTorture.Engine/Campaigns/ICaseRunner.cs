@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
@@ -7,29 +8,30 @@ namespace RaftTorture.Engine.Campaigns;
 /// <summary>Runs the cases of one world.</summary>
 public interface ICaseRunner
 {
-    /// <summary>The number of cases that run in parallel.</summary>
-    int AtOnce { get; }
+    /// <summary>Decides how many cases run at once.</summary>
+    JobPool Jobs { get; }
 
     /// <param name="each">The case to run.</param>
     /// <param name="interrupt">Cancels the run.</param>
     /// <returns>The result; null if the run was interrupted, so that its result is unknown.</returns>
-    Task<CaseResult?> PlayAsync(CampaignCase each, CancellationToken interrupt);
+    Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt);
 
-    /// <summary>Shrinks a failure.</summary>
-    /// <param name="failure">An invalid case.</param>
-    /// <param name="timeIsUp">After this, the smallest plan so far is returned.</param>
-    /// <returns>Null in a world whose runs are not repeatable, so that nothing can be shrunk.</returns>
-    Task<ShrunkFailure?> ShrinkAsync(CampaignCase failure, CancellationToken timeIsUp);
+    /// <summary>Shrinks the first failure of a bug.</summary>
+    /// <param name="bug">The bug.</param>
+    /// <param name="budget">After this time, the smallest plan so far is returned.</param>
+    /// <param name="report">Receives progress messages, one line each.</param>
+    /// <param name="interrupt">Ends it at once.</param>
+    /// <returns>Null if no plan was found that repeats the failure.</returns>
+    Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt);
 }
 
 /// <summary>Turns unexpected exceptions of a runner into unknown results, so that one broken case does not end the campaign.</summary>
 /// <param name="runner">The runner. Its <see cref="PlanException"/> is passed on, because it concerns every case.</param>
-/// <param name="report">Receives the reason why a case could not be shrunk, for which no result has a field.</param>
-internal sealed class SafeCaseRunner(ICaseRunner runner, Action<string> report) : ICaseRunner
+internal sealed class SafeCaseRunner(ICaseRunner runner) : ICaseRunner
 {
-    public int AtOnce => runner.AtOnce;
+    public JobPool Jobs => runner.Jobs;
 
-    public async Task<CaseResult?> PlayAsync(CampaignCase each, CancellationToken interrupt)
+    public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
         try
         {
@@ -37,19 +39,20 @@ internal sealed class SafeCaseRunner(ICaseRunner runner, Action<string> report) 
         }
         catch (Exception failure) when (failure is not (PlanException or OperationCanceledException))
         {
-            return new CaseResult(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = $"the run failed with an error: {InOneLine(failure)}" };
+            var sentence = $"the run failed with an error: {InOneLine(failure)}";
+            return (new CaseResult(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = sentence }, Overload.None);
         }
     }
 
-    public async Task<ShrunkFailure?> ShrinkAsync(CampaignCase failure, CancellationToken timeIsUp)
+    public async Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
         try
         {
-            return await runner.ShrinkAsync(failure, timeIsUp);
+            return await runner.ShrinkAsync(bug, budget, report, interrupt);
         }
         catch (Exception bad) when (bad is not OperationCanceledException)
         {
-            report($"{failure} could not be shrunk: {InOneLine(bad)}");
+            report($"{bug.First} could not be shrunk: {InOneLine(bad)}");
             return null;
         }
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running.Files;
@@ -49,37 +50,41 @@ public sealed class PointSweep
         return new PointSweep(begun, template, output);
     }
 
-    /// <returns>Valid only if the nodes flush under load, and every strike was played and valid.</returns>
-    public async Task<Validity> PlayAsync(TimeSpan budget, bool onlyLists, bool stopsAtViolation, CancellationToken interrupt)
+    /// <returns>Valid only if the nodes flush under load, enough strikes were played, and all of these were valid.</returns>
+    public async Task<Validity> PlayAsync(PointSweepOptions options, CancellationToken interrupt)
     {
         var watch = Stopwatch.StartNew();
         var steps = await StepsAsync(interrupt);
-        foreach (var step in onlyLists ? steps : [])
+        foreach (var step in options.OnlyLists ? steps : [])
             _output.WriteLine($"{PointFault.WordOf(step.Step)}\n{string.Concat(step.Points.Select(each => $"{each.Count,7}  {each.Point}\n"))}");
         var trials = TrialsOf(steps, _plan);
         var untested = WhyUntested(steps);
-        if (onlyLists || trials.IsEmpty)
-            return onlyLists && !trials.IsEmpty ? Validity.Valid : End([], 0, untested, isInterrupted: false);
+        if (options.OnlyLists || trials.IsEmpty)
+            return options.OnlyLists && !trials.IsEmpty ? Validity.Valid : End([], 0, untested, options, isInterrupted: false);
 
         var results = ResultsOf(trials, _directory);
         var done = results.Select(result => result.Trigger).ToHashSet();
         _output.WriteLine($"{trials.Length} strikes{(done.Count > 0 ? $", {done.Count} of them done before" : "")}; files in {_directory}");
-        using (var journal = JsonLines.Continue<PointResult>(In(ResultsFile)))
-        {
-            foreach (var trial in trials.Where(trial => !done.Contains(trial.Trigger)).TakeWhile(_ => watch.Elapsed < budget && !interrupt.IsCancellationRequested))
-            {
-                var result = await _trials.PlayAsync(trial, interrupt);
-                if (interrupt.IsCancellationRequested && result.Validity != Validity.Invalid)
-                    break;
-                results.Add(result);
-                journal.Append(result);
-                if (stopsAtViolation && result.Validity == Validity.Invalid)
-                    break;
-                _output.WriteLine($"{results.Count,4}/{trials.Length} {Words(result)} {result.Trigger}, {result.Seconds:0.0} s; {Left(results, trials.Length, budget - watch.Elapsed)}");
-            }
-        }
+        var (jobs, isStopped) = (options.Jobs, false);
+        using var journal = JsonLines.Continue<PointResult>(In(ResultsFile));
+        await jobs.ForEachAsync(
+            trials.Where(trial => !done.Contains(trial.Trigger))
+                .TakeWhile(_ => watch.Elapsed < options.Budget && !isStopped && !interrupt.IsCancellationRequested),
+            trial => _trials.PlayAsync(trial, jobs.Limit > 1 ? options.Program : null, interrupt),
+            (_, result) => Record(result));
+        return End(results, trials.Length, untested, options, interrupt.IsCancellationRequested);
 
-        return End(results, trials.Length, untested, interrupt.IsCancellationRequested);
+        void Record(PointResult result)
+        {
+            if (interrupt.IsCancellationRequested && result.Validity != Validity.Invalid)
+                return;
+            results.Add(result);
+            journal.Append(result);
+            isStopped |= options.StopsAtViolation && result.Validity == Validity.Invalid;
+            var left = Left(results, trials.Length, options.Budget - watch.Elapsed, jobs.Limit);
+            if (!isStopped)
+                _output.WriteLine($"{results.Count,4}/{trials.Length} {Words(result)} {result.Trigger}, {result.Seconds:0.0} s; {left}");
+        }
     }
 
     /// <summary>
@@ -125,14 +130,17 @@ public sealed class PointSweep
         return steps;
     }
 
-    private Validity End(List<PointResult> results, int total, string? untested, bool isInterrupted)
+    private Validity End(List<PointResult> results, int total, string? untested, PointSweepOptions options, bool isInterrupted)
     {
         _output.WriteLine();
         foreach (var result in results.OrderBy(result => result.Trigger, StringComparer.Ordinal))
             _output.WriteLine($"{Words(result)} {result.Trigger}{(result.Validity == Validity.Valid ? "" : $"\n    {result.Sentence}\n    {result.Repeat}")}");
         var (invalid, unknown) = (results.Count(result => result.Validity == Validity.Invalid), results.Count(result => result.Validity == Validity.Unknown));
+        var covered = total == 0 ? 100 : 100 * results.Count / total;
+        var isEnough = results.Count == total || (!isInterrupted && results.Count > 0 && covered >= options.MinCoveragePercent);
         var rest = isInterrupted ? "; interrupted, run the same command again to resume"
-            : results.Count < total ? "; not all were run, run the same command again for the rest"
+            : results.Count < total ? $"; not all were run: {covered} % covered, {options.MinCoveragePercent} % required by --min-coverage; "
+                + "run the same command again for the rest"
             : "";
         if (total > 0)
             _output.WriteLine($"\n{results.Count} of {total} strikes: {invalid} invalid, {unknown} unknown{rest}");
@@ -144,16 +152,30 @@ public sealed class PointSweep
         }
 
         AtomicFile.Write(In(JUnitFile), JUnitXml.Render(_plan.Name, [.. trials], []));
-        return trials.Select(trial => trial.Validity).Append(results.Count < total ? Validity.Unknown : Validity.Valid).Max();
+        return trials.Select(trial => trial.Validity).Append(isEnough ? Validity.Valid : Validity.Unknown).Max();
     }
 
     private static string Words(PointResult result) => $"{VerdictWords.Symbol(result.Validity)} {(result.IsReached ? VerdictWords.Word(result.Validity) : "not reached"),-11}";
 
     /// <summary>By the median, because a strike that ends a cluster takes much longer than others.</summary>
-    private static string Left(List<PointResult> results, int total, TimeSpan budget)
+    private static string Left(List<PointResult> results, int total, TimeSpan budget, int atOnce)
     {
-        var median = results.Select(result => result.Seconds).Order().ElementAt(results.Count / 2);
+        var median = results.Select(result => result.Seconds).Order().ElementAt(results.Count / 2) / atOnce;
         var left = TimeSpan.FromSeconds(median * (total - results.Count));
         return left < budget ? $"about {left.TotalMinutes:0} min left" : $"{Math.Max(0, budget.TotalMinutes):0} min left, enough for about {Math.Max(0, (int)(budget.TotalSeconds / median))} more";
     }
+}
+
+/// <summary>How a sweep is run.</summary>
+/// <param name="Budget">No strike starts after this time.</param>
+/// <param name="Jobs">Decides how many strikes run side by side.</param>
+/// <param name="Program">The command that starts <c>raft-torture</c> for those.</param>
+public sealed record PointSweepOptions(TimeSpan Budget, JobPool Jobs, string[] Program)
+{
+    public bool OnlyLists { get; init; }
+
+    public bool StopsAtViolation { get; init; }
+
+    /// <summary>The share of the strikes that must have run when the budget is used up, or the verdict is unknown.</summary>
+    public int MinCoveragePercent { get; init; } = 100;
 }

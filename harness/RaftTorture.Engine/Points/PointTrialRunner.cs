@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Jobs;
+using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
@@ -23,7 +25,7 @@ internal sealed record PointResult(string Trigger, Validity Validity, string Sen
     public Trial ToTrial() => new("points", Trigger, Validity, "point", Sentence) { Seconds = Seconds, Details = Repeat, File = Directory };
 }
 
-/// <summary>Strikes points one after the other, each in a short run of its own.</summary>
+/// <summary>Strikes points, each in a short run of its own.</summary>
 /// <param name="template">The run that all strikes share. Its plan has no faults.</param>
 /// <param name="directory">Keeps the runs.</param>
 internal sealed class PointTrialRunner(TestRun template, string directory)
@@ -44,24 +46,28 @@ internal sealed class PointTrialRunner(TestRun template, string directory)
         return steps;
     }
 
-    public async Task<PointResult> PlayAsync(PointTestCase trial, CancellationToken interrupt)
+    /// <param name="trial">The strike.</param>
+    /// <param name="program">Starts <c>raft-torture</c> for a run beside others; null to run it in this process, which is faster.</param>
+    /// <param name="interrupt">Ends the run early.</param>
+    public async Task<(PointResult Result, Overload Overload)> PlayAsync(PointTestCase trial, string[]? program, CancellationToken interrupt)
     {
         var start = Stopwatch.GetTimestamp();
         var run = RunOf(template.Plan with { Triggers = [trial.Trigger] }, "strike");
-        var result = new PointResult(trial.Trigger, Validity.Unknown, "", IsReached: true, run.Repeat, "", 0);
+        var (result, overload) = (new PointResult(trial.Trigger, Validity.Unknown, "", IsReached: true, run.Repeat, "", 0), Overload.None);
         try
         {
-            var (record, files, startFailure) = await run.RunAsync(interrupt);
+            var (record, files) = await RunAsync(run, program, interrupt);
 
             // The cluster started when its points were recorded. A node that ends in a start that was struck does not survive that crash.
-            var isOfNode = trial.Strike.Step == ClusterActivity.Start && startFailure is { HasNodeEnded: true };
+            var isOfNode = trial.Strike.Step == ClusterActivity.Start && RunVerdict.HasNodeEndedAtStart(record.Verdict);
             result = result with
             {
                 Validity = isOfNode ? Validity.Invalid : record.Verdict.Validity,
                 Sentence = record.Verdict.Summary.ReplaceLineEndings(" "),
-                IsReached = startFailure is not null || record.Receipts.Any(IsStrike),
+                IsReached = RunVerdict.IsFailedStart(record.Verdict) || record.Receipts.Any(IsStrike),
                 Directory = Path.GetRelativePath(directory, files.Path),
             };
+            overload = interrupt.IsCancellationRequested ? Overload.None : record.ToOverload();
             if (result.Validity == Validity.Valid)
                 DeleteData(files, run.Plan);
         }
@@ -70,7 +76,22 @@ internal sealed class PointTrialRunner(TestRun template, string directory)
             result = result with { Validity = Validity.Unknown, Sentence = failure.Message.ReplaceLineEndings(" ") };
         }
 
-        return result with { Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds };
+        return (result with { Seconds = Stopwatch.GetElapsedTime(start).TotalSeconds }, overload);
+    }
+
+    private static async Task<(RunRecord, RunDirectory)> RunAsync(TestRun run, string[]? program, CancellationToken interrupt)
+    {
+        if (program is null)
+        {
+            var (record, files, _) = await run.RunAsync(interrupt);
+            return (record, files);
+        }
+
+        var created = run.CreateDirectory();
+        var child = await ChildRun.RunAsync([.. program, "run", .. run.Programs.Flags], run.Plan, created, interrupt);
+        if (child.Record is { } recorded && child.ExitCode == ExitCode.InternalError && !RunVerdict.IsFailedStart(recorded.Verdict))
+            run.CleanupFailed(new ClusterException(child.Error));
+        return (child.Record ?? throw new ClusterException($"the run ended with exit code {child.ExitCode}: {child.Error}"), created);
     }
 
     private static bool IsStrike(Receipt receipt) => receipt is { Kind: FaultKind.Point, IsHeal: false, Confirmed: true };
@@ -83,5 +104,5 @@ internal sealed class PointTrialRunner(TestRun template, string directory)
     }
 
     private TestRun RunOf(Plan plan, string name) =>
-        template with { Plan = plan, CreateDirectory = () => RunDirectory.Create(directory, name, DateTimeOffset.UtcNow) };
+        template with { Plan = plan, CreateDirectory = () => RunDirectory.CreateNext(directory, name) };
 }

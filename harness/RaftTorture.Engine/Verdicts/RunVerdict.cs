@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
+using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Running;
@@ -22,6 +23,10 @@ namespace RaftTorture.Engine.Verdicts;
 /// </summary>
 internal static class RunVerdict
 {
+    private const string Start = "start";
+
+    private static readonly KeyValuePair<string, string> NodeEnded = new("a node ended", "yes");
+
     /// <param name="workload">The checker of the workload.</param>
     /// <param name="directory">Has the traces of the nodes, which must have ended.</param>
     /// <param name="traceFile">The trace that each node must have written; null if only the plan can ask for one.</param>
@@ -55,8 +60,29 @@ internal static class RunVerdict
     }
 
     /// <summary>The verdict of a run whose cluster did not start.</summary>
-    public static Verdict FailedStart(ClusterException failure) =>
-        Verdict.Compose("run", [new Verdict("start", Validity.Unknown, failure.Message)]);
+    public static Verdict FailedStart(ClusterException failure) => Verdict.Compose(
+        "run", [new Verdict(Start, Validity.Unknown, failure.Message) { Facts = failure.HasNodeEnded ? [NodeEnded] : [] }]);
+
+    /// <summary>Whether it is the verdict of a run whose cluster did not start.</summary>
+    public static bool IsFailedStart(Verdict verdict) => verdict.Parts is [{ Checker: Start }];
+
+    /// <summary>Whether the cluster did not start because a node ended.</summary>
+    public static bool HasNodeEndedAtStart(Verdict verdict) => IsFailedStart(verdict) && verdict.Parts[0].Facts.Contains(NodeEnded);
+
+    /// <summary>
+    /// Identifies the failure of an invalid run: the checker and the class of its first violation, or the checker alone if there is none.
+    /// </summary>
+    public static string SignatureOf(Verdict verdict) =>
+        FirstInvalid(verdict) is var part && part.Violations().FirstOrDefault() is { Class: not ViolationClass.Unexplained } violation
+            ? $"{part.Checker} {violation.Class}"
+            : part.Checker;
+
+    /// <summary>Whether a verdict has a failure with this signature, as its first or as any other.</summary>
+    public static bool Shows(Verdict verdict, string signature) => verdict.Parts.Any(part => part.Validity == Validity.Invalid
+        && (part.Checker == signature || part.Violations().Any(violation => $"{part.Checker} {violation.Class}" == signature)));
+
+    public static Verdict FirstInvalid(Verdict verdict) =>
+        verdict.Parts.FirstOrDefault(part => part.Validity == Validity.Invalid) ?? verdict;
 
     /// <summary>The verdicts on the nodes' own logs and on their resources.</summary>
     private static Verdict?[] CheckNodes(Plan plan, RunDirectory directory) => directory.ReadChecks() is not { } checks ? [] :

@@ -39,7 +39,8 @@ public static class CampaignJson
         foundBug.Result.Directory,
         foundBug.Story is null ? null : $"{CampaignFiles.Stories}/{foundBug.FileName}.yaml",
         foundBug.Story?.Size,
-        foundBug.Story?.IsSmallest);
+        foundBug.Story?.IsSmallest,
+        foundBug.Story?.Rate?.ToString());
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes);
@@ -57,5 +58,6 @@ public static class CampaignJson
         string? Directory,
         string? Story,
         string? StorySize,
-        bool? StoryIsSmallest);
+        bool? StoryIsSmallest,
+        string? StoryRate);
 }

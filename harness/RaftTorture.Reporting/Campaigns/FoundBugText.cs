@@ -43,9 +43,12 @@ public static class FoundBugText
 
     /// <summary>The command that repeats it; without a directory, from the campaign's.</summary>
     public static string CommandOf(FoundBug foundBug, string? directory = null) =>
-        foundBug.Story is not null ? $"raft-torture replay {In($"{CampaignFiles.Stories}/{foundBug.FileName}.yaml", directory)}"
+        foundBug.Story is { } story ? $"raft-torture {Runner(story)} {In($"{CampaignFiles.Stories}/{foundBug.FileName}.yaml", directory)}"
         : foundBug.Result.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
         : $"raft-torture shrink {foundBug.First.Seed}{(foundBug.First.System == Plan.ReferenceSystem ? "" : $" --mutant {foundBug.First.System}")}";
+
+    private static string Runner(ShrunkFailure story) =>
+        story.Rate is null ? "replay" : string.Join(' ', ["run", .. story.Flags.Select(RepeatCommand.Quoted), "--plan"]);
 
     private static string In(string path, string? directory) => RepeatCommand.Quoted(Path.Combine(directory ?? "", path));
 
@@ -53,6 +56,10 @@ public static class FoundBugText
 
     private static string Listed(IReadOnlyList<long> seeds) => (seeds.Count == 1 ? "seed " : "seeds ") + string.Join(", ", seeds.Take(Named)) + (seeds.Count > Named ? ", ..." : "");
 
-    private static IEnumerable<string> Story(ShrunkFailure? story) =>
-        story is null ? [] : [$"shrunk to {story.Size}{(story.IsSmallest ? "" : " (the time limit ended the search)")}:", .. story.Lines.Select(line => $"  {line}")];
+    private static IEnumerable<string> Story(ShrunkFailure? story) => story is null ? [] :
+    [
+        $"shrunk to {story.Size}{(story.Rate is { Runs: > 0 } rate ? $", which failed in {rate} runs" : "")}"
+            + $"{(story.IsSmallest ? "" : " (the time limit ended the search)")}:",
+        .. story.Lines.Select(line => $"  {line}"),
+    ];
 }

@@ -97,7 +97,8 @@ public static class FactsSection
         [
             new("nodes", string.Join(' ', plan.Nodes)),
             new("load", $"{plan.Concurrency} clients, {plan.RateHz:0.##} operations per second"),
-            new("nemesis", plan.Nemesis.IsEmpty ? "none"
+            new("nemesis", !plan.Scenario.IsEmpty ? string.Join(", ", plan.Scenario)
+                : plan.Nemesis.IsEmpty ? "none"
                 : PacedRun.IsPaced(plan) ? string.Join(' ', plan.Nemesis)
                 : $"{string.Join(' ', plan.Nemesis)}, each about every {plan.NemesisIntervalSeconds:0.##} s"),
         ];

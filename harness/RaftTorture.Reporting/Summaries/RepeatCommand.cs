@@ -73,6 +73,7 @@ public static class RepeatCommand
             .. Unless("--nemesis-interval", Text(plan.NemesisIntervalSeconds), Text(usual.NemesisIntervalSeconds)),
             .. Unless("--nemesis-stable-period", Text(plan.NemesisStablePeriodSeconds), Text(usual.NemesisStablePeriodSeconds)),
             .. plan.Triggers.Select(trigger => $"--trigger={trigger}"),
+            .. plan.Scenario.Select(step => $"--step={step}"),
             .. Unless("--initial-quiet-period", Text(plan.QuietSeconds), Text(usual.QuietSeconds)),
             .. Unless("--liveness-limit", Text(plan.LivenessSeconds), Text(usual.LivenessSeconds)),
             .. Unless("--timeout", Text(plan.OperationTimeoutMs), Text(usual.OperationTimeoutMs)),

@@ -5,6 +5,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Workloads;
 
@@ -152,6 +153,7 @@ internal sealed class Nemesis(
         {
             Cause = faultCause?.Name,
             HealedBy = fault.Heal?.Description,
+            Step = fault.IsHeal ? null : FaultText.Write(fault),
         };
         journal.Applied(receipt);
         stopped.Applied(fault, receipt);

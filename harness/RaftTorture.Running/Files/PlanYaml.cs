@@ -10,6 +10,16 @@ public static class PlanYaml
 {
     public static string Write(Plan plan) => YamlFile.TextOf(new YamlRecordWriter().Write(plan));
 
+    /// <summary>Writes a plan for people to keep: without the fields that have their default.</summary>
+    public static string WriteShort(Plan plan)
+    {
+        var writer = new YamlRecordWriter();
+        var defaults = writer.Write(new Plan { Seed = 0, IsFromFile = true }).Children;
+        string[] always = ["seed", "concurrency", "nemesis"]; // Their defaults depend on other fields.
+        return YamlFile.TextOf(new YamlMappingNode(writer.Write(plan).Children.Where(field =>
+            always.Contains($"{field.Key}") || !defaults.TryGetValue(field.Key, out var value) || !value.Equals(field.Value))));
+    }
+
     /// <summary>Reads a plan. <see cref="PlanValidation"/> checks whether its values make sense.</summary>
     /// <param name="yaml">The text of the file.</param>
     /// <param name="file">The file name for error messages.</param>

@@ -58,7 +58,7 @@ public sealed class RunDirectory
     /// <exception cref="IOException">A run with this name and time exists already, or the store cannot be written.</exception>
     public static RunDirectory Create(string store, string name, DateTimeOffset now)
     {
-        var path = System.IO.Path.GetFullPath(System.IO.Path.Combine(store, name, now.UtcDateTime.ToString(TimeFormat)));
+        var path = PathIn(store, name, now);
         if (Directory.Exists(path))
             throw new IOException($"{path} already exists: start again");
         Make(path);
@@ -66,6 +66,26 @@ public sealed class RunDirectory
         foreach (var link in (string[])["latest", "current", $"{name}/latest"])
             Link(System.IO.Path.Combine(root, link), path);
         return new RunDirectory(path);
+    }
+
+    /// <summary>As <see cref="Create"/>, for runs that start together: a name that is taken moves on to the next millisecond.</summary>
+    public static RunDirectory CreateNext(string store, string name)
+    {
+        var now = DateTimeOffset.UtcNow;
+        while (Directory.Exists(PathIn(store, name, now)))
+            now = now.AddMilliseconds(1);
+        return Create(store, name, now);
+    }
+
+    /// <summary>Uses the given directory, without links. It is created if it is missing.</summary>
+    /// <exception cref="PlanException">It holds a run already.</exception>
+    public static RunDirectory At(string path)
+    {
+        var directory = new RunDirectory(System.IO.Path.GetFullPath(path));
+        if (File.Exists(directory.Log))
+            throw new PlanException($"{path} already holds a run: choose another directory");
+        Directory.CreateDirectory(directory.Path);
+        return directory;
     }
 
     /// <summary>Creates a directory outside of any store. The caller deletes it.</summary>
@@ -215,6 +235,9 @@ public sealed class RunDirectory
     }
 
     private string In(string file) => System.IO.Path.Combine(Path, file);
+
+    private static string PathIn(string store, string name, DateTimeOffset now) =>
+        System.IO.Path.GetFullPath(System.IO.Path.Combine(store, name, now.UtcDateTime.ToString(TimeFormat)));
 
     private static void Make(string path)
     {

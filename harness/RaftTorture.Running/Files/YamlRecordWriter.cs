@@ -54,9 +54,11 @@ public sealed class YamlRecordWriter(ScalarTexts? texts = null)
     private static bool NeedsQuotes(object value) =>
         value is string text && (text is "" or "~" or "null" || YamlValidation.HasOddSpace(text));
 
-    /// <summary>Lists of words are on one line; lists of records have a line for each.</summary>
+    /// <summary>Lists of words are on one line; lists of records or of several phrases have a line for each.</summary>
     private static YamlSequenceNode ListOf(YamlNode[] items) =>
-        new(items) { Style = items.All(item => item is YamlScalarNode) ? SequenceStyle.Flow : SequenceStyle.Block };
+        new(items) { Style = items.All(item => item is YamlScalarNode) && !HasPhrases(items) ? SequenceStyle.Flow : SequenceStyle.Block };
+
+    private static bool HasPhrases(YamlNode[] items) => items.Length > 2 && items.Any(item => ((YamlScalarNode)item).Value!.Contains(' '));
 }
 
 /// <summary>A field of a record, and its name in the file.</summary>

@@ -44,11 +44,25 @@ public sealed record CaseResult(int Case, Validity Validity)
 
 /// <summary>A failure after shrinking.</summary>
 /// <param name="Case">The number of the case that was shrunk.</param>
-/// <param name="Size">The number of events that are left, in words.</param>
+/// <param name="Size">The number of events or faults that are left, in words.</param>
 /// <param name="IsSmallest">False if the time was up while more could perhaps be removed.</param>
-/// <param name="Lines">The run, described step by step.</param>
+/// <param name="Lines">The run, described step by step; a real run in one sentence.</param>
 /// <param name="Plan">A plan file that repeats it.</param>
 /// <param name="Symptoms">
 /// The signatures of all violations that the run shows when earlier ones are ignored. Failures with one of these signatures are the same bug.
 /// </param>
-public sealed record ShrunkFailure(int Case, string Size, bool IsSmallest, IReadOnlyList<string> Lines, string Plan, IReadOnlyList<string> Symptoms);
+public sealed record ShrunkFailure(int Case, string Size, bool IsSmallest, IReadOnlyList<string> Lines, string Plan, IReadOnlyList<string> Symptoms)
+{
+    /// <summary>How often the plan of a real run failed in the same way; null for a simulated run, which always does.</summary>
+    public FailureRate? Rate { get; init; }
+
+    /// <summary>Flags of <c>run</c> that the plan of a real run needs, such as <c>--node-binary</c>.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+}
+
+/// <summary>How many of some runs of a plan showed a failure.</summary>
+public sealed record FailureRate(int Failed, int Runs)
+{
+    /// <summary>Such as <c>7 of 10</c>.</summary>
+    public override string ToString() => $"{Failed} of {Runs}";
+}

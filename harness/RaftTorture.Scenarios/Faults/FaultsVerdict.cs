@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Plans;
 
@@ -119,13 +120,20 @@ public static class FaultsVerdict
 /// <param name="WhyUnseen">The message if there is no such receipt.</param>
 public sealed record RequiredReceipt(ImmutableArray<string> Causes, string WhyUnseen)
 {
-    /// <summary>All requirements of a plan: every fault sequence must reach its last stage, and every trigger must fire.</summary>
+    /// <summary>
+    /// All requirements of a plan: every fault sequence must reach its last stage, every trigger must fire, and every fault of its
+    /// scenario must take effect.
+    /// </summary>
     public static ImmutableArray<RequiredReceipt> Of(Plan plan) =>
     [
         .. NemesisCatalog.Sequences(plan).Select(sequence => new RequiredReceipt(
             sequence.Ends, $"the fault sequence {sequence.Name} was never completed: increase the time limit, or shorten the nemesis interval")),
         .. Trigger.Of(plan).Select(trigger => new RequiredReceipt(
             [trigger.Text], $"the trigger '{trigger.Text}' never fired with a confirmed fault: increase the time limit, or cause its condition")),
+        .. ScenarioStep.Of(plan).Index().Where(step => step.Item is ScenarioStep.Inject).Select(step => new RequiredReceipt(
+            [ScenarioStep.CauseOf(step.Index)],
+            $"{ScenarioStep.CauseOf(step.Index)} ({step.Item.Text}) never took effect: it was refused, no node was free for it, "
+            + "or it would have damaged the data of a majority")),
     ];
 
     public bool IsSeenIn(Receipt receipt) => receipt.Confirmed && receipt.Cause is { } cause && Causes.Contains(cause);

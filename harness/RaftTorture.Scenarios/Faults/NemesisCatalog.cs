@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Faults.Sequences;
@@ -58,7 +59,8 @@ public static class NemesisCatalog
 
     /// <summary>The nemesis of a plan that names none: <c>paced</c>, unless the plan has a setting that only the families have.</summary>
     internal static ImmutableArray<string> DefaultFor(Plan plan) =>
-        plan.IsFromFile || plan.SetsInterval || plan.Availability > 0 || NemesisValidation.PacedConflicts(plan).Any()
+        !plan.Scenario.IsEmpty ? []
+        : plan.IsFromFile || plan.SetsInterval || plan.Availability > 0 || NemesisValidation.PacedConflicts(plan).Any()
             ? DefaultFamilies(plan)
             : [PacedRun.Name];
 
@@ -76,7 +78,7 @@ public static class NemesisCatalog
     /// <summary>The fault sequences that a plan names.</summary>
     public static ImmutableArray<FaultSequence> Sequences(Plan plan) => [.. FaultSequenceCatalog.All.Where(sequence => plan.Nemesis.Intersect([sequence.Name, sequence.OldName]).Any())];
 
-    /// <summary>The kinds of faults in a plan, each once: those of its families, fault sequences and triggers.</summary>
+    /// <summary>The kinds of faults in a plan, each once: those of its families, fault sequences, triggers and scenario.</summary>
     /// <exception cref="PlanException">A name is unknown, or a trigger is malformed. The message lists the valid values.</exception>
     public static ImmutableArray<FaultKind> Kinds(Plan plan)
     {
@@ -88,7 +90,7 @@ public static class NemesisCatalog
 
         IEnumerable<FaultKind> kinds =
             [.. Asked(plan).Select(family => family.Kind), .. Sequences(plan).SelectMany(sequence => sequence.Kinds), .. Trigger.Of(plan).Select(trigger => trigger.Family.Kind)];
-        return [.. kinds.Distinct()];
+        return [.. kinds.Union(ScenarioStep.FaultsOf(plan).Select(fault => fault.Kind))];
     }
 
     internal static string WhyUnknown(string name) => $"unknown nemesis '{name}': choose from {string.Join(", ", Names)}";

@@ -29,6 +29,9 @@ public sealed record Receipt(
 
     /// <summary>The description of the heal that ends it; null if it needs none, or if any heal of its kind ends it.</summary>
     public string? HealedBy { get; init; }
+
+    /// <summary>The fault as a step of a scenario, by which it can be applied again; null for a heal.</summary>
+    public string? Step { get; init; }
 }
 
 /// <summary>Why a fault was applied at this moment, if it was not simply due in its family's schedule.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Faults.Sequences;
 using RaftTorture.Scenarios.Faults.Triggers;
@@ -20,6 +21,7 @@ public static class NemesisValidation
         .. NemesisCatalog.Asked(plan).SelectMany(family => Problems(family, plan)),
         .. NemesisCatalog.Sequences(plan).SelectMany(sequence => Problems(sequence, plan)),
         .. plan.Triggers.SelectMany(text => Problems(text, plan)),
+        .. ScenarioProblems(plan),
     ];
 
     /// <summary>What the faults of a plan wait for or aim at, although its system does not show it, one line each; empty if there is nothing.</summary>
@@ -31,7 +33,8 @@ public static class NemesisValidation
         var triggers = Trigger.Of(plan);
         var aimed = plan.NodeTargets.Intersect(LeaderTargets).Concat(plan.PartitionTargets.Intersect(LeaderTargets)).Select(target => $"the target {target}")
             .Concat(NemesisCatalog.Sequences(plan).Select(sequence => sequence.Name))
-            .Concat(triggers.Where(trigger => LeaderTargets.Contains(trigger.Target)).Select(trigger => $"the trigger '{trigger.Text}'"));
+            .Concat(triggers.Where(trigger => LeaderTargets.Contains(trigger.Target)).Select(trigger => $"the trigger '{trigger.Text}'"))
+            .Concat(ScenarioStep.Of(plan).Where(step => NeedsLeader(step, plan)).Select(step => $"the step '{step.Text}'"));
         return
         [
             .. aimed.Where(_ => !tellsLeader).Distinct().Select(what =>
@@ -61,6 +64,41 @@ public static class NemesisValidation
         .Concat(NemesisCatalog.Sequences(plan).Select(sequence => $"the sequence {sequence.Name}"))
         .Select(setting =>
             $"the nemesis {PacedRun.Name} cannot be combined with {setting}: name only families, such as partition,kill,pause");
+
+    private static bool NeedsLeader(ScenarioStep step, Plan plan) => step is ScenarioStep.WaitForLeader
+        || step.Named.Except([.. plan.Nodes, Roles.All, Roles.Others]).Any();
+
+    private static string[] ScenarioProblems(Plan plan)
+    {
+        if (!plan.Scenario.IsEmpty && (plan.Nemesis.Any(name => name != "none") || !plan.Triggers.IsEmpty))
+            return ["a scenario cannot be combined with a nemesis or triggers: leave one of them out, or give --nemesis none"];
+        try
+        {
+            var steps = ScenarioStep.Of(plan);
+            return [.. steps.Index().SelectMany(step => Problems(step.Item, steps[..step.Index], plan)
+                .Select(problem => $"the step '{plan.Scenario[step.Index]}' {problem}"))];
+        }
+        catch (PlanException malformed)
+        {
+            return [malformed.Message];
+        }
+    }
+
+    private static IEnumerable<string> Problems(ScenarioStep step, ImmutableArray<ScenarioStep> earlier, Plan plan)
+    {
+        if (earlier is [.., ScenarioStep.Repeat])
+            yield return "comes after repeat: make repeat the last step";
+        if (step is ScenarioStep.Heal heal && !earlier.OfType<ScenarioStep.Inject>().Any(heal.Heals))
+            yield return "heals nothing: name a fault of an earlier step, and its nodes as they are written there, or no nodes";
+        if (step is not ScenarioStep.Inject { Fault.Kind: var kind })
+            yield break;
+        foreach (var word in step.Named.Except(plan.Nodes).Where(word => !Roles.IsRole(word)))
+            yield return $"names '{word}': choose from leader, follower, followers, all, others, {string.Join(", ", plan.Nodes)}";
+        if (!WorldCatalog.Has(plan.World, kind))
+            yield return $"is not possible in the {plan.World} world: use --world {string.Join(" or ", WorldCatalog.With(kind))}";
+        if (plan.Availability == 1 && kind.StopsNodes())
+            yield return "stops a node, whose clients are then not served: ask for an availability below 1";
+    }
 
     private static IEnumerable<string> Words(Plan plan)
     {

@@ -44,11 +44,11 @@ public sealed record Plan
     public int SnapshotThreshold { get; init; } = 1000;
 
     /// <summary>
-    /// The number of concurrent client processes. Default: eight for each node with the nemesis <c>paced</c>, otherwise 5.
+    /// The number of concurrent client processes. Default: eight for each node with the nemesis <c>paced</c> or a scenario, otherwise 5.
     /// </summary>
     public int Concurrency
     {
-        get => _concurrency ?? (PacedRun.IsPaced(this) ? PacedRun.DefaultConcurrency(this) : 5);
+        get => _concurrency ?? (PacedRun.HasPacedLoad(this) ? PacedRun.DefaultConcurrency(this) : 5);
         init => _concurrency = value;
     }
 
@@ -136,6 +136,12 @@ public sealed record Plan
     /// Faults that strike on a condition, such as <c>kill primary when leader-elected</c>; see <see cref="Faults.Triggers.TriggerText"/>.
     /// </summary>
     public ImmutableArray<string> Triggers { get; init; } = [];
+
+    /// <summary>
+    /// Explicit faults in the place of a nemesis, one step after the other: <c>partition leader</c>, <c>wait for new leader</c>,
+    /// <c>wait 500ms</c>, <c>heal</c>. The fault phase ends after the last step.
+    /// </summary>
+    public ImmutableArray<string> Scenario { get; init; } = [];
 
     /// <summary>The length of the phase with load and without faults before the fault phase, seconds.</summary>
     public double QuietSeconds { get; init; } = 2;

@@ -30,6 +30,16 @@ public sealed record RunRecord(
     /// <summary>The environment entry with the version of the system under test, as its program reports it, or the hash of that.</summary>
     public const string SystemVersion = "system version";
 
+    /// <summary>The environment entry with the share of the time under load in which the harness's timers were overdue.</summary>
+    public const string Lateness = "harness late, % of the time";
+
+    /// <summary>The value of <see cref="Lateness"/>; 0 if there is none.</summary>
+    public int LatePercent => int.TryParse(Environment.FirstOrDefault(entry => entry.Key == Lateness).Value, out var share) ? share : 0;
+
+    /// <summary>The flags that named the nodes' programs, which the plan does not have. Each is an entry of the environment.</summary>
+    public ImmutableArray<string> ProgramFlags =>
+        [.. Environment.Where(entry => entry.Key is ['-', '-', ..]).SelectMany(entry => (string[])[entry.Key, entry.Value])];
+
     /// <summary>The value of <see cref="ClockStart"/>; null if there is none.</summary>
     public long? ClockStartNs => long.TryParse(Environment.FirstOrDefault(entry => entry.Key == ClockStart).Value, out var ns) ? ns : null;
 }

@@ -38,6 +38,9 @@ public static class NetnsReexec
         Environment.Exit(NetnsOuterProcess.Run(TiedToThisProcess(["unshare", .. arguments, .. command])));
     }
 
+    /// <summary>Makes a harness that this one starts enter namespaces of its own, also if this one is inside some.</summary>
+    public static void Detach(ProcessStartInfo start) => start.Environment.Remove(Marker);
+
     private static string? NetworkName() => File.ResolveLinkTarget(OwnNetwork, returnFinalTarget: false)?.Name;
 
     /// <summary>The command that started this program: <c>dotnet</c> with its assembly, or its own executable.</summary>

@@ -5,7 +5,6 @@ using RaftTorture.Linux.Points;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
-using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
@@ -40,7 +39,8 @@ internal sealed record SeccompLaunch(int PeerPort, bool WatchesWrites, bool Watc
     }
 
     private static bool MayStrikeFlush(Plan plan) =>
-        plan.Nemesis.Contains("point") || Trigger.Of(plan).Any(trigger => trigger.Strike?.Point?.Action == SystemCallKind.Flush);
+        plan.Nemesis.Contains("point")
+        || PointFaultGenerator.StrikesOf(plan).Any(strike => strike.Point?.Action is null or SystemCallKind.Flush);
 
     private ImmutableArray<int> PortsOf(NodeEndpoint node) =>
     [

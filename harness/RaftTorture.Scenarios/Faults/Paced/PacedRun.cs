@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -12,6 +13,7 @@ namespace RaftTorture.Scenarios.Faults.Paced;
 /// </summary>
 /// <remarks>
 /// It is for one run. <see cref="Load"/> must run beside each of its generators of faults, which run one after the other.
+/// A plan's scenario takes the place of the situations. It has the same load, and no faults but its own, also at the end.
 /// </remarks>
 public sealed class PacedRun
 {
@@ -50,18 +52,26 @@ public sealed class PacedRun
     public long PollNs => _scene.PollNs;
 
     /// <summary>Whether a healthy majority served whenever that was required; null if that was never required during a fault.</summary>
-    public Verdict? Progress => _scene.Progress;
+    public Verdict? Progress => HasScenario && !_scene.HasOutage ? null : _scene.Progress;
 
     /// <summary>How long the keys of one replica are read at most: a thirtieth of the fault phase, as each is read twice.</summary>
     public long ReadBudgetNs => (long)(Math.Max(0.5, _scene.Plan.TimeLimitSeconds / 30) * 1e9);
 
     /// <summary>Whether <see cref="CrashAll"/> does anything.</summary>
-    public bool CanCrash => _scene.CanCrash;
+    public bool CanCrash => _scene.CanCrash && !HasScenario;
+
+    /// <summary>Whether the replicas can be examined at the end. A scenario may have a cluster or a world in which they cannot.</summary>
+    public bool CanExamine => !NemesisValidation.PacedConflicts(_scene.Plan).Any();
+
+    private bool HasScenario => !_scene.Plan.Scenario.IsEmpty;
 
     public static bool IsPaced(Plan plan) => plan.Nemesis.Contains(Name);
 
+    /// <summary>Whether a plan is run by this class: it is paced, or has a scenario.</summary>
+    public static bool HasPacedLoad(Plan plan) => IsPaced(plan) || !plan.Scenario.IsEmpty;
+
     /// <summary>The number of clients on the command line without <c>--concurrency</c>, whether the plan is paced or not.</summary>
-    public static int DefaultConcurrency(Plan plan) => (IsPaced(plan) ? ClientsPerNode : 1) * plan.Nodes.Length;
+    public static int DefaultConcurrency(Plan plan) => (HasPacedLoad(plan) ? ClientsPerNode : 1) * plan.Nodes.Length;
 
     /// <summary>
     /// Names the families of a plan that says only <c>paced</c>: those that work here. So its file repeats the same schedule.
@@ -73,12 +83,14 @@ public sealed class PacedRun
         : plan;
 
     /// <summary>The faults of the fault phase. They end at its time limit, or at an outage, and may leave faults in force.</summary>
-    public IGenerator<Fault> Faults() => new Script(_scene, SituationMoves(), (long)(_scene.Plan.TimeLimitSeconds * 1e9));
+    public IGenerator<Fault> Faults() => HasScenario
+        ? new Script(_scene, new ScenarioScript(_scene, _random).Moves())
+        : new Script(_scene, SituationMoves(), (long)(_scene.Plan.TimeLimitSeconds * 1e9));
 
     /// <summary>
     /// Crashes all nodes at once, by a power cut if the run has them. Nothing if it has no kills either. Leaves them down.
     /// </summary>
-    public IGenerator<Fault> CrashAll() => new Script(_scene, CrashAllMoves());
+    public IGenerator<Fault> CrashAll() => new Script(_scene, CanCrash ? CrashAllMoves() : []);
 
     /// <summary>Ends the workload, makes each of the nodes the leader in turn, and reads keys from it. May leave faults in force.</summary>
     /// <param name="nodes">Empty to read from any node.</param>
@@ -183,7 +195,7 @@ public sealed class PacedRun
 
             if (_scene.LeaderAmong(left) is { } first)
                 yield return new Move.Call(ReadLeader(first));
-            if (left.Contains(wanted))
+            if (left.Contains(wanted) && !HasScenario)
                 yield return _scene.Elect(wanted);
             if (_scene.LeaderAmong(left) is { } elected)
                 yield return new Move.Call(ReadLeader(elected));

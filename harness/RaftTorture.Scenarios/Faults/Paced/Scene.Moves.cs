@@ -53,6 +53,9 @@ internal sealed partial class Scene
     public Move AwaitLeader(ImmutableArray<string> among, double? elections = null) =>
         new Move.Call(AwaitLeaderMoves(among, elections is { } count ? Math.Min(Elections(count), 2 * LimitNs) : LimitNs));
 
+    /// <summary>Waits until there were more elections than the given number.</summary>
+    public Move AwaitElection(long elections, long limitNs) => new Move.Call(Poll(() => View.Observations.Elections > elections, limitNs));
+
     /// <summary>After a fault has taken the leader away: waits for a successor and for service, and measures how long that took.</summary>
     /// <param name="away">The leader, and the nodes that went with it.</param>
     public Move AwaitSuccessor(params ImmutableArray<string> away) => new Move.Call(AwaitSuccessorMoves(away));
@@ -101,8 +104,14 @@ internal sealed partial class Scene
     private IEnumerable<Move> AwaitLeaderMoves(ImmutableArray<string> among, long limitNs)
     {
         var sinceNs = NowNs;
+        yield return new Move.Call(Poll(() => ReportsLeader ? LeaderAmong(among) is not null : load.WasServed(among, sinceNs), limitNs));
+    }
+
+    /// <summary>Waits for a condition, and meanwhile asks the nodes more often who leads.</summary>
+    private IEnumerable<Move> Poll(Func<bool> until, long limitNs)
+    {
         Volatile.Write(ref _pollNs, Math.Clamp(Elections(0.05), 10 * MillisecondNs, DefaultPollNs));
-        yield return new Move.Wait(() => ReportsLeader ? LeaderAmong(among) is not null : load.WasServed(among, sinceNs), limitNs);
+        yield return new Move.Wait(until, limitNs);
         Volatile.Write(ref _pollNs, DefaultPollNs);
     }
 

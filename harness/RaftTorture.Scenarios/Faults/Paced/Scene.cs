@@ -127,6 +127,8 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
     public bool OneIn(int count) => Below(count) == 0;
 
+    public string[] Shuffle(ImmutableArray<string> nodes) => _random.Shuffle(nodes);
+
     public T Pick<T>(IReadOnlyList<T> items) => _random.Pick(items);
 
     /// <summary>A fault of a family; null if none is possible now.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Faults.Triggers;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
@@ -16,7 +17,7 @@ public static class PointFaultGenerator
         WorldCatalog.Has(world, FaultKind.Power) ? Effects : Effects.Remove(PointFault.Word(PointFaultKind.Power));
 
     /// <summary>Whether a plan strikes writes or messages. Otherwise they are not watched, because there are many.</summary>
-    public static bool NeedsWrites(Plan plan) => StrikesOf(plan).Any(strike => strike.Point!.Action is SystemCallKind.Write or SystemCallKind.Send);
+    public static bool NeedsWrites(Plan plan) => StrikesOf(plan).Any(strike => strike.Point?.Action is SystemCallKind.Write or SystemCallKind.Send);
 
     /// <summary>Whether nodes lose power at points, so that each needs a disk of its own.</summary>
     public static bool NeedsDisks(Plan plan) =>
@@ -32,7 +33,9 @@ public static class PointFaultGenerator
             : null;
     }
 
-    private static IEnumerable<PointFault> StrikesOf(Plan plan) => Trigger.Of(plan).Select(trigger => trigger.Strike).OfType<PointFault>();
+    /// <summary>The strikes that the triggers and the scenario of a plan name.</summary>
+    public static IEnumerable<PointFault> StrikesOf(Plan plan) => Trigger.Of(plan).Select(trigger => trigger.Strike).OfType<PointFault>()
+        .Concat(ScenarioStep.FaultsOf(plan).OfType<Fault.StrikePoint>().Select(fault => fault.Strike));
 
     /// <summary>A random point that the nodes have passed before.</summary>
     public static DrawFault Among(ImmutableArray<string> effects, ImmutableArray<string> targets) => (nodes, cluster, ref random) =>

@@ -88,4 +88,6 @@ public sealed record PointTestCase(PointFault Strike, string? Target)
 {
     /// <summary>The trigger that causes it. What the nodes recover must survive a second crash.</summary>
     public string Trigger => (Strike with { HitsAllLater = true }).TextFor(Target);
+
+    public override string ToString() => Trigger;
 }

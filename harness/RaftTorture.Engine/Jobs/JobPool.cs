@@ -1,0 +1,189 @@
+using System.Diagnostics;
+using System.Globalization;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Engine.Jobs;
+
+/// <summary>Runs jobs side by side: as many as were asked for, or as the machine carries, and fewer while it is overloaded.</summary>
+/// <remarks>Everything but the jobs themselves happens in one loop, so the callbacks need no locks.</remarks>
+/// <param name="jobs">Null to decide by the processor use of the first job of each kind, which runs alone.</param>
+/// <param name="report">Receives a line whenever the number changes.</param>
+public sealed class JobPool(int? jobs, Action<string> report)
+{
+    /// <summary>The share of the cores that the runs may use on average. The rest is for their peaks, such as the start of nodes.</summary>
+    private const double Utilization = 0.85;
+
+    /// <summary>Runs that only wait still need memory, ports and the disk.</summary>
+    private const int MaxJobsPerCore = 4;
+
+    private const long BytesPerJob = 1L << 30;
+
+    private readonly HashSet<string> _measured = [];
+    private int _maxJobs = jobs ?? int.MaxValue;
+
+    /// <summary>The number of reductions so far, and of jobs that were on time since the last change.</summary>
+    private int _reductions, _onTime;
+
+    /// <summary>How many jobs may run at once now.</summary>
+    public int Limit { get; private set; } = jobs ?? 1;
+
+    internal int Cores { get; init; } = Environment.ProcessorCount;
+
+    internal long MemoryBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+
+    /// <summary>Starts a measurement. The result returns the mean number of cores that were used since.</summary>
+    internal Func<Func<double>> MeasureCores { get; init; } = () =>
+    {
+        var (watch, before) = (Stopwatch.StartNew(), ProcessorSeconds());
+        return () => (ProcessorSeconds() - before) / watch.Elapsed.TotalSeconds;
+    };
+
+    /// <summary>
+    /// The pool for real runs. By default only nodes that are processes of this machine run side by side. The use of others cannot be
+    /// measured, and Maelstrom's programs share their working directory.
+    /// </summary>
+    public static JobPool For(string world, int? jobs, Action<string> report) =>
+        new(jobs ?? (OperatingSystem.IsLinux() && world is WorldCatalog.Local or WorldCatalog.Netns ? null : 1), report);
+
+    /// <summary>Runs a job for each item. The next item is taken only when it can start.</summary>
+    /// <inheritdoc cref="RunAsync"/>
+    public async Task ForEachAsync<TJob, TResult>(
+        IEnumerable<TJob> items,
+        Func<TJob, Task<(TResult Result, Overload Overload)>> run,
+        Action<TJob, TResult> completed,
+        Func<TJob, string>? kindOf = null)
+        where TJob : class
+    {
+        using var each = items.GetEnumerator();
+        await RunAsync(() => each.MoveNext() ? each.Current : null, run, completed, kindOf);
+    }
+
+    /// <param name="next">Returns a job, or null if none should start now. The pool ends when that is so and no job is running.</param>
+    /// <param name="run">Runs a job. It is called again if other jobs may have spoilt the result.</param>
+    /// <param name="completed">Receives each result that counts.</param>
+    /// <param name="kindOf">Jobs of one kind use about as much of the machine; null if all do.</param>
+    public async Task RunAsync<TJob, TResult>(
+        Func<TJob?> next,
+        Func<TJob, Task<(TResult Result, Overload Overload)>> run,
+        Action<TJob, TResult> completed,
+        Func<TJob, string>? kindOf = null)
+        where TJob : class
+    {
+        var running = new Dictionary<Task<(TResult Result, Overload Overload)>, Running<TJob>>();
+        var waiting = new Queue<(TJob Job, bool IsRepeat)>();
+        try
+        {
+            while (StartJobs())
+            {
+                var task = await Task.WhenAny(running.Keys);
+                running.Remove(task, out var ended);
+                var (result, overload) = await task;
+                Adjust(ended!, overload);
+                if (overload == Overload.MayHaveDecided && ended!.HasShared)
+                {
+                    report($"{ended.Job} failed or was undecided while the machine was overloaded: running it again, alone");
+                    waiting.Enqueue((ended.Job, IsRepeat: true));
+                    continue;
+                }
+
+                completed(ended!.Job, result);
+            }
+        }
+        finally
+        {
+            await Task.WhenAll(running.Keys.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        bool StartJobs()
+        {
+            while (running.Count < Limit && !running.Values.Any(other => other.RunsAlone))
+            {
+                if (waiting.Count == 0 && next() is { } fresh)
+                    waiting.Enqueue((fresh, IsRepeat: false));
+                if (!waiting.TryPeek(out var first))
+                    break;
+                var kind = kindOf?.Invoke(first.Job) ?? "";
+                var isFirst = jobs is null && !_measured.Contains(kind);
+                if ((isFirst || first.IsRepeat) && running.Count > 0)
+                    break;
+                waiting.Dequeue();
+                var started = new Running<TJob>(first.Job, kind, _reductions, isFirst || first.IsRepeat, isFirst ? MeasureCores() : null);
+                running.Add(run(first.Job), started);
+                foreach (var each in running.Values)
+                    each.HasShared |= running.Count > 1;
+            }
+
+            return running.Count > 0;
+        }
+    }
+
+    /// <summary>Goes down by a third at an overload, and up by one after some jobs without. A short burst must not slow a whole night.</summary>
+    private void Adjust<TJob>(Running<TJob> ended, Overload overload)
+    {
+        if (ended.UsedCores is { } used)
+            Size(ended.Kind, used());
+        if (ended.Reductions < _reductions)
+            return; // It began under the old limit, and says nothing about the new one.
+        _onTime = overload == Overload.None ? _onTime + 1 : 0;
+        if (overload != Overload.None && Limit > 1)
+        {
+            (Limit, _reductions) = (Math.Max(1, Limit * 2 / 3), _reductions + 1);
+            report($"the machine is overloaded, and the harness was late: {Words()} from now on");
+        }
+        else if (_onTime >= 2 * Limit && Limit < _maxJobs)
+        {
+            (Limit, _onTime) = (Limit + 1, 0);
+            report($"the harness is on time again: {Words()}");
+        }
+    }
+
+    private void Size(string kind, double usedCores)
+    {
+        var carried = Math.Min(Cores * Math.Min(Utilization / usedCores, MaxJobsPerCore), MemoryBytes / BytesPerJob);
+        _maxJobs = Math.Clamp((int)carried, 1, _maxJobs);
+        Limit = _measured.Count == 0 ? _maxJobs : Math.Min(Limit, _maxJobs);
+        _measured.Add(kind);
+        report($"the first run{(kind.Length == 0 ? "" : $" of {kind}")} used {usedCores:0.00} of {Cores} cores: {Words()}");
+    }
+
+    private string Words() => Limit == 1 ? "one run at a time" : $"{Limit} runs at once";
+
+    /// <summary>The time of this process and of all its descendants that have ended: fields 14 to 17 of proc(5), in 1/100 s.</summary>
+    private static double ProcessorSeconds()
+    {
+        var stat = File.ReadAllText("/proc/self/stat");
+        return stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[11..15].Sum(ticks => long.Parse(ticks, CultureInfo.InvariantCulture)) / 100.0;
+    }
+
+    /// <param name="Reductions">How often the limit had been reduced when it began.</param>
+    /// <param name="UsedCores">Null unless it is measured.</param>
+    private sealed record Running<TJob>(TJob Job, string Kind, int Reductions, bool RunsAlone, Func<double>? UsedCores)
+    {
+        /// <summary>Whether another job ran beside it at any time.</summary>
+        public bool HasShared { get; set; }
+    }
+}
+
+/// <summary>Whether the machine was overloaded during a run.</summary>
+public enum Overload
+{
+    None,
+
+    /// <summary>It was, but the verdict stands: the run was valid, or its history is impossible however slow the machine was.</summary>
+    Harmless,
+
+    /// <summary>It was, and the verdict is unknown, or rests on a time limit or on the end of a process.</summary>
+    MayHaveDecided,
+}
+
+public static class OverloadExtensions
+{
+    private const int OverloadedPercent = 10;
+
+    /// <param name="record">Null if the run left no result.</param>
+    public static Overload ToOverload(this RunRecord? record) =>
+        record is not { LatePercent: >= OverloadedPercent } ? Overload.None
+        : record.Verdict.Validity == Validity.Valid || record.Verdict.Violations().Any() ? Overload.Harmless
+        : Overload.MayHaveDecided;
+}

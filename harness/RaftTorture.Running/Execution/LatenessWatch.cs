@@ -1,0 +1,69 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Running.Execution;
+
+/// <summary>Notices when the harness's own timers fire late. The machine is then overloaded, and the nodes are late too.</summary>
+internal sealed class LatenessWatch : IAsyncDisposable
+{
+    private const long TickNs = 20_000_000;
+
+    /// <summary>A shorter delay is below the timeouts of any cluster, and may come from the garbage collector.</summary>
+    private const long StallNs = 50_000_000;
+
+    /// <summary>A cluster that lacked the processor for this share of its time limit is not blamed for missing it.</summary>
+    private const int StarvedPercent = 30;
+
+    private readonly RunClock _clock;
+    private readonly List<(long FromNs, long UntilNs)> _stalls = [];
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Task _watching;
+
+    public LatenessWatch(RunClock clock)
+    {
+        _clock = clock;
+        _watching = WatchAsync();
+    }
+
+    /// <summary>The share of the time in which timers were overdue, in percent, from the start of a phase until now.</summary>
+    /// <param name="phases">Those of the run. If it never got to the phase, the whole run counts.</param>
+    public int PercentSince(Phase phase, IEnumerable<PhaseStarted> phases)
+    {
+        var sinceNs = phases.FirstOrDefault(started => started.Phase == phase)?.TimeNs ?? 0;
+        lock (_stalls)
+        {
+            var lateNs = _stalls.Sum(stall => Math.Max(0, stall.UntilNs - Math.Max(stall.FromNs, sinceNs)));
+            return (int)(100 * lateNs / Math.Max(1, _clock.NowNs - sinceNs));
+        }
+    }
+
+    /// <summary>Turns a failure to recover into an unknown verdict if the machine was overloaded meanwhile.</summary>
+    /// <param name="part">Any part of a run's verdict. Only an invalid one of liveness changes.</param>
+    /// <param name="latePercent">The lateness since the heal.</param>
+    public static Verdict Excuse(Verdict part, int latePercent) =>
+        part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid } && latePercent >= StarvedPercent
+            ? part with { Validity = Validity.Unknown, Summary = $"the machine was overloaded, and {part.Summary}" }
+            : part;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await _watching;
+        _stop.Dispose();
+    }
+
+    private async Task WatchAsync()
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            var dueNs = _clock.NowNs + TickNs;
+            await Task.Delay(_clock.Until(dueNs), _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var nowNs = _clock.NowNs;
+            if (nowNs - dueNs < StallNs)
+                continue;
+            lock (_stalls)
+                _stalls.Add((dueNs, nowNs));
+        }
+    }
+}

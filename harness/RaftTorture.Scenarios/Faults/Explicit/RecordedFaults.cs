@@ -1,0 +1,172 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Scenarios.Faults.Explicit;
+
+/// <summary>The faults that a run has recorded. Writes any part of them as a scenario, with the roles that they hit.</summary>
+/// <remarks>A fault is known by its index in <see cref="Faults"/>.</remarks>
+public sealed class RecordedFaults
+{
+    private const long MillisecondNs = 1_000_000;
+
+    /// <summary>The time without any fault that is kept between two faults, for the cluster to recover.</summary>
+    private const long MaxIdleNs = 2000 * MillisecondNs, MinRestNs = 1000 * MillisecondNs;
+
+    private readonly ImmutableArray<Receipt> _receipts;
+    private readonly ImmutableArray<LeaderSeen> _leaders;
+
+    /// <exception cref="PlanException">The receipts are of a version that did not record faults as steps.</exception>
+    public RecordedFaults(ImmutableArray<string> nodes, IEnumerable<Receipt> receipts, ImmutableArray<LeaderSeen> leaders)
+    {
+        _leaders = leaders;
+        _receipts = [.. receipts.Where(receipt => receipt.Confirmed || !receipt.Kind.IsAsked()).OrderBy(receipt => receipt.StartNs)];
+        Faults = [.. _receipts.Where(receipt => !receipt.IsHeal).Select(receipt => new RecordedFault(
+            receipt.Step is null
+                ? throw new PlanException("this run is of an earlier version, which did not record enough of its faults: run it again")
+                : FaultText.Abbreviate(((ScenarioStep.Inject)ScenarioStep.Parse(receipt.Step)).Fault, nodes),
+            receipt,
+            HealOf(receipt)))];
+    }
+
+    /// <summary>In the order of time, without requests that the cluster refused.</summary>
+    public ImmutableArray<RecordedFault> Faults { get; }
+
+    /// <summary>The faults that may have caused a failure, the nearest in time first.</summary>
+    /// <param name="momentsNs">When the operations that show the failure began and ended. Faults after the last one are left out.</param>
+    public ImmutableArray<int> Suspects(IReadOnlyList<long> momentsNs) =>
+    [
+        .. Faults.Index()
+            .Where(fault => fault.Item.Receipt.StartNs <= momentsNs.Max())
+            .OrderBy(fault => momentsNs.Min(fault.Item.DistanceNs))
+            .ThenByDescending(fault => fault.Index)
+            .Select(fault => fault.Index),
+    ];
+
+    /// <summary>Writes some of the faults with their heals. They keep their times, except where no fault is in force.</summary>
+    /// <param name="waitFactor">Multiplies all waits.</param>
+    /// <param name="requiresService">Whether clients must be served after each fault and heal.</param>
+    public ImmutableArray<ScenarioStep> Scenario(IEnumerable<int> kept, double waitFactor = 1, bool requiresService = false)
+    {
+        RecordedFault[] faults = [.. kept.Order().Select(index => Faults[index])];
+        var (steps, roles) = (new List<ScenarioStep>(), new RoleNames(_leaders));
+        var inForce = new List<(RecordedFault Recorded, ScenarioStep.Inject Step)>();
+        Receipt? previous = null;
+        foreach (var receipt in _receipts.Where(each => faults.Any(fault => fault.Receipt == each || fault.Heal == each)))
+        {
+            if (previous is not null)
+                steps.AddRange(Waits(previous, receipt.StartNs, isIdle: inForce.Count == 0, waitFactor));
+            previous = receipt;
+            if (faults.FirstOrDefault(fault => fault.Receipt == receipt) is { } fault)
+            {
+                var step = new ScenarioStep.Inject(roles.Apply(fault, inForce.SelectMany(each => each.Step.Named)));
+                steps.Add(step);
+                if (fault.Fault.Heal is not null)
+                    inForce.Add((fault, step));
+            }
+            else
+            {
+                var healed = inForce.First(each => each.Recorded.Heal == receipt).Step;
+                inForce.RemoveAll(each => each.Recorded.Heal == receipt);
+                var heal = new ScenarioStep.Heal(FaultText.NameOf(healed.Fault), []);
+                steps.Add(inForce.Exists(each => heal.Heals(each.Step)) ? heal with { Nodes = FaultText.NodeWords(healed.Fault) } : heal);
+            }
+
+            if (requiresService)
+                steps.Add(new ScenarioStep.WaitForService());
+        }
+
+        var restNs = previous is null ? 0 : (NextStartNs(previous) ?? previous.EndNs) - previous.EndNs;
+        steps.Add(new ScenarioStep.Wait(RoundedMs(Math.Clamp(restNs, MinRestNs, MaxIdleNs) * waitFactor)));
+        return RoleNames.Simplify(steps);
+    }
+
+    /// <summary>
+    /// Elections take another time in every run. So if one came before the next recorded step, time is counted from that election.
+    /// </summary>
+    private IEnumerable<ScenarioStep> Waits(Receipt previous, long untilNs, bool isIdle, double factor)
+    {
+        var sinceNs = previous.EndNs;
+        var election = _leaders.FirstOrDefault(leader => leader.TimeNs > previous.StartNs && leader.TimeNs < NextStartNs(previous));
+        if (election is not null && !isIdle)
+        {
+            yield return new ScenarioStep.WaitForLeader(RoundedMs((2 * (election.TimeNs - previous.StartNs)) + MaxIdleNs));
+            sinceNs = Math.Max(sinceNs, election.TimeNs);
+        }
+
+        if (RoundedMs(Math.Min(untilNs - sinceNs, isIdle ? MaxIdleNs : long.MaxValue) * factor) is > 0 and var ms)
+            yield return new ScenarioStep.Wait(ms);
+    }
+
+    private long? NextStartNs(Receipt receipt) => _receipts.FirstOrDefault(next => next.StartNs > receipt.StartNs)?.StartNs;
+
+    private Receipt? HealOf(Receipt fault) => _receipts.FirstOrDefault(heal =>
+        heal.IsHeal && heal.StartNs > fault.StartNs && heal.Kind == fault.Kind && heal.Description == fault.HealedBy);
+
+    /// <summary>More digits would be noise of the recorded run.</summary>
+    private static int RoundedMs(double ns)
+    {
+        var unitMs = ns < 1000 * MillisecondNs ? 50 : 100;
+        return (int)Math.Round(ns / MillisecondNs / unitMs) * unitMs;
+    }
+
+    /// <summary>Replaces the names of nodes by the roles that they had. Without a known leader the names stay.</summary>
+    private sealed class RoleNames(ImmutableArray<LeaderSeen> leaders)
+    {
+        private readonly Dictionary<string, (string Role, LeaderSeen? Term)> _roles = [];
+        private int _count;
+
+        /// <summary>Numbers the roles from 1, and takes the number from those that occur once.</summary>
+        public static ImmutableArray<ScenarioStep> Simplify(List<ScenarioStep> steps)
+        {
+            var names = new Dictionary<string, string>();
+            foreach (var kind in (string[])[Roles.Leader, Roles.Follower])
+            {
+                bool IsOfKind(string word) => word.StartsWith(kind, StringComparison.Ordinal) && Roles.IsRole(word);
+
+                var number = 0;
+                foreach (var role in steps.SelectMany(step => step.Named).Where(IsOfKind).Distinct())
+                {
+                    var isOnly = steps.FindAll(step => step.Named.Contains(role)) is [var step] && step.Named.Count(IsOfKind) == 1;
+                    names[role] = isOnly ? kind : $"{kind}{++number}";
+                }
+            }
+
+            return [.. steps.Select(step => step switch
+            {
+                ScenarioStep.Inject inject => new ScenarioStep.Inject(FaultText.MapNodes(inject.Fault, word => [Renamed(word)])),
+                ScenarioStep.Heal heal => heal with { Nodes = [.. heal.Nodes.Select(Renamed)] },
+                _ => step,
+            })];
+
+            string Renamed(string word) => names.GetValueOrDefault(word, word);
+        }
+
+        /// <param name="struck">The roles that faults in force name. A leader among them may be down, and cannot be looked for.</param>
+        public Fault Apply(RecordedFault fault, IEnumerable<string> struck)
+        {
+            if (leaders.IsEmpty)
+                return fault.Fault;
+            var leader = leaders.LastOrDefault(each => each.TimeNs <= fault.Receipt.StartNs);
+            foreach (var node in FaultText.NodesOf(fault.Fault).Where(node => !Roles.IsRole(node)))
+            {
+                var isKnown = _roles.TryGetValue(node, out var known);
+                if (node == leader?.Node && !(known.Term == leader && struck.Contains(known.Role)))
+                    _roles[node] = ($"{Roles.Leader}{++_count}", leader);
+                else if (!isKnown)
+                    _roles[node] = ($"{Roles.Follower}{++_count}", null);
+            }
+
+            return FaultText.MapNodes(fault.Fault, node => [_roles.TryGetValue(node, out var known) ? known.Role : node]);
+        }
+    }
+}
+
+/// <summary>A fault of a recorded run.</summary>
+/// <param name="Fault">With the names of the nodes that it hit.</param>
+/// <param name="Receipt">Its receipt.</param>
+/// <param name="Heal">The first attempt to heal it; null if there was none.</param>
+public sealed record RecordedFault(Fault Fault, Receipt Receipt, Receipt? Heal)
+{
+    /// <summary>How long before or after the fault a moment is; 0 while it is in force.</summary>
+    internal long DistanceNs(long momentNs) => Math.Max(0, Math.Max(Receipt.StartNs - momentNs, momentNs - (Heal ?? Receipt).EndNs));
+}
