@@ -2,12 +2,14 @@ using System.Net;
 using Docker.DotNet;
 using DotNet.Testcontainers.Builders;
 using DotNet.Testcontainers.Images;
+using RaftTorture.Docker.Compose;
+using RaftTorture.Docker.Disks;
 using RaftTorture.Docker.Images;
 using RaftTorture.Docker.Leftovers;
-using RaftTorture.Docker.Nodes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
+using RaftTorture.Systems.Described;
 using RaftTorture.Systems.Reference;
 using RaftTorture.Worlds;
 
@@ -24,6 +26,15 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
 
     /// <summary>Describes the containers of the nodes; null if the image is all that is known of them.</summary>
     public ContainerBuilder? Template { get; init; }
+
+    /// <summary>What the target file says about an existing image; null for any other image.</summary>
+    public ContainerSettings? Settings { get; init; }
+
+    /// <summary>Where the nodes keep their data; null if that is not known.</summary>
+    public DataLayout? Data { get; init; } = DataLayout.Default;
+
+    /// <summary>Makes the containers; null if the harness does.</summary>
+    public ComposeProject? Compose { get; init; }
 
     /// <summary>For a system whose user describes its containers.</summary>
     /// <exception cref="ClusterException">The image is missing.</exception>
@@ -42,9 +53,22 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
     {
         return await kind.AskAsync(plan, async system =>
         {
+            var settings = system.Image.Settings;
+            var data = settings.DataPath is { } path ? new DataLayout(path) : null;
+            if (settings.Compose is { } cluster)
+            {
+                var project = await ComposeProject.LoadAsync(plan, cluster, settings.DataPath, cancellation);
+                return new ClusterImages(cluster.Files[0], null, kind, project.Notices) { Settings = settings, Data = data, Compose = project };
+            }
+
+            var place = new NodeEndpoint(plan.Nodes[0], IPAddress.Loopback, DataLayout.Default.Path);
             if (system.Image.Name is { } named)
-                return new ClusterImages(await ExistingAsync(engine, named, cancellation), null, kind, []);
-            var place = new NodeEndpoint(plan.Nodes[0], IPAddress.Loopback, NodeContainerFactory.DataDirectory);
+            {
+                await ExistingAsync(engine, named, cancellation);
+                data ??= NamesData(system.LaunchOf(place, [place])) ? DataLayout.Default : await OnlyVolumeAsync(engine, named, cancellation);
+                return new ClusterImages(named, null, kind, []) { Settings = settings, Data = data };
+            }
+
             var image = await InstalledSystem.EnsureAsync(new ImageBuilder(engine), system, system.LaunchOf(place, [place]).Program[0], cancellation);
             return new ClusterImages(image.Name, null, kind, [$"built the node image from the {system.Name} that is installed here"]);
         });
@@ -73,6 +97,15 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
         var made = await NodeImage.EnsureAsync(builder, binary, cancellation);
         return (new NodeProgram(made.Image.Name, made.Entrypoint), made.Notice);
     }
+
+    private static bool NamesData(NodeLaunch launch) => launch.Arguments.Concat(launch.Environment.Values).Append(launch.Directory ?? "")
+        .Any(word => word.Contains(DataLayout.Default.Path, StringComparison.Ordinal));
+
+    /// <returns>Null unless the image declares exactly one <c>VOLUME</c>.</returns>
+    private static async Task<DataLayout?> OnlyVolumeAsync(ContainerEngine engine, string image, CancellationToken cancellation) =>
+        (await engine.Api.Images.InspectImageAsync(image, cancellation)).Config?.Volumes?.Keys.ToArray() is [['/', _, ..] only]
+            ? new DataLayout(only.TrimEnd('/'))
+            : null;
 
     private static async Task<string> ExistingAsync(ContainerEngine engine, string image, CancellationToken cancellation) =>
         await new ImageBuilder(engine).FindAsync(image, cancellation) is null

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using DotNet.Testcontainers.Builders;
+using RaftTorture.Docker.Disks;
 
 namespace RaftTorture.Docker;
 
-/// <summary>The parts of a cluster in containers.</summary>
-internal sealed record DockerWorldOptions
+/// <summary>The parts of a cluster in containers, whoever makes these.</summary>
+internal record ContainerWorldOptions
 {
     /// <summary>The names of the nodes.</summary>
     public ImmutableArray<string> Nodes { get; init; } = ["n1", "n2", "n3", "n4", "n5"];
@@ -12,26 +14,20 @@ internal sealed record DockerWorldOptions
     /// <summary>Receives each node's data at the end, in <c>nodes/ID/data</c>.</summary>
     public required string RunDirectory { get; init; }
 
-    /// <summary>The image of the nodes. The engine must have it.</summary>
-    public required string Image { get; init; }
-
-    /// <summary>Describes what else the containers of the nodes have; null for nothing.</summary>
-    public ContainerBuilder? Template { get; init; }
-
-    /// <summary>The second version, if the run mixes two.</summary>
-    public NodeProgram? Other { get; init; }
-
     /// <summary>The ports to which the harness and its clients connect. They are published if the nodes' addresses cannot be reached.</summary>
     public ImmutableArray<int> ServedPorts { get; init; } = [];
+
+    /// <summary>Where a node has its disk.</summary>
+    public DataLayout Data { get; init; } = DataLayout.Default;
+
+    /// <summary>Whether faults will act on the data of an image that others have made, so that these must be on the node's disk.</summary>
+    public bool AttacksData { get; init; }
 
     /// <summary>The directory for disk images, on the engine's machine; null for plain volumes.</summary>
     public string? DiskImages { get; init; }
 
     /// <summary>The size of each disk.</summary>
     public long DiskBytes { get; init; } = 512L << 20;
-
-    /// <summary>The path of libfaketime on this machine, to copy into each container; null if clocks are changed in another way.</summary>
-    public string? Faketime { get; init; }
 
     /// <summary>Whether IP rules must see the packets between nodes, as partitions, packet faults and latency need.</summary>
     public bool FiltersBridge { get; init; } = true;
@@ -41,6 +37,33 @@ internal sealed record DockerWorldOptions
 
     /// <summary>Whether to copy the nodes' data to the run directory at the end.</summary>
     public bool BringsData { get; init; } = true;
+}
+
+/// <summary>The parts of a cluster whose containers the harness makes.</summary>
+internal sealed record DockerWorldOptions : ContainerWorldOptions
+{
+    public DockerWorldOptions()
+    {
+    }
+
+    [SetsRequiredMembers]
+    public DockerWorldOptions(ContainerWorldOptions common, string image)
+        : base(common) => Image = image;
+
+    /// <summary>The image of the nodes. The engine must have it.</summary>
+    public required string Image { get; init; }
+
+    /// <summary>The user of the nodes; null for that of the image.</summary>
+    public string? User { get; init; }
+
+    /// <summary>Describes what else the containers of the nodes have; null for nothing.</summary>
+    public ContainerBuilder? Template { get; init; }
+
+    /// <summary>The second version, if the run mixes two.</summary>
+    public NodeProgram? Other { get; init; }
+
+    /// <summary>The path of libfaketime on this machine, to copy into each container; null if clocks are changed in another way.</summary>
+    public string? Faketime { get; init; }
 }
 
 /// <summary>A node's program in a container.</summary>

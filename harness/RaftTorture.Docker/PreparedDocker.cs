@@ -1,7 +1,10 @@
 using DotNet.Testcontainers.Builders;
+using RaftTorture.Docker.Compose;
+using RaftTorture.Docker.Disks;
 using RaftTorture.Docker.Helper;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
+using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -18,6 +21,8 @@ namespace RaftTorture.Docker;
 /// <remarks>The helper container is running. The cluster takes everything over; without a cluster, disposal removes it.</remarks>
 public sealed class PreparedDocker : IAsyncDisposable
 {
+    private static readonly FaultKind[] DataFaults = [FaultKind.Power, FaultKind.Disk, FaultKind.Corruption];
+
     private readonly ContainerEngine _engine;
     private readonly HelperContainer _helper;
     private bool _isTaken;
@@ -110,7 +115,7 @@ public sealed class PreparedDocker : IAsyncDisposable
             var machine = WorldAbilities.ProbeAsync(plan, programs.System, helper, cancellation);
             await Task.WhenAll(sweep, machine);
             var abilities = (await machine).Except(FaultKind.Memory, await new MemoryLimit(engine, helper.Id).WhyNotAsync(cancellation));
-            return new PreparedDocker(engine, helper).WorldFor(plan, labels, programs, abilities, await sweep);
+            return new PreparedDocker(engine, helper).WorldFor(plan, labels, programs, Restrict(abilities, programs), await sweep);
         }
         catch
         {
@@ -119,28 +124,49 @@ public sealed class PreparedDocker : IAsyncDisposable
         }
     }
 
+    /// <summary>Takes away the faults that these containers do not allow.</summary>
+    private static WorldAbilities Restrict(WorldAbilities abilities, ClusterImages images)
+    {
+        if (images.Data is null)
+        {
+            var missing = Ability.Missing("it is not known where the nodes keep their data", "name that with 'data' in the target file");
+            abilities = DataFaults.Aggregate(abilities, (rest, kind) => rest.Except(kind, missing));
+        }
+
+        return images.Compose is null ? abilities : abilities
+            .WithoutFaketime("which a Compose file does not load")
+            .Except(FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
+    }
+
     private PreparedWorld WorldFor(Plan plan, RunLabels labels, ClusterImages images, WorldAbilities abilities, IReadOnlyList<string> swept)
     {
         return PreparedWorld.For(plan, images.System, abilities, CreateWorld) with { Node = images.Image, Owned = this };
 
-        DockerWorld CreateWorld(ISystem system, string runDirectory, string runId)
+        ContainerWorld CreateWorld(ISystem system, string runDirectory, string runId)
         {
             if (_isTaken)
                 throw new InvalidOperationException("a prepared docker world is for one cluster");
             _isTaken = true;
-            return new DockerWorld(_engine, _helper, labels, new DockerWorldOptions
+            var common = new ContainerWorldOptions
             {
                 Nodes = plan.Nodes,
                 RunDirectory = runDirectory,
-                Image = images.Image,
-                Other = images.Other,
                 ServedPorts = system.ServedPorts,
+                Data = images.Data ?? DataLayout.Default,
+                AttacksData = images.Settings is not null && abilities.HasAny(DataFaults),
                 DiskImages = HelperSpec.Disks,
-                Template = images.Template,
-                Faketime = abilities.Faketime,
                 FiltersBridge = plan.LatencyMs > 0
                     || NemesisCatalog.Kinds(plan).Any(kind => kind is FaultKind.Partition or FaultKind.Packet),
                 Notices = [.. images.Notices, .. _helper.Notice is { } notice ? [notice] : Array.Empty<string>(), .. swept],
+            };
+            if (images.Compose is { } project)
+                return new ComposeWorld(_engine, _helper, labels, common, project);
+            return new DockerWorld(_engine, _helper, labels, new DockerWorldOptions(common, images.Image)
+            {
+                User = images.Settings?.User,
+                Other = images.Other,
+                Template = images.Template,
+                Faketime = abilities.Faketime,
             });
         }
     }

@@ -191,7 +191,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         PlanValidation.Demand(Plan);
         Programs.DemandFor(Plan);
         var system = System ?? SystemCatalog.Find(Plan);
-        var version = system is null ? null : await system.VerifyInstalledAsync(Plan, interrupt);
+        var version = system is null || Plan.World == WorldCatalog.Ssh ? null : await system.VerifyInstalledAsync(Plan, interrupt);
         await using var world = World ?? await WorldSelector.OpenAsync(Plan, system, Programs, Container, interrupt);
         var run = this with { Plan = PacedRun.WithFamilies(Plan, kind => world.WhyUnsupported(kind) is null), SystemVersion = version };
         if (requiresFaults)

@@ -9,6 +9,7 @@ using RaftTorture.Worlds.Local;
 using RaftTorture.Worlds.Loopback;
 using RaftTorture.Worlds.Maelstrom;
 using RaftTorture.Worlds.Netns;
+using RaftTorture.Worlds.Ssh;
 
 namespace RaftTorture.Engine;
 
@@ -44,12 +45,18 @@ public static class WorldSelector
         if (plan.World != WorldCatalog.Netns && system?.Other is not null)
             throw new PlanException(
                 $"two versions of {SystemName.Parse(plan.System).Name} need --world netns: the {plan.World} world runs one");
+        if (plan.World != WorldCatalog.Docker && system?.ComposeNodes is not null)
+            throw new PlanException($"{system.Name} is started by a Compose file, which needs --world docker");
         programs = programs.For(plan);
         if (plan.World == WorldCatalog.Docker)
             return await PreparedDocker.OpenAsync(plan, system, programs, container, cancellationToken);
 
         programs.DemandNoImages(plan.World);
         var node = system is null ? programs.Located : plan.System;
+        if (programs.OtherBinary is not null && plan.World != WorldCatalog.Netns)
+            throw new PlanException($"--other-node-binary needs --world netns: the {plan.World} world runs one version");
+        if (plan.World == WorldCatalog.Ssh)
+            return await SshWorld.OpenAsync(plan, system, node, cancellationToken) with { Node = node };
         system ??= await SystemCatalog.ReferenceAsync(node);
         return await OpenProcessesAsync(plan, system, programs.OtherLocated, cancellationToken) with { Node = node };
     }
@@ -62,8 +69,6 @@ public static class WorldSelector
     {
         if (plan.World == WorldCatalog.Netns)
             return await NetnsWorld.OpenAsync(plan, system, otherBinary, cancellationToken);
-        if (otherBinary is not null)
-            throw new PlanException("--other-node-binary needs --world netns: the local world runs one version");
         return await system.AskAsync(plan, made => Task.FromResult(made.CanShareAddress))
             ? await LocalWorld.OpenAsync(plan, system, cancellationToken)
             : await LoopbackWorld.OpenAsync(plan, system, cancellationToken);

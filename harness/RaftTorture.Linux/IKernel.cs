@@ -13,6 +13,9 @@ internal interface IKernel : IAsyncDisposable
     /// <exception cref="KernelException">The request cannot be performed. The message gives the reason in one line.</exception>
     Task<TReply> AskAsync<TReply>(KernelRequest<TReply> request, CancellationToken cancellation)
         where TReply : notnull;
+
+    /// <summary>The kernel for the processes and files of one node. It is another one only where each node has a machine of its own.</summary>
+    IKernel For(string node) => this;
 }
 
 /// <summary>A request to the kernel of a machine. Requests and replies are plain JSON values, so that they can be sent to another machine.</summary>

@@ -78,7 +78,7 @@ internal sealed class Runner : IDisposable
         using var runner = new Runner(plan, cluster, recorder, journal, watch, paced);
         var liveness = await runner.PlayAsync(workload, faults ?? paced?.Faults() ?? NemesisSchedule.Create(plan), interrupt);
         journal.Retract(runner._stopped.Contradictions);
-        Verdict?[] witnessed =
+        Verdict?[] witnessed = await cluster.WhyLostAsync() is { } lost ? runner.WithoutHost(lost) :
         [
             ProcessesVerdict.Of(runner.Exits(), journal.Clock.StartNs),
             runner.Progress(isComplete: liveness is not null),
@@ -109,7 +109,7 @@ internal sealed class Runner : IDisposable
         using var stopWatch = new CancellationTokenSource();
         var watching = Task.WhenAll(_leaders.WatchAsync(stopWatch.Token), _watch?.WatchExitsAsync(() => _cluster.UnexpectedExits, stopWatch.Token) ?? Task.CompletedTask);
         var sampling = _nodes.SampleAsync(stopWatch.Token);
-        using var cut = CancellationTokenSource.CreateLinkedTokenSource(interrupt, _watch?.Found ?? CancellationToken.None);
+        using var cut = CancellationTokenSource.CreateLinkedTokenSource(interrupt, _watch?.Found ?? CancellationToken.None, _cluster.Lost);
         try
         {
             await using var interpreter = new Interpreter(_plan, _cluster, _recorder, _clock, Performed, _writes.Began);
@@ -138,6 +138,14 @@ internal sealed class Runner : IDisposable
         var mustStart = NodeTargets.Members(_plan.Nodes, _nemesis.View).Except(exits.Select(exit => exit.Node)).ToHashSet();
         return [.. exits, .. _nemesis.FailedStarts.Where(failed => mustStart.Contains(failed.Node))];
     }
+
+    /// <summary>A missing machine explains any outage, so only crashes and violations of the history still count.</summary>
+    private Verdict?[] WithoutHost(string why) =>
+    [
+        new Verdict(RunEvidence.Hosts, Validity.Unknown, why),
+        ProcessesVerdict.Of(_cluster.UnexpectedExits, _clock.StartNs) is { Validity: Validity.Invalid } crashes ? crashes : null,
+        _watch?.Violation,
+    ];
 
     /// <summary>An outage proves nothing if the majority was not as healthy as the schedule believed.</summary>
     private Verdict? Progress(bool isComplete)
@@ -296,4 +304,8 @@ public sealed record RunEvidence(
     ImmutableArray<HistoryEvent> History,
     ImmutableArray<Receipt> Receipts,
     IReadOnlyList<Verdict> Witnessed,
-    IReadOnlyList<CommittedLog> Logs);
+    IReadOnlyList<CommittedLog> Logs)
+{
+    /// <summary>The name of the witnessed verdict that says which machines have disappeared. It is missing if none has.</summary>
+    internal const string Hosts = "hosts";
+}

@@ -132,4 +132,9 @@ public sealed record SystemImage(string? Name = null)
 
     /// <summary>What a built image needs besides the program: files and directories of this machine, copied to the same paths, and programs by name.</summary>
     public ImmutableArray<string> Needs { get; init; } = [];
+
+    internal Described.ContainerSettings Settings { get; init; } = new();
+
+    /// <summary>The directory of the target file, whose files the command of a node may name; null if there is no such file.</summary>
+    internal string? Here { get; init; }
 }

@@ -15,6 +15,15 @@ public sealed record NodeEndpoint(string Node, IPAddress Address, string DataDir
     /// <summary>Where the node listens, and how it reaches its peers, if it shares its address with them; null if the address is its own.</summary>
     public SharedAddress? Shared { get; init; }
 
+    /// <summary>Its addresses in further networks that all nodes share, in the same order for each node.</summary>
+    internal ImmutableArray<IPAddress> OtherAddresses { get; init; } = [];
+
+    /// <summary>Every address at which its peers can reach it.</summary>
+    internal IEnumerable<IPAddress> Addresses => OtherAddresses.Prepend(Address);
+
+    /// <summary>Where the node finds its copies of the files beside the target file; null if it sees the originals.</summary>
+    internal string? CopiedFiles { get; init; }
+
     /// <summary>The address for a port of the node, <c>host:port</c>, as the harness and its clients must use it. Peers use <see cref="Address"/>.</summary>
     public string ReachOf(int port) => Published?.AuthorityOf(port) ?? $"{Address}:{ListenPortOf(port)}";
 

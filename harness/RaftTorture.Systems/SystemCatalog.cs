@@ -47,6 +47,19 @@ public static class SystemCatalog
     public static SystemFactory? Find(Plan plan) =>
         plan.System == Plan.ReferenceSystem || plan.World == WorldCatalog.Maelstrom ? null : Of(plan);
 
+    /// <summary>The nodes that a plan has by default because a Compose file starts its system; null for any other system.</summary>
+    internal static ImmutableArray<string>? ComposeNodesOf(Plan plan)
+    {
+        try
+        {
+            return Find(plan)?.ComposeNodes;
+        }
+        catch (PlanException)
+        {
+            return null; // Whoever starts the system reports that.
+        }
+    }
+
     /// <summary>The target file of a system, by its name or path; null for a built-in or unknown system.</summary>
     internal static string? TargetFileOf(string name) =>
         name == Plan.ReferenceSystem || BuiltIn.Any(system => system.Name == name) ? null

@@ -21,6 +21,9 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>What a run with a plan needs on this machine; null if nothing is known, or if an image has it all.</summary>
     internal Func<Plan, Installation?> Installation { get; init; } = _ => null;
 
+    /// <summary>The services that are its nodes, if a Compose file starts it; otherwise null.</summary>
+    internal ImmutableArray<string>? ComposeNodes { get; init; }
+
     /// <summary>The kind of a system that exists already, for one cluster. Only that cluster disposes it.</summary>
     public static SystemFactory Of(ISystem system) => new(system.Name, _ => system) { IsMadeAlready = true };
 

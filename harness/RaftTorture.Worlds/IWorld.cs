@@ -50,6 +50,16 @@ internal interface IWorld : IAsyncDisposable
     /// <exception cref="ClusterException">The node cannot be started.</exception>
     Task<IWorldProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation);
 
+    /// <summary>Checks that faults of disks would reach the data. Called when the cluster has served a client.</summary>
+    /// <exception cref="ClusterException">They would not.</exception>
+    Task VerifyDataAsync(CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <inheritdoc cref="ICluster.Lost"/>
+    CancellationToken Lost => CancellationToken.None;
+
+    /// <inheritdoc cref="ICluster.WhyLostAsync"/>
+    Task<string?> WhyLostAsync() => Task.FromResult<string?>(null);
+
     /// <summary>The disk of a node.</summary>
     INodeDisk DiskOf(NodeEndpoint node);
 
@@ -73,6 +83,10 @@ internal interface IWorldProcess : INodeProcess
 
     /// <summary>Whether the node sees itself under the same process id. It does not in a container.</summary>
     bool IsPidItsOwn => true;
+
+    /// <summary>Sets <see cref="INodeProcess.ServerPid"/>. Called when the node has become ready.</summary>
+    /// <param name="port">A port on which the server listens.</param>
+    Task FindServerAsync(IKernel kernel, int port, CancellationToken cancellation) => Task.CompletedTask;
 }
 
 /// <summary>A node in any world. The object stays the same across restarts.</summary>

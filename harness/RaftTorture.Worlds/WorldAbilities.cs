@@ -57,6 +57,13 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
     public WorldAbilities Except(FaultKind kind, Ability? missing) =>
         missing is null || !found.ContainsKey(kind) ? this : With(kind, missing);
 
+    /// <summary>A copy without the clock faults that need libfaketime, for a world that cannot start nodes with it.</summary>
+    public WorldAbilities WithoutFaketime(string why) =>
+        Except(FaultKind.Clock, Faketime is null ? null : Ability.Missing($"it would need libfaketime, {why}", "leave it out of --nemesis"));
+
+    /// <summary>Whether any of these families is available.</summary>
+    public bool HasAny(params FaultKind[] kinds) => kinds.Any(kind => Of(kind) is { Works: true });
+
     /// <summary>A copy with another result for a family.</summary>
     public WorldAbilities With(FaultKind kind, Ability ability) => new(new Dictionary<FaultKind, Ability>(found) { [kind] = ability });
 

@@ -60,6 +60,10 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
 
     public string? WhyUnsupported(FaultKind kind) => options.Abilities.WhyUnsupported(kind);
 
+    public CancellationToken Lost => world.Lost;
+
+    public Task<string?> WhyLostAsync() => world.WhyLostAsync();
+
     public void LogTo(Action<string> write) => world.LogTo(write);
 
     public void WatchLogs(Action<string, string> logged) => _logged = logged;
@@ -99,6 +103,7 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         if (!options.DemandsService)
             return;
         await check.AwaitServiceAsync(options.VerifiesPause, cancellation);
+        await world.VerifyDataAsync(cancellation);
         if (options.Abilities.Of(FaultKind.Kill) is { Works: true })
             await check.VerifyKillAsync(this, cancellation);
     }
@@ -198,7 +203,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         foreach (var endpoint in world.Endpoints)
         {
             var directory = Path.Combine(options.RunDirectory, "nodes", endpoint.Node);
-            _nodes[endpoint.Node] = new WorldNode(endpoint, world.Endpoints, system, world.Kernel, directory) { Logged = _logged };
+            var kernel = world.Kernel.For(endpoint.Node);
+            _nodes[endpoint.Node] = new WorldNode(endpoint, world.Endpoints, system, kernel, directory) { Logged = _logged };
         }
 
         if (options.OtherVersion is not null)

@@ -88,6 +88,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
             if (await IsHealthyAsync(cancellation))
             {
                 await DemandOwnPidAsync(process, cancellation);
+                await process.FindServerAsync(_kernel, Endpoint.ListenPortOf(_system.PeerPort), cancellation);
                 process.HasServed = true;
                 return Stopwatch.GetElapsedTime(start);
             }
@@ -111,7 +112,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     }
 
     public async Task<bool?> IsStoppedAsync(CancellationToken cancellation) =>
-        Process is { } process ? (await _kernel.AskAsync(new LookAtProcess(process.Pid), cancellation)).IsStopped : null;
+        Process is { } process ? (await _kernel.AskAsync(new LookAtProcess(process.ServerPid), cancellation)).IsStopped : null;
 
     /// <summary>What it uses now; null if it is down, or if its machine does not answer.</summary>
     public async Task<ResourceSample?> SampleAsync(long nowNs, CancellationToken cancellation)

@@ -11,6 +11,7 @@ using RaftTorture.Docker.Images;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Node.Tests.Security;
 using RaftTorture.WorldKit;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Tests;
 

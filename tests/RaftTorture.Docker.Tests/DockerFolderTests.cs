@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Docker.Helper;
 using RaftTorture.Docker.Images;
 using RaftTorture.Systems.Reference;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Tests;
 

@@ -21,7 +21,7 @@ public sealed class DockerLifeTests
             : FakeEngine.Json("""{"message":"No such container"}""", HttpStatusCode.NotFound));
         using var directory = new TemporaryDirectory();
         using var log = new NodeLog(Path.Combine(directory.Path, "node.log"));
-        var process = new ContainerProcess(engine, Container, 1_000_000_000, log, CancellationToken.None);
+        var process = new ContainerProcess(engine, Container, 1_000_000_000, log, output: null, CancellationToken.None);
         Assert.That((await process.Ended.WaitAsync(Hang.Limit), process.RanOutOfMemory), Is.EqualTo((code, ranOutOfMemory)));
         engine.Dispose();
         await fake.DisposeAsync();

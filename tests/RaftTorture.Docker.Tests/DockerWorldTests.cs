@@ -93,24 +93,25 @@ public sealed class DockerWorldTests
     public async Task Data_outlive_a_life_and_are_brought_to_the_run_directory_at_the_end()
     {
         Require.Root();
-        var first = await LaunchAsync(0, "echo kept > /var/lib/raft/kept; echo moved > /var/lib/raft/data");
+        var first = await LaunchAsync(0, "echo kept > /var/lib/raft/kept; echo moved > /var/lib/raft/data/file");
         await first.Ended;
         var second = await LaunchAsync(0, "read kept < /var/lib/raft/kept; echo \"found $kept\"; sleep 1000");
         await Eventually.IsTrue(() => LogText.Contains("found kept"), "the second process sees what the first wrote");
-        Assert.That(File.ReadAllText(await _world.DiskOf(_world.Endpoints[0]).OpenAsync(None)), Is.EqualTo("moved\n"));
-        Assert.That(File.ReadAllText(second.DataPath), Is.EqualTo("moved\n"));
+        Assert.That(File.ReadAllText($"{await _world.DiskOf(_world.Endpoints[0]).OpenAsync(None)}/file"), Is.EqualTo("moved\n"));
+        Assert.That(File.ReadAllText($"{second.DataPath}/file"), Is.EqualTo("moved\n"));
         await _world.DisposeAsync();
-        Assert.That(File.ReadAllText(Path.Combine(_directory.Path, "nodes", "n1", "data")), Is.EqualTo("moved\n"));
+        Assert.That(File.ReadAllText(Path.Combine(_directory.Path, "nodes", "n1", "data", "file")), Is.EqualTo("moved\n"));
         Assert.That(_world.Notices, Is.Empty);
     }
 
     [Test]
     public async Task A_disk_that_was_wiped_has_nothing_on_it()
     {
-        var first = await LaunchAsync(0, "echo old > /var/lib/raft/old");
+        Require.Root();
+        var first = await LaunchAsync(0, "echo old > /var/lib/raft/data/old");
         await first.Ended;
         await _world.DiskOf(_world.Endpoints[0]).WipeAsync(None);
-        var second = await LaunchAsync(0, "test -e /var/lib/raft/old && exit 3; exit 4");
+        var second = await LaunchAsync(0, "test -e /var/lib/raft/data/old && exit 3; exit 4");
         Assert.That(await second.Ended, Is.EqualTo(4));
     }
 

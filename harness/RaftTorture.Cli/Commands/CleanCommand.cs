@@ -2,6 +2,7 @@ using System.CommandLine;
 using RaftTorture.Cli.Doctor;
 using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Images;
+using RaftTorture.Worlds.Ssh;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -18,12 +19,15 @@ public static class CleanCommand
         var command = new DocumentedCommand("clean", "Remove what killed runs left: processes, containers, networks, volumes, firewall rules, disks. Active runs are not touched.")
         {
             new Example("raft-torture clean --images", "Removes the leftovers of killed runs, and old images."),
+            new Example("raft-torture clean --nodes-file hosts.txt", "Removes them from ssh hosts instead of this machine."),
             { "Options", images },
         };
+        var hosts = new HostOptions(command);
         command.Working = "looking for what killed runs left";
         command.SetAction(async (parsed, cancellation) =>
         {
-            var sentences = (await Sweep.RunAsync(cancellation)).DefaultIfEmpty("nothing was left");
+            var sweep = hosts.Read(parsed) is { } plan ? SshCluster.CleanAsync(plan, cancellation) : Sweep.RunAsync(cancellation);
+            var sentences = (await sweep).DefaultIfEmpty("nothing was left");
             if (parsed.GetValue(images))
                 sentences = sentences.Append(await ImageSweep.RunAsync(cancellation));
             foreach (var sentence in sentences)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using RaftTorture.Cli.Doctor;
 using RaftTorture.Cli.Help;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli.Commands;
 
@@ -26,13 +27,23 @@ public static class DoctorCommand
         {
             new Example("raft-torture doctor", "Shows what works here."),
             new Example("raft-torture doctor --require docker,netns/clock", "Fails unless the docker world works, and clock faults in the netns world."),
+            new Example("raft-torture doctor --nodes-file hosts.txt", "Shows what works on ssh hosts instead of this machine."),
             { "Options", require, json },
         };
+        var hosts = new HostOptions(command);
         command.Working = "trying each fault in each world";
         command.SetAction(async (parsed, cancellation) =>
         {
             var required = RequiredWorld.Parse(parsed.GetValue(require));
-            var worlds = await WorldChecks.RunAsync(cancellation);
+            var plan = hosts.Read(parsed);
+            if (required.FirstOrDefault(each => each.World == WorldCatalog.Ssh == (plan is null)) is { } untried)
+            {
+                throw new PlanException(plan is null
+                    ? "--require ssh needs the hosts: name them with --nodes or --nodes-file"
+                    : $"--require {untried.World} is about this machine, which is not tried if hosts are named");
+            }
+
+            var worlds = await (plan is null ? WorldChecks.RunAsync(cancellation) : WorldChecks.RunOnHostsAsync(plan, cancellation));
             var output = parsed.InvocationConfiguration.Output;
             if (parsed.GetValue(json))
                 output.WriteLine(DoctorJson.Of(worlds));

@@ -70,7 +70,10 @@ internal sealed class PlanArgumentParser
         var usual = new Plan { Seed = 0, Concurrency = AsManyAsNodes };
         var path = parsed.GetValue(_file) is { } named ? ShippedFiles.Resolve(ShippedFiles.Plans, named) : null;
         var file = path is null ? null : YamlFile.RootOf(PlanOptions.TextOf("--plan", path), path);
-        var plan = Applied(parsed, file is null ? usual : PlanYaml.Parse(file, path!, usual));
+        var start = file is null ? usual : PlanYaml.Parse(file, path!, usual);
+        var plan = Applied(parsed, start);
+        if (SystemCatalog.ComposeNodesOf(plan) is { } services)
+            plan = Applied(parsed, start with { Nodes = services, World = WorldCatalog.Docker });
         if (file is null)
         {
             plan = plan with
@@ -145,4 +148,26 @@ internal sealed class PlanArgumentParser
             ? arguments
             : throw new PlanException("arguments after -- are for the program of --bin: use --node-arg for other nodes");
     }
+}
+
+/// <summary>The options by which a command other than <c>run</c> is told about ssh hosts.</summary>
+internal sealed class HostOptions
+{
+    private readonly ImmutableArray<PlanOption> _options = PlanOptions.CreateForHosts();
+
+    public HostOptions(DocumentedCommand command)
+    {
+        foreach (var option in _options)
+            command.Add(option.Heading, option.Option);
+    }
+
+    /// <summary>Sets the fields of a plan that the options give.</summary>
+    public Plan Apply(ParseResult parsed, Plan plan) => _options.Aggregate(plan, (rest, option) => option.Apply(parsed, rest));
+
+    /// <returns>A plan whose nodes are the hosts; null if no option is given.</returns>
+    /// <exception cref="PlanException">Options are given, but no hosts.</exception>
+    public Plan? Read(ParseResult parsed) =>
+        _options.All(option => parsed.GetResult(option.Option) is not { Implicit: false }) ? null
+        : Apply(parsed, new Plan { Seed = 0, World = WorldCatalog.Ssh, Nodes = [] }) is { Nodes.IsEmpty: false } plan ? plan
+        : throw new PlanException("there are no hosts: name them with --nodes or --nodes-file");
 }

@@ -22,10 +22,16 @@ public sealed record PlanOption(string Heading, Option Option, Func<ParseResult,
 /// <summary>All options that set fields of a plan. Names and defaults are Jepsen's where Jepsen has the same option.</summary>
 internal static class PlanOptions
 {
+    private const string SshHeading = "Hosts of --world ssh";
+
     private static readonly Plan Usual = new() { Seed = 0 };
 
     /// <summary>In the order in which they are applied: nodes before concurrency, which may be a multiple of their number.</summary>
-    public static ImmutableArray<PlanOption> Create() => [.. Cluster(), .. Clients(), .. Faults(), .. FaultDetails(), .. Phases(), .. Checks(), .. Maelstrom()];
+    public static ImmutableArray<PlanOption> Create() =>
+        [.. Cluster(), .. Ssh(), .. Clients(), .. Faults(), .. FaultDetails(), .. Phases(), .. Checks(), .. Maelstrom()];
+
+    /// <summary>The options that name hosts and the way to them, for commands other than <c>run</c>.</summary>
+    public static ImmutableArray<PlanOption> CreateForHosts() => [.. NodeNames(SshHeading), .. Ssh()];
 
     private static IEnumerable<PlanOption> Cluster()
     {
@@ -49,12 +55,8 @@ internal static class PlanOptions
             "Test a program that speaks Maelstrom's protocol, in the maelstrom world. Its arguments follow after --.",
             (plan, program) => plan with { System = program, World = WorldCatalog.Maelstrom });
         yield return Of<int>(heading, ["--node-count"], "N", "The number of nodes, named n1 to nN; with --bin from n0, as in Maelstrom. Default: 5.", (plan, count) => plan with { Nodes = Numbered(count, plan.World) });
-        yield return Of<string>(heading, ["--nodes"], "NAMES", "The names of the nodes, with commas.", (plan, names) => plan with { Nodes = Listed(names) });
-        yield return Of<string>(
-            heading, ["--nodes-file"], "FILE",
-            "A file with the name of a node on each line.",
-            (plan, path) => plan with { Nodes = [.. TextOf("--nodes-file", path).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)] });
-        yield return Of<string[]>(heading, ["--node", "-n"], "NAME", "The name of one node. Repeatable.", (plan, names) => plan with { Nodes = [.. names] });
+        foreach (var option in NodeNames(heading))
+            yield return option;
         yield return Of<double>(
             heading, ["--latency"], "MS",
             "Milliseconds that a message between two nodes takes; with --bin on average. Not in the local world. Default: 0.",
@@ -79,6 +81,35 @@ internal static class PlanOptions
             heading, ["--snapshot-threshold"], "N",
             $"Entries after which a node takes a snapshot and compacts its log; 0 for never. Default: {Usual.SnapshotThreshold}.",
             (plan, entries) => plan with { SnapshotThreshold = entries });
+    }
+
+    private static IEnumerable<PlanOption> NodeNames(string heading)
+    {
+        yield return Of<string>(heading, ["--nodes"], "NAMES", "The names of the nodes, with commas.", (plan, names) => plan with { Nodes = Listed(names) });
+        yield return Of<string>(
+            heading, ["--nodes-file"], "FILE",
+            "A file with the name of a node on each line.",
+            (plan, path) => plan with { Nodes = [.. TextOf("--nodes-file", path).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)] });
+        yield return Of<string[]>(heading, ["--node", "-n"], "NAME", "The name of one node. Repeatable.", (plan, names) => plan with { Nodes = [.. names] });
+    }
+
+    private static IEnumerable<PlanOption> Ssh()
+    {
+        yield return Of<string>(
+            SshHeading, ["--username"], "NAME",
+            "The user on the hosts: root, or one with sudo without a password. Default: as ssh is configured.",
+            (plan, name) => plan with { Username = name });
+        yield return Of<string>(
+            SshHeading, ["--ssh-private-key"], "FILE",
+            "A private key for the hosts. Default: as ssh is configured.",
+            (plan, path) => plan with { SshPrivateKey = FullPath("--ssh-private-key", path) });
+        yield return Of<string>(
+            SshHeading, ["--ssh-config"], "FILE",
+            "A configuration file for ssh, instead of ~/.ssh/config.",
+            (plan, path) => plan with { SshConfig = FullPath("--ssh-config", path) });
+
+        static string FullPath(string flag, string path) =>
+            path.Length > 0 ? Path.GetFullPath(path) : throw new PlanException($"{flag} is empty: name a file, or leave the flag out");
     }
 
     private static IEnumerable<PlanOption> Clients()

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
+using RaftTorture.Docker.Compose;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -31,17 +32,26 @@ public static class TargetCommand
             HelpName = "NAME",
             Description = $"Copy a shipped target file, and the files that belong to it: {string.Join(", ", ShippedFiles.Systems)}.",
         };
+        var compose = new Option<string?>("--compose")
+        {
+            HelpName = "FILE",
+            Description = "Start from a Compose file: its services are the cluster.",
+        };
         var command = new DocumentedCommand("new", "Write a target file to start from, and its schema for editors.")
         {
             path,
             new Example("raft-torture target new my-raft.yaml", "Writes my-raft.yaml, with comments that explain every field."),
             new Example("raft-torture target new my-nats.yaml --from nats", "Copies the description of NATS."),
-            { "Options", from },
+            new Example("raft-torture target new --compose compose.yaml", "Describes the cluster of a Compose file."),
+            { "Options", from, compose },
         };
-        command.SetAction(parsed =>
+        command.SetAction(async (parsed, cancellation) =>
         {
             var (file, system) = (parsed.GetRequiredValue(path), parsed.GetValue(from));
-            var written = string.Join(", ", WriteNew(file, system));
+            if (system is not null && parsed.GetValue(compose) is not null)
+                throw new PlanException("--from and --compose exclude each other: give one");
+            var start = parsed.GetValue(compose) is { } named ? await ComposeTarget.WriteAsync(named, file, cancellation) : TargetSkeleton.Text;
+            var written = string.Join(", ", WriteNew(file, system, start));
             var check = $"{OwnProgram.Name} target check {RepeatCommand.Quoted(file)}";
             var next = system is null ? $"Fill it in, then run `{check}`." : $"Test it with `{check}`.";
             parsed.InvocationConfiguration.Output.WriteLine(VisibleText.Of($"Wrote {written}. {next}"));
@@ -52,7 +62,8 @@ public static class TargetCommand
 
     /// <summary>Writes nothing if a file of the user would be replaced.</summary>
     /// <returns>The target file, and the files that belong to it.</returns>
-    private static string[] WriteNew(string file, string? system)
+    /// <param name="start">The text of the file, unless it is copied from a system.</param>
+    private static string[] WriteNew(string file, string? system, string start)
     {
         if (system is not null && !ShippedFiles.Systems.Contains(system))
             throw new PlanException($"no target file is shipped for '{system}': choose one of {string.Join(", ", ShippedFiles.Systems)}");
@@ -72,7 +83,7 @@ public static class TargetCommand
         var schema = SchemaCommand.PathOf("target");
         if (!Path.Exists(Path.Combine(folder, Path.GetFileName(schema))))
             File.WriteAllText(Path.Combine(folder, Path.GetFileName(schema)), File.ReadAllText(schema));
-        var text = system is null ? TargetSkeleton.Text : File.ReadAllText(ShippedFiles.TargetOf(system));
+        var text = system is null ? start : File.ReadAllText(ShippedFiles.TargetOf(system));
         File.WriteAllText(file, $"# yaml-language-server: $schema=./{Path.GetFileName(schema)}\n{text}");
         return [file, .. copies.Select(each => each.Copy)];
     }
@@ -114,16 +125,24 @@ public static class TargetCommand
     private static DocumentedCommand Check()
     {
         var path = new Argument<string>("file") { Description = $"A target file, or an included system: {string.Join(", ", SystemCatalog.Names)}." };
-        var world = new Option<string>("--world") { HelpName = "NAME", Description = "Where the nodes run: netns, docker, local. Default: netns.", DefaultValueFactory = _ => "netns" };
+        var world = new Option<string?>("--world")
+        {
+            HelpName = "NAME",
+            Description = "Where the nodes run: netns, docker, ssh, local. Default: netns; docker for a Compose file.",
+        };
         var command = new DocumentedCommand("check", "Start a cluster, do each operation once, kill and restart its nodes, and print what is wrong.")
         {
             path,
             new Example("raft-torture target check my-raft.yaml", "Tests my-raft.yaml in network namespaces."),
             { "Options", world },
         };
+        var hosts = new HostOptions(command);
         command.SetAction(async parsed =>
         {
-            var plan = SmokeTestPlan with { System = parsed.GetRequiredValue(path), World = parsed.GetRequiredValue(world) };
+            var plan = SmokeTestPlan with { System = parsed.GetRequiredValue(path), World = WorldCatalog.Netns };
+            if (SystemCatalog.ComposeNodesOf(plan) is { } services)
+                plan = plan with { Nodes = services, World = WorldCatalog.Docker };
+            plan = hosts.Apply(parsed, plan with { World = parsed.GetValue(world) ?? plan.World });
             WorldSelector.Enter(plan);
             using var interrupt = new Interrupt();
             var problems = new RunProblems(parsed.InvocationConfiguration.Error);
@@ -142,7 +161,8 @@ public static class TargetCommand
             if (SystemCatalog.Find(plan)?.Trace is { } file && TraceVerdictBuilder.Check(plan, directory.Value, file) is { } traces)
                 Print(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary));
             isRight = wrong == 0;
-            var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}";
+            var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
+                + (plan.World == WorldCatalog.Ssh ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
             output.WriteLine(isRight
                 ? $"The description is right. Test the system with `{run}`."
                 : $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong. Correct {plan.System}, or the system.");

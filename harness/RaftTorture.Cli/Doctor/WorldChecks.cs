@@ -13,13 +13,14 @@ using RaftTorture.Worlds;
 using RaftTorture.Worlds.Local;
 using RaftTorture.Worlds.Maelstrom;
 using RaftTorture.Worlds.Netns;
+using RaftTorture.Worlds.Ssh;
 
 namespace RaftTorture.Cli.Doctor;
 
 /// <summary>Finds out what works on this machine by trying it, and undoes it afterwards.</summary>
 public static class WorldChecks
 {
-    /// <summary>All worlds, in the order of <c>--help</c>.</summary>
+    /// <summary>All worlds of this machine, in the order of <c>--help</c>.</summary>
     public static async Task<ImmutableArray<WorldHealth>> RunAsync(CancellationToken cancellation)
     {
         var node = await NodeAsync();
@@ -28,6 +29,21 @@ public static class WorldChecks
             NetnsCheck.RunAsync(node, cancellation),
             DockerCheck.RunAsync(node, cancellation),
             Task.FromResult(MaelstromCheck.Of()))];
+    }
+
+    /// <summary>The <c>ssh</c> world, with the hosts of a plan: starts agents like those of a run, and tries the faults there.</summary>
+    public static async Task<ImmutableArray<WorldHealth>> RunOnHostsAsync(Plan plan, CancellationToken cancellation)
+    {
+        try
+        {
+            await using var hosts = await SshCluster.OpenAsync(plan, NodeFiles.None, [], cancellation);
+            var faults = await FaultChecks.TryAsync(WorldCatalog.Ssh, hosts, await NodeAsync(), cancellation);
+            return [new WorldHealth(WorldCatalog.Ssh, new Ability(true, $"agents on {string.Join(", ", plan.Nodes)}"), faults)];
+        }
+        catch (Exception failure) when (failure is KernelException or ClusterException)
+        {
+            return [WorldHealth.Absent(WorldCatalog.Ssh, failure.Message, "docs/ssh.md says what hosts need")];
+        }
     }
 
     /// <summary>What the reference node beside the harness can do. If it is missing, another node is used, which is assumed to have every ability.</summary>

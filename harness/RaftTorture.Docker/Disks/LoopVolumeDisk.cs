@@ -1,5 +1,5 @@
-using System.Collections.Immutable;
 using DotNet.Testcontainers.Builders;
+using RaftTorture.Docker.Nodes;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 
@@ -11,12 +11,10 @@ namespace RaftTorture.Docker.Disks;
 /// </summary>
 /// <param name="engine">The engine.</param>
 /// <param name="kernel">The engine's machine.</param>
+/// <param name="volume">The volume.</param>
 /// <param name="place">The mount point, and the beginning of the image's file name.</param>
 /// <param name="bytes">Its size.</param>
-/// <param name="volume">The volume's name.</param>
-/// <param name="labels">Of the volume.</param>
-internal sealed class LoopVolumeDisk(
-    ContainerEngine engine, IKernel kernel, string place, long bytes, string volume, ImmutableSortedDictionary<string, string> labels) : INodeVolume
+internal sealed class LoopVolumeDisk(ContainerEngine engine, IKernel kernel, VolumeSpec volume, string place, long bytes) : INodeVolume
 {
     private LoopDisk? _disk;
 
@@ -24,14 +22,15 @@ internal sealed class LoopVolumeDisk(
 
     private LoopDisk Disk => _disk ?? throw new InvalidOperationException("the disk was not made");
 
-    private string Data => $"{place}/data";
+    private string Data => place + volume.Subdirectory;
 
     public async Task MakeAsync(CancellationToken cancellation)
     {
         _disk = await kernel.AskAsync(new MakeLoopDisk($"{place}-{ClearAbandonedDisks.ImageMark}.img", bytes), cancellation);
-        await MakeDataAsync(cancellation);
+        await MakeLikeNewVolumeAsync(cancellation);
         var mount = new Dictionary<string, string> { ["type"] = Disk.Filesystem, ["device"] = Disk.Device, ["o"] = MountDisk.OptionsOf(Disk.Filesystem) };
-        await new VolumeBuilder().In(engine, labels).WithName(volume).WithCreateParameterModifier(create => create.DriverOpts = mount).Build().CreateAsync(cancellation);
+        await new VolumeBuilder().In(engine, volume.Labels).WithName(volume.Name)
+            .WithCreateParameterModifier(create => create.DriverOpts = mount).Build().CreateAsync(cancellation);
     }
 
     public async Task<string> OpenAsync(CancellationToken cancellation)
@@ -52,13 +51,19 @@ internal sealed class LoopVolumeDisk(
     public async Task WipeAsync(CancellationToken cancellation)
     {
         await ReleaseAsync(cancellation);
-        await kernel.AskAsync(new FormatDisk(Disk.Device, Disk.Filesystem), cancellation);
-        await MakeDataAsync(cancellation);
+        await kernel.AskAsync(new ClearDirectory(await OpenAsync(cancellation)), cancellation);
+        await CloseAsync(cancellation);
     }
 
-    private async Task MakeDataAsync(CancellationToken cancellation)
+    /// <summary>
+    /// The engine copies the image's files and owner only into an empty volume. Where the image has no such directory, everybody may write,
+    /// because the root of a remapped user namespace does not own this file system.
+    /// </summary>
+    private async Task MakeLikeNewVolumeAsync(CancellationToken cancellation)
     {
-        await kernel.AskAsync(new MakeDirectory(await OpenAsync(cancellation)), cancellation);
+        await OpenAsync(cancellation);
+        await kernel.AskAsync(new ClearDirectory(place), cancellation);
+        await kernel.AskAsync(new MakeDirectory(place) { Mode = ContainerFiles.ForEverybody }, cancellation);
         await CloseAsync(cancellation);
     }
 }

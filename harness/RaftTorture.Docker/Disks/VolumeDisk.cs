@@ -1,42 +1,33 @@
-using System.Formats.Tar;
-using Docker.DotNet;
-using Docker.DotNet.Models;
+using System.Collections.Immutable;
 using DotNet.Testcontainers.Builders;
-using RaftTorture.Docker.Leftovers;
-using RaftTorture.Docker.Nodes;
+using RaftTorture.Linux;
+using RaftTorture.Linux.Disks;
 using RaftTorture.Worlds;
 
 namespace RaftTorture.Docker.Disks;
 
 /// <summary>A plain volume: a directory on the engine's machine that outlives its containers.</summary>
-internal sealed class VolumeDisk(ContainerEngine engine, string volume, string node, RunLabels labels) : INodeVolume
+internal sealed class VolumeDisk(ContainerEngine engine, IKernel kernel, VolumeSpec volume) : INodeVolume
 {
-    private string _mountpoint = "";
+    private string _data = "";
 
     public bool IsOwnFilesystem => false;
 
     public async Task MakeAsync(CancellationToken cancellation)
     {
-        await new VolumeBuilder().In(engine, labels.OfNode(node)).WithName(volume).Build().CreateAsync(cancellation);
-        _mountpoint = (await engine.Api.Volumes.InspectAsync(volume, cancellation)).Mountpoint;
+        await new VolumeBuilder().In(engine, volume.Labels).WithName(volume.Name).Build().CreateAsync(cancellation);
+        _data = (await engine.Api.Volumes.InspectAsync(volume.Name, cancellation)).Mountpoint + volume.Subdirectory;
     }
 
     /// <remarks>The helper container sees the engine's volumes at the engine's paths.</remarks>
-    public Task<string> OpenAsync(CancellationToken cancellation) => Task.FromResult($"{_mountpoint}/data");
+    public Task<string> OpenAsync(CancellationToken cancellation) => Task.FromResult(_data);
 
     public Task CloseAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     /// <summary>Nothing to do: a directory is not mounted.</summary>
     public Task ReleaseAsync(CancellationToken cancellation) => Task.CompletedTask;
 
-    /// <summary>Replaces the volume. The last container of the node uses it, so that one is removed too.</summary>
-    public async Task WipeAsync(CancellationToken cancellation)
-    {
-        foreach (var container in await DockerLeftovers.ContainersOfAsync(engine, labels, node, cancellation))
-            await engine.RemoveContainerAsync(container, cancellation);
-        await engine.RemoveVolumeAsync(volume, cancellation);
-        await MakeAsync(cancellation);
-    }
+    public Task WipeAsync(CancellationToken cancellation) => kernel.AskAsync(new ClearDirectory(_data), cancellation);
 }
 
 /// <summary>A node's disk, as a volume of the engine.</summary>
@@ -48,38 +39,16 @@ internal interface INodeVolume : INodeDisk
     Task MakeAsync(CancellationToken cancellation);
 }
 
-/// <summary>Copies the data of a node out of its volume, with a container that is never started.</summary>
-internal sealed class VolumeReader(ContainerEngine engine, string image, RunLabels labels)
-{
-    /// <param name="volume">Has the data in its directory <c>data</c>.</param>
-    /// <param name="directory">Gets a directory <c>data</c>, unless the node never wrote any.</param>
-    /// <param name="cancellation">Ends it.</param>
-    /// <exception cref="DockerApiException">The engine refuses.</exception>
-    /// <exception cref="IOException">The data cannot be written to the directory.</exception>
-    public async Task BringAsync(string volume, string directory, CancellationToken cancellation)
-    {
-        // Not by Testcontainers, which starts every container that it creates.
-        var container = (await engine.Api.Containers.CreateContainerAsync(NodeContainerFactory.ToReach(volume, image, labels), cancellation)).ID;
-        try
-        {
-            Directory.CreateDirectory(directory);
-            var archive = await engine.Api.Containers.GetArchiveFromContainerAsync(
-                container, new ContainerPathStatParameters { Path = NodeContainerFactory.DataDirectory }, statOnly: false, cancellation);
-            await using var response = archive.Stream!;
+/// <param name="Subdirectory">See <see cref="DataLayout.Subdirectory"/>.</param>
+internal sealed record VolumeSpec(string Name, ImmutableSortedDictionary<string, string> Labels, string Subdirectory);
 
-            // The tar reader reads zero bytes for an empty file, which Docker.DotNet's stream takes for its end. So it reads from a file.
-            await using var tar = File.Create(Path.Combine(directory, "data.tar"), bufferSize: 1 << 16, FileOptions.DeleteOnClose);
-            await response.CopyToAsync(tar, cancellation);
-            tar.Position = 0;
-            await TarFile.ExtractToDirectoryAsync(tar, directory, overwriteFiles: true, cancellation);
-        }
-        catch (DockerContainerNotFoundException)
-        {
-            // The node ended before it wrote any data.
-        }
-        finally
-        {
-            await engine.RemoveContainerAsync(container, CancellationToken.None);
-        }
-    }
+/// <summary>Where a node has its disk in its container.</summary>
+/// <param name="Subdirectory">The way from there to the data: empty, or a name after a slash.</param>
+internal sealed record DataLayout(string MountPoint, string Subdirectory = "")
+{
+    /// <summary>The data are in a subdirectory, because faults keep files of their own in the root of the disk.</summary>
+    public static readonly DataLayout Default = new("/var/lib/raft", "/data");
+
+    /// <summary>The data directory of the node.</summary>
+    public string Path => MountPoint + Subdirectory;
 }

@@ -6,6 +6,7 @@ using RaftTorture.Docker.Leftovers;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Agent;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Helper;
 
@@ -45,7 +46,9 @@ internal sealed class HelperContainer : IKernel
         await new VolumeBuilder().In(engine, spec.Labels).WithName(spec.Volume).Build().CreateAsync(cancellation);
         try
         {
-            return await StartAsync(engine, spec, image.Name, command, cancellation);
+            var mountpoint = (await engine.Api.Volumes.InspectAsync(spec.Volume, cancellation)).Mountpoint;
+            var volumes = mountpoint.Split($"/{spec.Volume}/") is [var directory, _] ? directory : null;
+            return await StartAsync(engine, spec with { Volumes = volumes }, image.Name, command, cancellation);
         }
         catch
         {

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Docker.DotNet.Models;
-using RaftTorture.Docker.Images;
 using RaftTorture.Linux.Memory;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Helper;
 
@@ -22,16 +22,14 @@ internal sealed record HelperSpec(string Name, ImmutableSortedDictionary<string,
     /// <summary>Loop devices, and the device that creates them.</summary>
     private static readonly ImmutableArray<string> Devices = ["b 7:* rmw", "c 10:237 rmw"];
 
-    /// <summary>The path of this harness: the command, or in a test what the test package brings.</summary>
-    public static string HarnessBesideThis =>
-        new[] { Application.OfTests, "raft-torture.dll" }.Select(name => Path.Combine(AppContext.BaseDirectory, name)).FirstOrDefault(File.Exists)
-        ?? Path.Combine(AppContext.BaseDirectory, "raft-torture.dll");
-
     /// <summary>The harness to copy into the image, with the files that it needs.</summary>
-    public string HarnessPath { get; init; } = HarnessBesideThis;
+    public string HarnessPath { get; init; } = Application.HarnessBesideThis;
 
     /// <summary>The arguments that start the agent.</summary>
     public ImmutableArray<string> AgentArguments { get; init; } = ["agent"];
+
+    /// <summary>The directory in which the engine keeps all volumes, so that faults reach the files in plain ones; null if unknown.</summary>
+    public string? Volumes { get; init; }
 
     public string Volume => $"{Name}-disks";
 
@@ -53,6 +51,7 @@ internal sealed record HelperSpec(string Name, ImmutableSortedDictionary<string,
             NetworkMode = "host",
             PidMode = "host",
             CgroupnsMode = "host",
+            UsernsMode = "host",
             CapAdd = withOptional ? [.. Capabilities, Optional] : Capabilities,
             SecurityOpt = ["seccomp=unconfined", "apparmor=unconfined"],
             // Network and process settings are files in /proc.
@@ -60,6 +59,11 @@ internal sealed record HelperSpec(string Name, ImmutableSortedDictionary<string,
             ReadonlyPaths = [],
             DeviceCgroupRules = Devices,
             Binds = ["/dev:/dev", $"/sys/fs/cgroup:{MemoryHierarchy.OfMachine}", $"{Volume}:{Disks}"],
+            // Without the disks that are mounted below it now: a copy of their mounts would keep other runs from cutting their power.
+            Mounts = Volumes is null ? [] :
+            [
+                new Mount { Type = "bind", Source = Volumes, Target = Volumes, BindOptions = new BindOptions { NonRecursive = true } },
+            ],
             AutoRemove = true,
         },
     };

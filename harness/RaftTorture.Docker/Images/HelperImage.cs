@@ -1,5 +1,6 @@
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 
@@ -32,7 +33,7 @@ internal static class HelperImage
     /// <exception cref="ClusterException">Tools are missing. The message has the command that installs them.</exception>
     public static async Task<(BuiltImage Image, IReadOnlyList<string> Command)> EnsureAsync(ImageBuilder builder, Application harness, CancellationToken cancellation)
     {
-        harness = harness.For(builder.Engine);
+        harness = harness.For(builder.Engine.Platform);
         var tools = builder.Engine.IsLikeThisMachine
             ? await builder.FindAsync(PeoplesBase, cancellation) ?? await ToolsAsync(builder, cancellation)
             : await PrebuiltBaseAsync(builder, cancellation);

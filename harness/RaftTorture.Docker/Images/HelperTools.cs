@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 

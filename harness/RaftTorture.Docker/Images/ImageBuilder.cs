@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 

@@ -1,5 +1,5 @@
-using RaftTorture.Docker.Helper;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 
@@ -19,7 +19,7 @@ public static class ImagePreparation
             var builder = new ImageBuilder(engine);
             var node = await NodeImage.EnsureAsync(builder, nodeBinary, cancellation);
             Say("node", node.Image, output);
-            var (helper, _) = await HelperImage.EnsureAsync(builder, Application.At(HelperSpec.HarnessBesideThis), cancellation);
+            var (helper, _) = await HelperImage.EnsureAsync(builder, Application.At(Application.HarnessBesideThis), cancellation);
             Say("helper", helper, output);
             await output.WriteLineAsync(node.Notice);
         }

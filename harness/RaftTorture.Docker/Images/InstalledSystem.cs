@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 

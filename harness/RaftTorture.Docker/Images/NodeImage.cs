@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Images;
 
@@ -19,7 +20,7 @@ internal sealed record NodeImage(BuiltImage Image, ImmutableArray<string> Entryp
     /// <exception cref="ClusterException">The program or a base image is missing.</exception>
     public static async Task<NodeImage> EnsureAsync(ImageBuilder builder, string binary, CancellationToken cancellation)
     {
-        var node = Application.At(binary).For(builder.Engine);
+        var node = Application.At(binary).For(builder.Engine.Platform);
         var onto = await BaseImage.EnsureAsync(builder, node, cancellation);
         var context = new FileTree();
         node.AddTo(context, Place);

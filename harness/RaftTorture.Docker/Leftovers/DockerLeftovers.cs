@@ -78,6 +78,7 @@ internal sealed class DockerLeftovers(ContainerEngine engine)
             .. await Task.WhenAll(run.Containers.Select(each => TryAsync(engine.RemoveContainerAsync(each, cancellation)))),
             .. await Task.WhenAll(
                 [
+                    TryAsync(RemoveImagesAsync(engine, run.RunId, cancellation)),
                     .. run.Networks.Select(each => TryAsync(engine.RemoveNetworkAsync(each, cancellation))),
                     .. run.Volumes.Select(each => TryAsync(engine.RemoveVolumeAsync(each, cancellation))),
                 ]),
@@ -108,11 +109,12 @@ internal sealed class DockerLeftovers(ContainerEngine engine)
         string[] Own(IEnumerable<Labelled> things) => [.. things.Where(each => each.Harness == run.Harness.ToString()).Select(each => each.Name)];
     }
 
-    /// <summary>The containers of one node of a run, by their ids.</summary>
-    internal static async Task<IReadOnlyList<string>> ContainersOfAsync(ContainerEngine engine, RunLabels run, string node, CancellationToken cancellation)
+    /// <summary>Removes the images that Compose has built for a run under the name of its project.</summary>
+    private static async Task RemoveImagesAsync(ContainerEngine engine, string runId, CancellationToken cancellation)
     {
-        var all = await engine.Api.Containers.ListContainersAsync(new ContainersListParameters { All = true, Filters = run.Filter }, cancellation);
-        return [.. all.Where(each => run.OfNode(node).All(label => each.Labels.Contains(label))).Select(each => each.ID)];
+        var built = new ImagesListParameters { Filters = RunLabels.FilterBy($"{RunLabels.RunLabel}={runId}") };
+        foreach (var image in await engine.Api.Images.ListImagesAsync(built, cancellation))
+            await engine.Api.Images.DeleteImageAsync(image.ID, new ImageDeleteParameters { Force = true }, cancellation);
     }
 
     private static async Task<(IEnumerable<Labelled> Containers, IEnumerable<Labelled> Networks, IEnumerable<Labelled> Volumes)> ListAsync(

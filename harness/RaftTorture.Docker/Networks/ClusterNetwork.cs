@@ -45,8 +45,11 @@ internal sealed record ClusterNetwork(string Name, Subnet Subnet, NodeReach Node
             }
         }
 
-        throw new ClusterException("no addresses of 198.18.0.0/16 are free for a network of the cluster: raft-torture clean, or docker network prune", last);
+        throw NoSubnet(last);
     }
+
+    public static ClusterException NoSubnet(Exception? last) =>
+        new("no addresses of 198.18.0.0/16 are free for a network of the cluster: raft-torture clean, or docker network prune", last);
 
     /// <summary>Checks that this machine can reach the nodes' addresses. It has an address on the bridge as soon as a node runs.</summary>
     /// <exception cref="ClusterException">The addresses cannot be reached.</exception>

@@ -1,12 +1,15 @@
 using System.Diagnostics;
 using Docker.DotNet;
 using Docker.DotNet.Models;
+using RaftTorture.Docker.Disks;
+using RaftTorture.Linux;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Worlds;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Nodes;
 
-/// <summary>A node in its container, from the start to the end. The stopped container stays until the node starts again.</summary>
+/// <summary>A node in its container, from the start to the end.</summary>
 internal sealed class ContainerProcess : IWorldProcess
 {
     /// <summary>Stands for the process id if the process ended at once. No process has this id, so signals reach nobody (0 would be the harness's own group).</summary>
@@ -21,16 +24,19 @@ internal sealed class ContainerProcess : IWorldProcess
 
     private readonly ContainerEngine _engine;
     private readonly NodeLog _log;
+    private readonly MultiplexedStream? _output;
 
     /// <param name="engine">The engine.</param>
     /// <param name="container">The id of the started container.</param>
     /// <param name="pid">Its main process on the engine's machine; 0 if that has ended.</param>
     /// <param name="log">Gets its output.</param>
     /// <param name="forgotten">Completes <see cref="Ended"/> even if the container still runs.</param>
-    public ContainerProcess(ContainerEngine engine, string container, long pid, NodeLog log, CancellationToken forgotten)
+    /// <param name="output">Its output since the start, which this disposes; null to read the engine's log.</param>
+    public ContainerProcess(
+        ContainerEngine engine, string container, long pid, NodeLog log, MultiplexedStream? output, CancellationToken forgotten)
     {
-        (_engine, Container, _log) = (engine, container, log);
-        Pid = pid == 0 ? NoPid : (int)pid;
+        (_engine, Container, _log, _output) = (engine, container, log, output);
+        ServerPid = Pid = pid == 0 ? NoPid : (int)pid;
         Ended = EndAsync(forgotten);
     }
 
@@ -38,6 +44,10 @@ internal sealed class ContainerProcess : IWorldProcess
     public string Container { get; }
 
     public int Pid { get; }
+
+    public int ServerPid { get; private set; }
+
+    public DataLayout Data { get; init; } = DataLayout.Default;
 
     public bool IsPidItsOwn => false;
 
@@ -56,7 +66,10 @@ internal sealed class ContainerProcess : IWorldProcess
 
     public string NetworkNamespace => $"/proc/{Pid}/ns/net";
 
-    public string DataPath => $"/proc/{Pid}/root{NodeContainerFactory.DataDirectory}";
+    public string DataPath => $"/proc/{Pid}/root{Data.Path}";
+
+    public async Task FindServerAsync(IKernel kernel, int port, CancellationToken cancellation) =>
+        ServerPid = (await kernel.AskAsync(new FindServer(Pid, port), cancellation)).Pid;
 
     private async Task<int> EndAsync(CancellationToken forgotten)
     {
@@ -74,7 +87,7 @@ internal sealed class ContainerProcess : IWorldProcess
         try
         {
             var all = new ContainerLogsParameters { Follow = true, ShowStdout = true, ShowStderr = true };
-            using var output = await _engine.Api.Containers.GetContainerLogsAsync(Container, all, cancellation);
+            using var output = _output ?? await _engine.Api.Containers.GetContainerLogsAsync(Container, all, cancellation);
             await using var lines = new LogLines(_log.Write);
             await using var errors = new LogLines(_log.Write);
             await output.CopyOutputToAsync(lines, lines, errors, cancellation);

@@ -11,24 +11,15 @@ using RaftTorture.Worlds;
 
 namespace RaftTorture.Docker.Nodes;
 
-/// <summary>Builds the container for each start of a node.</summary>
+/// <summary>Builds the containers of the nodes.</summary>
 /// <param name="Engine">The engine.</param>
 /// <param name="Network">The cluster's network.</param>
 /// <param name="Labels">Of the run.</param>
 /// <param name="Sysctls">Kernel settings of the node's network namespace.</param>
-/// <param name="Faketime">The path of libfaketime on this machine, to copy into the container; null if it is not needed.</param>
+/// <param name="Options">What else the containers have.</param>
 internal sealed record NodeContainerFactory(
-    ContainerEngine Engine, ClusterNetwork Network, RunLabels Labels, ImmutableSortedDictionary<string, string> Sysctls, string? Faketime)
+    ContainerEngine Engine, ClusterNetwork Network, RunLabels Labels, ImmutableSortedDictionary<string, string> Sysctls, DockerWorldOptions Options)
 {
-    /// <summary>The mount point of the node's volume. The data are in a subdirectory, because the root of a file system has other entries too.</summary>
-    public const string DiskPath = "/var/lib/raft";
-
-    /// <summary>The data directory in the node's arguments.</summary>
-    public const string DataDirectory = $"{DiskPath}/data";
-
-    /// <summary>Describes what else the containers have; null for nothing.</summary>
-    public ContainerBuilder? Template { get; init; }
-
     private const string FaketimeDirectory = "/opt/raft-torture/faketime";
 
     /// <summary>The paths of libfaketime in a container.</summary>
@@ -52,7 +43,7 @@ internal sealed record NodeContainerFactory(
             .WithEnvironment(launch.Environment)
             .WithNetwork(Network.Name)
             .WithNetworkAliases(endpoint.Node)
-            .WithVolumeMount(volume, DiskPath)
+            .WithVolumeMount(volume, Options.Data.MountPoint)
             .WithCreateParameterModifier(create => Complete(create, image, endpoint));
         if (!launch.Program.IsEmpty)
             builder = builder.WithEntrypoint([.. launch.Program]);
@@ -60,28 +51,19 @@ internal sealed record NodeContainerFactory(
             builder = builder.WithWorkingDirectory(launch.Directory);
         foreach (var (port, published) in endpoint.Published?.Ports ?? ImmutableSortedDictionary<int, int>.Empty)
             builder = builder.WithHostPort(published, port);
-        return (Faketime is null ? builder : WithFaketime(builder, Faketime)).Build();
+        return (Options.Faketime is { } library ? WithFaketime(builder, library) : builder).Build();
     }
-
-    /// <summary>A container that is never started, to read files from a volume.</summary>
-    public static CreateContainerParameters ToReach(string volume, string image, RunLabels labels) => new()
-    {
-        Name = $"{volume}-reader",
-        Image = image,
-        Cmd = ["none"],
-        Labels = labels.All,
-        HostConfig = new HostConfig { NetworkMode = "none", Mounts = [new Mount { Type = "volume", Source = volume, Target = DiskPath }] },
-    };
 
     /// <summary>The first node gets the fixed ports of the host that the template asks for.</summary>
     private ContainerBuilder? TemplateFor(NodeEndpoint endpoint) =>
-        endpoint.Address.Equals(Network.Subnet.AddressOf(0)) ? Template : Template?.WithRandomHostPorts();
+        endpoint.Address.Equals(Network.Subnet.AddressOf(0)) ? Options.Template : Options.Template?.WithRandomHostPorts();
 
     /// <summary>Sets what the builder has no methods for.</summary>
     private void Complete(CreateContainerParameters create, string image, NodeEndpoint endpoint)
     {
         // The builder would add a tag to an image id.
         create.Image = image;
+        create.User = Options.User ?? create.User;
         create.HostConfig!.NetworkMode = Network.Name;
         create.HostConfig.Sysctls = Sysctls;
         create.NetworkingConfig!.EndpointsConfig[Network.Name].IPAMConfig = new EndpointIPAMConfig { IPv4Address = $"{endpoint.Address}" };

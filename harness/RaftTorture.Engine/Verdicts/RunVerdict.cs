@@ -36,11 +36,12 @@ internal static class RunVerdict
         var seen = FailureRuleExplanation.Add(workload.Check(history, limits), plan, directory);
         var logHint = evidence.Logs.Count > 0 ? LogHint.Of(evidence.Logs, history, seen) : null;
         seen = logHint?.Seen ?? seen;
+        var lost = evidence.Witnessed.FirstOrDefault(part => part.Checker == RunEvidence.Hosts);
         Verdict?[] parts =
         [
             seen.UnknownIfUntested(),
             new StatsChecker { MinOkPercent = plan.MinOk ?? StatsChecker.DefaultMinOkPercent }.Check(history, limits),
-            plan.Availability == 0 ? null : AvailabilityVerdict.Of(plan.Availability, history),
+            plan.Availability == 0 || lost is not null ? null : AvailabilityVerdict.Of(plan.Availability, history),
             PacedRun.IsPaced(plan)
                 ? FaultsVerdict.CheckPaced(kinds, evidence.Receipts)
                 : FaultsVerdict.Of(kinds, evidence.Receipts, RequiredReceipt.Of(plan)),
@@ -52,6 +53,8 @@ internal static class RunVerdict
         var verdict = Verdict.Compose("run", [.. parts.OfType<Verdict>()]);
         if (verdict.Parts.FirstOrDefault(part => part.Checker == StreamingCheckers.VerdictName) is { } violation)
             return Stopped(verdict, violation, isContradicted: seen.Validity == Validity.Valid);
+        if (lost is not null)
+            return verdict.Validity == Validity.Invalid ? verdict : verdict with { Summary = lost.Summary };
         if (verdict.Parts.All(part => part.Checker != LivenessVerdict.Name))
             return Interrupted(verdict);
         return kinds.IsEmpty && verdict.Validity == Validity.Valid
@@ -116,7 +119,7 @@ internal static class RunVerdict
     public static IReadOnlyList<Verdict> Witnessed(Verdict earlier) =>
     [
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or PacedRun.ProgressName or LivenessVerdict.Name
-            or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName),
+            or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts),
     ];
 
     private static CheckLimits Limits(Plan plan)

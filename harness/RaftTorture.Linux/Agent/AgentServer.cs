@@ -10,6 +10,9 @@ namespace RaftTorture.Linux.Agent;
 /// <summary>Runs this process as the agent. The helper container runs this.</summary>
 public static class AgentHost
 {
+    /// <summary>The environment variable that sets <see cref="AgentServer.SilenceLimit"/>, in seconds.</summary>
+    internal const string SilenceVariable = "RAFTTORTURE_AGENT_SILENCE_SECONDS";
+
     /// <summary>Serves requests on standard input and output until the input ends or a signal arrives. Undoes all changes before it returns.</summary>
     /// <returns>True if every change was undone.</returns>
     public static async Task<bool> ServeAsync()
@@ -20,7 +23,10 @@ public static class AgentHost
         using var hangUp = EndOn(PosixSignal.SIGHUP, end);
         await using var input = Console.OpenStandardInput();
         await using var output = Console.OpenStandardOutput();
-        return await new AgentServer(input, output, new KernelServices()).ServeAsync(end.Token);
+        var limit = int.TryParse(Environment.GetEnvironmentVariable(SilenceVariable), out var seconds)
+            ? TimeSpan.FromSeconds(seconds)
+            : Timeout.InfiniteTimeSpan;
+        return await new AgentServer(input, output, new KernelServices()) { SilenceLimit = limit }.ServeAsync(end.Token);
     }
 
     private static PosixSignalRegistration EndOn(PosixSignal signal, CancellationTokenSource end) =>
@@ -45,6 +51,9 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
     private readonly ConcurrentDictionary<long, CancellationTokenSource> _open = [];
     private readonly ConcurrentDictionary<long, Task> _running = [];
 
+    /// <summary>How long the harness may send nothing before it counts as gone. A network can fail without ending the stream.</summary>
+    public TimeSpan SilenceLimit { get; init; } = Timeout.InfiniteTimeSpan;
+
     /// <summary>Serves until the stream ends, the harness sends <see cref="ToAgent.End"/>, or the token is canceled. Then undoes everything.</summary>
     /// <returns>True if every change was undone.</returns>
     public async Task<bool> ServeAsync(CancellationToken cancellation)
@@ -53,7 +62,11 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
         await ListenAsync(cancellation);
         await CancelAllAsync();
         var problem = await UndoAsync();
-        await SendAsync(new FromAgent.Undone(problem));
+
+        // Writing blocks if nobody reads any more.
+        await SendAsync(new FromAgent.Undone(problem))
+            .WaitAsync(Patience, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return problem is null;
     }
 
@@ -63,7 +76,7 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
         try
         {
             // A read of standard input cannot be interrupted, so a pending one is abandoned.
-            while (await reader.ReadLineAsync(CancellationToken.None).AsTask().WaitAsync(cancellation) is { } line)
+            while (await reader.ReadLineAsync(CancellationToken.None).AsTask().WaitAsync(SilenceLimit, cancellation) is { } line)
             {
                 if (!Handle(JsonSerializer.Deserialize<ToAgent>(line, AgentJson.Options)!))
                     return;
@@ -71,7 +84,7 @@ internal sealed class AgentServer(Stream input, Stream output, KernelServices se
         }
         catch (Exception)
         {
-            // A signal, a broken stream or invalid input: in every case all that is left is to undo the changes.
+            // A signal, silence, a broken stream or invalid input: in every case all that is left is to undo the changes.
         }
     }
 

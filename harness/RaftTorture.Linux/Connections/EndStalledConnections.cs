@@ -16,6 +16,9 @@ namespace RaftTorture.Linux.Connections;
 /// <param name="Nodes">The nodes and the peers that they were cut off from.</param>
 internal sealed record EndStalledConnections(ImmutableArray<DisconnectedNode> Nodes) : KernelRequest<ConnectionsEnded>
 {
+    /// <summary>Only connections from or to these ports are ended, on a machine that has others too; empty for all.</summary>
+    public ImmutableArray<int> Ports { get; init; } = [];
+
     private const string LongestPause = "/proc/sys/net/ipv4/tcp_rto_max_ms";
 
     /// <summary>The value that <c>TcpRetrySettings</c> sets where the kernel has the setting.</summary>
@@ -34,7 +37,7 @@ internal sealed record EndStalledConnections(ImmutableArray<DisconnectedNode> No
     }
 
     /// <returns>The number of ended connections. Null if TCP retries soon by itself, or if the node's network is gone together with its connections.</returns>
-    private static async Task<int?> EndAsync(DisconnectedNode node, KernelServices services, CancellationToken cancellation)
+    private async Task<int?> EndAsync(DisconnectedNode node, KernelServices services, CancellationToken cancellation)
     {
         try
         {
@@ -46,7 +49,9 @@ internal sealed record EndStalledConnections(ImmutableArray<DisconnectedNode> No
             return null;
         }
 
-        var filter = node.Peers.SelectMany(peer => new[] { "or", "dst", peer }).Skip(1);
+        var peers = string.Join(" or ", node.Peers.Select(peer => $"dst {peer}"));
+        var ports = string.Join(" or ", Ports.Select(port => $"sport = :{port} or dport = :{port}"));
+        var filter = (Ports.IsEmpty ? peers : $"( {peers} ) and ( {ports} )").Split(' ');
         var end = (ProgramEnd)await new RunProgram("nsenter", [$"--net={node.Network}", "ss", "-tnKH", .. filter]).DoAsync(services, cancellation);
         return end.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length;
     }
@@ -55,7 +60,11 @@ internal sealed record EndStalledConnections(ImmutableArray<DisconnectedNode> No
 /// <summary>A node that was cut off from others.</summary>
 /// <param name="Network">The path of its network namespace.</param>
 /// <param name="Peers">The addresses of the others.</param>
-internal sealed record DisconnectedNode(string Network, ImmutableArray<string> Peers);
+internal sealed record DisconnectedNode(string Network, ImmutableArray<string> Peers)
+{
+    /// <summary>Its name, by which the request finds its machine.</summary>
+    public string Node { get; init; } = "";
+}
 
 /// <param name="Count">How many endpoints of connections were ended.</param>
 /// <param name="WasNeeded">False if the kernel's retransmission timeouts are short.</param>

@@ -6,6 +6,9 @@ namespace RaftTorture.Linux.Disks;
 /// <summary>Creates a directory and its parents.</summary>
 internal sealed record MakeDirectory(string Path) : KernelRequest<EmptyReply>
 {
+    /// <summary>The permissions that it gets, even if it exists; null to leave them.</summary>
+    public UnixFileMode? Mode { get; init; }
+
     protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         try
@@ -13,6 +16,8 @@ internal sealed record MakeDirectory(string Path) : KernelRequest<EmptyReply>
             // .NET calls mkdir even if the directory exists. On a frozen file system that call blocks until the thaw.
             if (!Directory.Exists(Path))
                 Directory.CreateDirectory(Path);
+            if (Mode is { } mode && !OperatingSystem.IsWindows())
+                File.SetUnixFileMode(Path, mode);
             return Task.FromResult(EmptyReply.It);
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
@@ -35,6 +40,30 @@ internal sealed record RemoveEmptyDirectory(string Path) : KernelRequest<EmptyRe
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
             throw new KernelException($"cannot remove {Path}: {refused.Message}", refused);
+        }
+    }
+}
+
+/// <summary>Removes the content of a directory, if it exists. The directory keeps its owner and its permissions.</summary>
+internal sealed record ClearDirectory(string Path) : KernelRequest<EmptyReply>
+{
+    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        try
+        {
+            foreach (var entry in Directory.Exists(Path) ? new DirectoryInfo(Path).GetFileSystemInfos() : [])
+            {
+                if (entry is DirectoryInfo { LinkTarget: null } directory)
+                    directory.Delete(recursive: true);
+                else
+                    entry.Delete();
+            }
+
+            return Task.FromResult(EmptyReply.It);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            throw new KernelException($"cannot empty {Path}: {refused.Message}", refused);
         }
     }
 }
@@ -102,7 +131,7 @@ internal static class DataFiles
         new FileSystemEnumerable<FileInfo>(directory, (ref entry) => new FileInfo(entry.ToFullPath()), All)
         {
             ShouldIncludePredicate = (ref entry) => !entry.IsDirectory || IsLink(ref entry),
-            ShouldRecursePredicate = (ref entry) => !IsLink(ref entry),
+            ShouldRecursePredicate = (ref entry) => !IsLink(ref entry) && entry.FileName is not MountedFilesystem.OwnName,
         };
 
     private static bool IsLink(ref FileSystemEntry entry) => entry.Attributes.HasFlag(FileAttributes.ReparsePoint);

@@ -7,10 +7,13 @@ namespace RaftTorture.Linux.Disks;
 /// <param name="Device">Its device number as the kernel writes it, such as <c>7:3</c>. Independent of the path.</param>
 internal sealed record MountedFilesystem(string Root, string Device)
 {
+    /// <summary>The name of <see cref="OwnDirectory"/>.</summary>
+    public const string OwnName = ".rafttorture";
+
     private const int LoopMajor = 7;
 
     /// <summary>The harness's own directory on the file system. Nodes do not use it.</summary>
-    public string OwnDirectory => Path.Combine(Root, ".rafttorture");
+    public string OwnDirectory => Path.Combine(Root, OwnName);
 
     /// <summary>Free space for any user.</summary>
     public long FreeBytes => new DriveInfo(Root).AvailableFreeSpace;

@@ -1,12 +1,18 @@
+using RaftTorture.Linux.Cleanup;
+
 namespace RaftTorture.Linux.Disks;
 
 /// <summary>Tests whether a machine supports power cuts of disks, by creating a disk and cutting its power.</summary>
-internal static class PowerCutAbility
+internal sealed record PowerCutAbility : KernelRequest<Ability>
 {
     private const long Bytes = 16L << 20;
 
-    public static async Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation)
+    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) =>
+        kernel.AskAsync(new PowerCutAbility(), cancellation);
+
+    protected override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
+        await using var kernel = new OwnKernel();
         var place = Path.Combine(Path.GetTempPath(), $"{ClearAbandonedDisks.ImageMark}-probe-{Guid.NewGuid():N}");
         try
         {

@@ -27,12 +27,13 @@ internal sealed record TryFirewall(bool Resets) : KernelRequest<Ability>
 
     protected override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        await using var firewall = new FirewallService();
+        await using var firewall = new FirewallService { Host = services.Get<FirewallService>().Host };
         try
         {
             var why = await firewall.WhyNoResetsAsync(cancellation);
             return Resets && why is not null
                 ? Ability.Missing($"bridged connections cannot be reset: {why}", BridgeNetfilter.Remedy)
+                : firewall.Host is not null ? new Ability(true, "nftables, on the input of each host")
                 : new Ability(true, Resets ? "nftables, family ip behind br_netfilter" : "nftables, one table of family bridge");
         }
         catch (KernelException refused)
@@ -52,9 +53,21 @@ internal sealed record Cuts(
 {
     public static readonly Cuts None = new([], [], [], 0);
 
+    /// <summary>By address, the peer ports that differ from <see cref="PeerPort"/>.</summary>
+    public ImmutableSortedDictionary<string, int> OtherPeerPorts { get; init; } = ImmutableSortedDictionary<string, int>.Empty;
+
     /// <summary>The number of elements in the firewall's sets. A reset direction is in two sets: one resets, the other drops duplicated packets.</summary>
     public int Elements => Packets.Distinct().Count() + Requests.Distinct().Count() + (2 * Resets.Distinct().Count());
 }
+
+/// <summary>The rules of a machine that is itself a node, not the bridge between nodes. They act on what it receives.</summary>
+/// <param name="Spared">Traffic between the machines that no fault may touch.</param>
+internal sealed record HostRules(ImmutableArray<SparedPort> Spared);
+
+/// <summary>Packets from or to a port of a machine.</summary>
+/// <param name="Protocol"><c>tcp</c> or <c>udp</c>.</param>
+/// <param name="IsSource">Whether the packets come from that port, or else go to it.</param>
+internal sealed record SparedPort(string Address, string Protocol, int Port, bool IsSource);
 
 /// <summary>One direction between two nodes, as a pair of IPv4 addresses.</summary>
 internal readonly record struct AddressPair(string Source, string Target)

@@ -10,6 +10,9 @@ internal sealed class FirewallService : IAsyncDisposable
     private NftSession? _nft;
     private string? _whyNoResets;
 
+    /// <summary>Null if the nodes are behind a bridge of this machine. Set before the first use.</summary>
+    public HostRules? Host { get; set; }
+
     /// <summary>Replaces all blocked links in one transaction.</summary>
     /// <returns>The resulting state, as read back from the kernel.</returns>
     /// <exception cref="KernelException">The kernel refused.</exception>
@@ -19,7 +22,7 @@ internal sealed class FirewallService : IAsyncDisposable
             if (!cuts.Resets.IsEmpty && _whyNoResets is { } why)
                 throw new KernelException($"bridged connections cannot be reset: {why}");
             var start = Stopwatch.GetTimestamp();
-            var state = await RunAsync(nft, FirewallText.Change(_table, cuts, _whyNoResets is null), cancellation);
+            var state = await RunAsync(nft, FirewallText.Change(_table, cuts, _whyNoResets is null, Host), cancellation);
             return state.Elements == cuts.Elements
                 ? state with { TookMs = Stopwatch.GetElapsedTime(start).TotalMilliseconds }
                 : throw new KernelException($"the kernel accepted {state.Elements} of {cuts.Elements} address pairs: {nft.Errors}");
@@ -70,8 +73,8 @@ internal sealed class FirewallService : IAsyncDisposable
         var nft = NftSession.Start();
         try
         {
-            await CreateAsync(nft, "bridge", FirewallText.CreateDrops(_table), cancellation);
-            _whyNoResets = BridgeNetfilter.WhyUnavailable() ?? await WhyRefusedAsync(nft, cancellation);
+            await CreateAsync(nft, FirewallText.DropFamily(Host), FirewallText.CreateDrops(_table, Host), cancellation);
+            _whyNoResets = (Host is null ? BridgeNetfilter.WhyUnavailable() : null) ?? await WhyRefusedAsync(nft, cancellation);
             return nft;
         }
         catch
@@ -85,7 +88,7 @@ internal sealed class FirewallService : IAsyncDisposable
     {
         try
         {
-            await CreateAsync(nft, "ip", FirewallText.CreateResets(_table), cancellation);
+            await CreateAsync(nft, "ip", FirewallText.CreateResets(_table, Host), cancellation);
             return null;
         }
         catch (KernelException refused)
@@ -104,7 +107,7 @@ internal sealed class FirewallService : IAsyncDisposable
 
     private async Task<FirewallState> RunAsync(NftSession nft, string text, CancellationToken cancellation)
     {
-        var answers = await nft.AskAsync(text, FirewallText.List(_table, _whyNoResets is null), cancellation);
+        var answers = await nft.AskAsync(text, FirewallText.List(_table, _whyNoResets is null, Host), cancellation);
         return nft.Errors is { Length: > 0 } errors ? throw new KernelException($"nft refused: {errors}") : FirewallState.Parse(answers);
     }
 }

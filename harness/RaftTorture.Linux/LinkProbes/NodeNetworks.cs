@@ -22,6 +22,9 @@ internal sealed class NodeNetworks : IAsyncDisposable
     /// <summary>The nodes whose network was found or substituted, with their addresses.</summary>
     public IReadOnlyDictionary<string, IPAddress> Addresses => _addresses;
 
+    /// <summary>Those of them that are on this machine, so that sockets can be opened in their networks.</summary>
+    public IEnumerable<string> Local => _paths.Keys;
+
     /// <summary>The nodes without a network or a substitute.</summary>
     public ImmutableArray<string> Absent => [.. _absent];
 
@@ -73,7 +76,8 @@ internal sealed class NodeNetworks : IAsyncDisposable
         var address = IPAddress.Parse(node.Address);
         try
         {
-            _paths[node.Node] = Exists(node.Namespace, address) ? node.Namespace : await SubstituteAsync(node, cancellation);
+            if (node.EchoPort is null)
+                _paths[node.Node] = Exists(node.Namespace, address) ? node.Namespace : await SubstituteAsync(node, cancellation);
             _addresses[node.Node] = address;
         }
         catch (KernelException)

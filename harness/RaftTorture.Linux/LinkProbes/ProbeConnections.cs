@@ -29,7 +29,8 @@ internal sealed record ProbeConnections(ImmutableArray<ProbedNode> Nodes, Immuta
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         deadline.CancelAfter(PatienceMs);
         var start = Stopwatch.GetTimestamp();
-        var outcome = await ConnectAsync(socket, new IPEndPoint(networks.Addresses[link.To], Port), deadline.Token);
+        var port = Nodes.First(node => node.Node == link.To).PeerPort ?? Port;
+        var outcome = await ConnectAsync(socket, new IPEndPoint(networks.Addresses[link.To], port), deadline.Token);
         cancellation.ThrowIfCancellationRequested();
         return new ConnectionSeen(link, outcome, Math.Round(Stopwatch.GetElapsedTime(start).TotalMilliseconds, 3));
     }

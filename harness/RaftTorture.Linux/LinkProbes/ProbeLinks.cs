@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using System.Net.Sockets;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Faults;
@@ -18,7 +19,9 @@ internal sealed record ProbeLinks(ImmutableArray<ProbedNode> Nodes, ImmutableArr
     private ProbeReport Send(NodeNetworks networks, CancellationToken cancellation)
     {
         using var sockets = NodeSockets.Open(networks);
-        var run = new ProbeRun(sockets.All, Links, Train);
+        var echoes = Nodes.Where(node => node.EchoPort is not null)
+            .ToDictionary(node => node.Node, node => new IPEndPoint(IPAddress.Parse(node.Address), node.EchoPort!.Value));
+        var run = new ProbeRun(sockets.All, echoes, Links, Train);
         run.Play(cancellation);
         return new ProbeReport(run.Seen, networks.Absent);
     }
@@ -39,7 +42,14 @@ internal sealed record ProbeTrain(int Count, double GapMs, int Bytes, int Patien
 
 /// <summary>A node to be probed. Probes are sent from inside its network.</summary>
 /// <param name="Namespace">The path of its network namespace on the machine that sends the probes.</param>
-internal sealed record ProbedNode(string Node, string Address, string Namespace);
+internal sealed record ProbedNode(string Node, string Address, string Namespace)
+{
+    /// <summary>The port of its <see cref="ProbeEcho"/>, if it is on another machine. Probes then go to it, but not from it.</summary>
+    public int? EchoPort { get; init; }
+
+    /// <summary>Where it listens for its peers; null for the port of the request.</summary>
+    public int? PeerPort { get; init; }
+}
 
 /// <summary>The results of probed links.</summary>
 /// <param name="Links">In the order of the request.</param>
@@ -73,7 +83,7 @@ internal sealed class NodeSockets : IDisposable
         var sockets = new NodeSockets();
         try
         {
-            foreach (var node in networks.Addresses.Keys)
+            foreach (var node in networks.Local)
                 sockets.Add(node, networks.Open(node, SocketType.Dgram));
             return sockets;
         }

@@ -11,6 +11,7 @@ internal sealed class ProbeRun
 {
     private readonly long _round = Random.Shared.NextInt64();
     private readonly IReadOnlyDictionary<string, Socket> _sockets;
+    private readonly IReadOnlyDictionary<string, IPEndPoint> _echoes;
     private readonly ProbeTrain _train;
     private readonly ImmutableArray<LinkTally> _tallies;
     private readonly Dictionary<(Socket At, SocketAddress From), LinkTally> _bySource = [];
@@ -18,12 +19,20 @@ internal sealed class ProbeRun
     private readonly byte[] _outgoing;
     private readonly byte[] _incoming = new byte[64 * 1024];
 
-    public ProbeRun(IReadOnlyDictionary<string, Socket> sockets, IEnumerable<Link> links, ProbeTrain train)
+    /// <param name="sockets">Of the nodes on this machine.</param>
+    /// <param name="echoes">Of the nodes on other machines. A datagram to one of them counts as arrived when it is back.</param>
+    public ProbeRun(
+        IReadOnlyDictionary<string, Socket> sockets, IReadOnlyDictionary<string, IPEndPoint> echoes, IEnumerable<Link> links, ProbeTrain train)
     {
-        (_sockets, _train) = (sockets, train);
-        _tallies = [.. links.Where(link => sockets.ContainsKey(link.From) && sockets.ContainsKey(link.To)).Select(link => new LinkTally(link))];
+        (_sockets, _echoes, _train) = (sockets, echoes, train);
+        var probed = links.Where(link => sockets.ContainsKey(link.From) && (sockets.ContainsKey(link.To) || echoes.ContainsKey(link.To)));
+        _tallies = [.. probed.Select(link => new LinkTally(link))];
         foreach (var tally in _tallies)
-            _bySource[(sockets[tally.Link.To], AddressOf(tally.Link.From))] = tally;
+        {
+            var (from, to) = (tally.Link.From, tally.Link.To);
+            _bySource[echoes.ContainsKey(to) ? (sockets[from], AddressOf(to)) : (sockets[to], AddressOf(from))] = tally;
+        }
+
         _outgoing = new byte[Math.Max(train.Bytes, ProbeTrain.LeastBytes)];
         Random.Shared.NextBytes(_outgoing);
     }
@@ -87,5 +96,5 @@ internal sealed class ProbeRun
         }
     }
 
-    private SocketAddress AddressOf(string node) => ((IPEndPoint)_sockets[node].LocalEndPoint!).Serialize();
+    private SocketAddress AddressOf(string node) => (_echoes.GetValueOrDefault(node) ?? _sockets[node].LocalEndPoint!).Serialize();
 }

@@ -14,7 +14,7 @@ namespace RaftTorture.Linux.LinkProbes;
 /// </summary>
 /// <remarks>
 /// It uses the node's MAC address if the machine still knows it, and announces its own otherwise. It must be removed before the node returns, which must then
-/// announce itself: see <see cref="AnnounceAddress"/>. Clusters use a /24 network.
+/// announce itself: see <see cref="AnnounceAddress"/>. The default route covers networks larger than /24.
 /// </remarks>
 internal sealed class SubstituteNetwork : IAsyncDisposable
 {
@@ -65,7 +65,7 @@ internal sealed class SubstituteNetwork : IAsyncDisposable
             ["-batch", "-"],
             $"link add {_device} type veth peer name eth0 {hardware}netns {_namespace.Path}\nlink set {_device} master {bridge} up\n",
             cancellation);
-        await InsideAsync($"addr add {address}/24 dev eth0\nlink set lo up\nlink set eth0 up\n", cancellation);
+        await InsideAsync($"addr add {address}/24 dev eth0\nlink set lo up\nlink set eth0 up\nroute add default dev eth0\n", cancellation);
         await AnnounceAsync(IPAddress.Parse(address), IPAddress.Parse((string?)route?["prefsrc"] ?? throw new KernelException($"{bridge} has no address")), cancellation);
     }
 

@@ -20,6 +20,9 @@ internal sealed class PacketQueueService : IAsyncDisposable
     private readonly SemaphoreSlim _gate = new(1);
     private PacketDaemon? _daemon;
 
+    /// <summary>Null if the nodes are behind a bridge of this machine.</summary>
+    public HostRules? Host { get; set; }
+
     /// <summary>Shapes these directions and no others. Packets that are still held are released at once.</summary>
     /// <returns>How long the change took, milliseconds.</returns>
     /// <exception cref="KernelException">The change failed, and nothing is shaped.</exception>
@@ -62,12 +65,12 @@ internal sealed class PacketQueueService : IAsyncDisposable
 
     private async Task BeginAsync(ImmutableArray<ShapedPair> pairs, SeededRandom random, CancellationToken cancellation)
     {
-        if (BridgeNetfilter.WhyUnavailable() is { } why)
+        if (Host is null && BridgeNetfilter.WhyUnavailable() is { } why)
             throw new KernelException(why);
         var daemon = new PacketDaemon(pairs, random);
         try
         {
-            await RestoreAsync(QueueRules.Add(daemon.Queue, pairs.Select(each => each.Pair)), cancellation);
+            await RestoreAsync(QueueRules.Add(daemon.Queue, pairs.Select(each => each.Pair), Host), cancellation);
             _daemon = daemon;
         }
         catch
@@ -107,9 +110,10 @@ internal static class QueueRules
     private const string Prefix = "RAFTTORTURE-";
 
     /// <summary>Sends the packets of these directions to a queue, through a separate chain.</summary>
-    public static string Add(ushort queue, IEnumerable<AddressPair> pairs) => Raw(
+    public static string Add(ushort queue, IEnumerable<AddressPair> pairs, HostRules? host = null) => Raw(
     [
         $":{Prefix}{queue} - [0:0]",
+        .. host is null ? [] : Spare(host).Select(match => $"-A {Prefix}{queue} {match} -j RETURN"),
         .. pairs.Select(pair => $"-A {Prefix}{queue} -s {pair.Source} -d {pair.Target} -j NFQUEUE --queue-num {queue} --queue-bypass"),
         $"-I PREROUTING -j {Prefix}{queue}",
     ]);
@@ -131,6 +135,12 @@ internal static class QueueRules
                 .Select(ushort.Parse),
         ];
     }
+
+    /// <summary>A host sends duplicates to itself over loopback, and they must not be shaped again.</summary>
+    private static IEnumerable<string> Spare(HostRules host) => host.Spared
+        .Select(spared => (Port: spared, Side: spared.IsSource ? 's' : 'd'))
+        .Select(each => $"-{each.Side} {each.Port.Address} -p {each.Port.Protocol} --{each.Side}port {each.Port.Port}")
+        .Append("-i lo");
 
     private static string Raw(params IEnumerable<string> rules) => $"*raw\n{string.Join('\n', rules)}\nCOMMIT\n";
 

@@ -42,7 +42,7 @@ internal sealed record TryPackets : KernelRequest<Ability>
 
     protected override async Task<Ability> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        await using var queue = new PacketQueueService();
+        await using var queue = new PacketQueueService { Host = services.Get<PacketQueueService>().Host };
         try
         {
             await queue.ShapeAsync([new ShapedPair(new AddressPair("192.0.2.1", "192.0.2.2"), Slow)], 0, cancellation);

@@ -1,6 +1,5 @@
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Globalization;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Nodes;
 
@@ -21,25 +20,11 @@ internal sealed record MeasureUsage(int Pid, string DataPath) : KernelRequest<Us
 
     public Usage Measure()
     {
-        var processes = WithDescendants(Pid).ToList();
+        var processes = ProcessTree.Descendants(Pid).Prepend(Pid).ToList();
         return new Usage(
             processes.Max(pid => Try(() => ResidentBytes(pid))),
             Try(() => new DirectoryInfo(DataPath).EnumerateFiles("*", AllFiles).Sum(file => Try(() => file.Length) ?? 0)),
             (int?)processes.Max(pid => Try(() => Directory.EnumerateFileSystemEntries($"/proc/{pid}/fd").Count())));
-    }
-
-    /// <summary>Follows the children of main threads, where scripts have theirs.</summary>
-    private static IEnumerable<int> WithDescendants(int pid)
-    {
-        try
-        {
-            var children = File.ReadAllText($"/proc/{pid}/task/{pid}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-            return [pid, .. children.SelectMany(child => WithDescendants(int.Parse(child, CultureInfo.InvariantCulture)))];
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return [pid];
-        }
     }
 
     /// <summary>Null for a process that has ended.</summary>

@@ -100,6 +100,7 @@ internal static class StopLock
     private static readonly SemaphoreSlim Gate = new(1);
 
     /// <summary>Sends a signal when no stopped process is being changed. Signals that end a process need not wait.</summary>
+    /// <remarks>A container stops and continues as a whole, because its init passes neither signal on.</remarks>
     public static void Send(Signal signal, int pid)
     {
         if (signal is Signal.Stop or Signal.Continue)
@@ -107,6 +108,11 @@ internal static class StopLock
         try
         {
             signal.SendTo(pid);
+            if (signal is Signal.Stop or Signal.Continue && ProcessTree.IsContainerInit(Math.Abs(pid)))
+            {
+                foreach (var descendant in ProcessTree.Descendants(Math.Abs(pid)))
+                    signal.SendTo(descendant);
+            }
         }
         finally
         {

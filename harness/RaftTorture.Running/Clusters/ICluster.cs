@@ -76,6 +76,13 @@ public interface ICluster : IAsyncDisposable
     /// <param name="operations">The number of operations of clients.</param>
     internal Verdict? SummarizeNetwork(int operations) => null;
 
+    /// <summary>Cancelled when the machine of a node has disappeared. The run then ends.</summary>
+    internal CancellationToken Lost => CancellationToken.None;
+
+    /// <summary>Asks every machine whether it is still there.</summary>
+    /// <returns>Which have disappeared, and how that showed; null if none has.</returns>
+    internal Task<string?> WhyLostAsync() => Task.FromResult<string?>(null);
+
     /// <summary>Starts all nodes and returns when a leader serves clients.</summary>
     /// <exception cref="ClusterException">A node does not start. The message has its name, the reason, and the end of its log.</exception>
     Task StartAsync(CancellationToken cancellation);

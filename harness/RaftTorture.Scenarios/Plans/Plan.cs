@@ -34,6 +34,15 @@ public sealed record Plan
 
     public ImmutableArray<string> Nodes { get; init; } = ["n1", "n2", "n3", "n4", "n5"];
 
+    /// <summary>In the <c>ssh</c> world, the user on the hosts; null for the one that ssh chooses.</summary>
+    public string? Username { get; init; }
+
+    /// <summary>In the <c>ssh</c> world, the path of a private key; null for the keys that ssh chooses.</summary>
+    public string? SshPrivateKey { get; init; }
+
+    /// <summary>In the <c>ssh</c> world, the path of a configuration file that ssh reads instead of the user's.</summary>
+    public string? SshConfig { get; init; }
+
     /// <summary>Additional arguments for every node, such as other timeouts.</summary>
     public ImmutableArray<string> NodeArguments { get; init; } = [];
 

@@ -43,6 +43,8 @@ public static class PlanValidation
             yield return $"unknown consistency level '{plan.Consistency}': choose one of {string.Join(", ", ConsistencyLevel.Names)}";
         if (ConsistencyLevel.Parse(plan.Consistency) is { NeedsLists: true } && plan.Workload == TransactionWorkload.Register)
             yield return $"{plan.Consistency} is decided only for lists: use the workload {TransactionWorkload.Append}";
+        if (plan.World != WorldCatalog.Ssh && (plan.Username ?? plan.SshPrivateKey ?? plan.SshConfig) is not null)
+            yield return $"a username, an ssh key and an ssh configuration are for --world {WorldCatalog.Ssh}";
         foreach (var problem in Messages(plan))
             yield return problem;
     }

@@ -12,6 +12,9 @@ public static class WorldCatalog
 
     public const string Docker = "docker";
 
+    /// <summary>Machines that the system's <c>ssh</c> reaches. The names of the nodes are those of the hosts.</summary>
+    public const string Ssh = "ssh";
+
     /// <summary>Programs that send messages over pipes, as Maelstrom runs them.</summary>
     public const string Maelstrom = "maelstrom";
 
@@ -26,6 +29,7 @@ public static class WorldCatalog
         (Local, LocalKinds),
         (Netns, [.. Enum.GetValues<FaultKind>()]),
         (Docker, [.. Enum.GetValues<FaultKind>().Where(kind => kind != FaultKind.Point)]),
+        (Ssh, [.. Enum.GetValues<FaultKind>().Where(kind => kind != FaultKind.Point)]),
         (Maelstrom, [FaultKind.Partition, FaultKind.Kill, FaultKind.Pause, FaultKind.Packet]),
     ];
 

@@ -36,6 +36,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         {
             Options = options,
             Trace = target.Trace,
+            ComposeNodes = target.Containers.Compose?.Nodes,
             Checks = plan => TargetOf(plan).Checks,
             Installation = plan => target.Image is not null && plan.World == WorldCatalog.Docker ? null : InstallationOf(TargetOf(plan)),
         };
@@ -56,7 +57,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         .. target.ClientHasTransactions ? (string[])[Functions.Txn] : [],
     ];
 
-    public SystemImage Image => new(target.Image) { Needs = target.Files };
+    public SystemImage Image => new(target.Image) { Needs = target.Files, Settings = target.Containers, Here = target.Here };
 
     public bool TellsStatus => target.Leader is not null || target.ClientTellsLeader;
 
@@ -85,6 +86,11 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false)
     {
         _all = all;
+        return LaunchOf(target with { Here = endpoint.CopiedFiles ?? target.Here }, endpoint, all, joins);
+    }
+
+    private NodeLaunch LaunchOf(TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins)
+    {
         string[] command = [.. NodeWords.Fill(target.Command, target, endpoint, all)];
         var words = NodeWords.Of(target, endpoint, all);
         return new NodeLaunch(

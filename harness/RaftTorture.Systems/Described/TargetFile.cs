@@ -48,6 +48,8 @@ internal sealed record TargetFile
 
     public string? Image { get; init; }
 
+    public ContainerSettings Containers { get; init; } = new();
+
     /// <summary>Files that a generated image needs besides the program.</summary>
     public ImmutableArray<string> Files { get; init; } = [];
 

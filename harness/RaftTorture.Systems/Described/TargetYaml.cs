@@ -18,6 +18,7 @@ internal static class TargetYaml
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
         "local-read", "install", "version-command",
+        "user", "data", "compose",
     ];
 
     /// <param name="yaml">The content of the file.</param>
@@ -50,6 +51,7 @@ internal static class TargetYaml
         var forms = new OperationFormParser(words, ports);
         target = target with
         {
+            Containers = ContainerSettings.Parse(fields, target),
             Command = words.Arguments("command"),
             Arguments = words.Arguments("arguments"),
             Install = fields.Text("install"),
@@ -156,7 +158,7 @@ internal static class TargetYaml
 
     private static void Demand(YamlFieldReader fields, TargetFile target)
     {
-        if (target.Command.IsEmpty == target.Arguments.IsEmpty && target.Image is null)
+        if (target.Command.IsEmpty == target.Arguments.IsEmpty && target.Image is null && target.Containers.Compose is null)
             throw fields.Refusal("a target file needs a 'command' that starts a node, or an 'image'");
         if (!target.Arguments.IsEmpty && (target.Image is null || !target.Command.IsEmpty))
             throw fields.Refusal("arguments", "are for the entry point of an image: name an 'image', and no 'command'");

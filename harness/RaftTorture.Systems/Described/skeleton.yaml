@@ -39,6 +39,8 @@ ports: {client: 8000, peer: 8001}
 # For --world docker: an existing image. Without it, an image is built from the program installed here and these files.
 # image: my-raft:latest
 # arguments: [--id, "{node}"]                 # instead of `command`: arguments for the image's entry point
+# user: "1000"                                # by default that of the image
+# data: /var/lib/my-raft                      # where the image keeps its data, if that is neither {data} nor its only VOLUME
 # files: [/usr/lib/my-raft]
 
 # --- When a node is ready ------------------------------------------------------------------------------------------

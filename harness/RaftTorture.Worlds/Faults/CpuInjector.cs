@@ -39,7 +39,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     public async Task LaunchedAsync(IWorldNode node, CancellationToken cancellation)
     {
         if (_limits.TryGetValue(node.Id, out var percent) && node.Process is { } process)
-            await kernel.AskAsync(new LimitProcessor(process.Pid, percent), cancellation);
+            await kernel.For(node.Id).AskAsync(new LimitProcessor(process.Pid, percent), cancellation);
     }
 
     private Task<FaultEffect> ToAll(IEnumerable<string> names, Func<IWorldNode, Task<FaultEffect>> apply) =>
@@ -58,8 +58,8 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
         if (node.Process is not { IsAlive: true } process)
             return new FaultEffect(false, $"{node.Id} is down, so its CPU cannot be limited");
         _limits[node.Id] = percent;
-        await kernel.AskAsync(new LimitProcessor(process.Pid, percent), cancellation);
-        var watching = kernel.AskAsync(new SampleProcess(process.Pid, WindowMs), cancellation);
+        await kernel.For(node.Id).AskAsync(new LimitProcessor(process.Pid, percent), cancellation);
+        var watching = kernel.For(node.Id).AskAsync(new SampleProcess(process.Pid, WindowMs), cancellation);
         var during = await MeasureAsync(node, Samples, cancellation);
         var watch = await watching;
         var (isFelt, answers) = system.AnswersWhenReady
@@ -75,8 +75,8 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
         _limits[node.Id] = percent;
         await starter.LaunchAsync(node, StartHow.Again, cancellation);
         var process = node.Process ?? throw new UnreachableException();
-        await kernel.AskAsync(new LimitProcessor(process.Pid, percent), cancellation);
-        var watching = kernel.AskAsync(new SampleProcess(process.Pid, WindowMs), cancellation);
+        await kernel.For(node.Id).AskAsync(new LimitProcessor(process.Pid, percent), cancellation);
+        var watching = kernel.For(node.Id).AskAsync(new SampleProcess(process.Pid, WindowMs), cancellation);
         var ready = await ReadyAsync(node, cancellation);
         var watch = await watching;
         return new FaultEffect(CpuLimitCheck.IsSeen(watch, percent), $"{node.Id} (pid {process.Pid}) {CpuLimitCheck.Words(watch)} as it starts; {ready}");
@@ -102,7 +102,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
         _limits.TryRemove(node.Id, out _);
         if (node.Process is not { IsAlive: true } process)
             return await StartAgainAsync(node, cancellation);
-        await kernel.AskAsync(new RemoveProcessorLimit(process.Pid), cancellation);
+        await kernel.For(node.Id).AskAsync(new RemoveProcessorLimit(process.Pid), cancellation);
         var hadServed = process.HasServed;
         var seen = await RunsFreelyAsync(node, process, cancellation);
         if (seen.Confirmed && !hadServed)
@@ -121,7 +121,7 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     {
         for (var start = Stopwatch.GetTimestamp(); ;)
         {
-            var watching = kernel.AskAsync(new SampleProcess(process.Pid, WindowMs / 3), cancellation);
+            var watching = kernel.For(node.Id).AskAsync(new SampleProcess(process.Pid, WindowMs / 3), cancellation);
             var responses = await MeasureAsync(node, SamplesBefore, cancellation);
             var watch = await watching;
             var isFree = watch.Stopped == 0 && (responses.Unanswered == 0 || !process.HasServed);

@@ -15,7 +15,6 @@ namespace RaftTorture.Worlds.Faults;
 internal sealed class DiskInjector(
     IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter) : IInjector
 {
-    private readonly DiskBreaker _breaker = new(kernel, diskOf);
     private readonly DiskRepair _repair = new(kernel, diskOf, starter);
 
     public FaultKind Kind => FaultKind.Disk;
@@ -39,7 +38,7 @@ internal sealed class DiskInjector(
             return new FaultEffect(false, $"{node.Id} is down, so its disk is not in use");
         try
         {
-            return await _breaker.BreakAsync(node, process, broken, cancellation);
+            return await new DiskBreaker(kernel.For(node.Id), diskOf).BreakAsync(node, process, broken, cancellation);
         }
         catch (KernelException refused)
         {

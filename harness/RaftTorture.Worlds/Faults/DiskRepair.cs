@@ -39,11 +39,11 @@ internal sealed class DiskRepair(IKernel kernel, Func<NodeEndpoint, INodeDisk> d
         var path = await diskOf(node.Endpoint).OpenAsync(cancellation);
         try
         {
-            await kernel.AskAsync(new ThawFilesystem(path), cancellation);
-            await kernel.AskAsync(new RestoreDiskSpeed(path), cancellation);
-            if ((await kernel.AskAsync(new ProbeDisk(path, ProbePatienceMs), cancellation)).IsFailing)
+            await kernel.For(node.Id).AskAsync(new ThawFilesystem(path), cancellation);
+            await kernel.For(node.Id).AskAsync(new RestoreDiskSpeed(path), cancellation);
+            if ((await kernel.For(node.Id).AskAsync(new ProbeDisk(path, ProbePatienceMs), cancellation)).IsFailing)
                 return false;
-            await kernel.AskAsync(new RestoreFreeSpace(path), cancellation);
+            await kernel.For(node.Id).AskAsync(new RestoreFreeSpace(path), cancellation);
             return true;
         }
         finally
@@ -74,7 +74,7 @@ internal sealed class DiskRepair(IKernel kernel, Func<NodeEndpoint, INodeDisk> d
         var slowestMs = 0.0;
         for (var probe = 0; probe < ConfirmProbes; probe++)
         {
-            var reading = await kernel.AskAsync(new ProbeDisk(process.DataPath, ProbePatienceMs), cancellation);
+            var reading = await kernel.For(node.Id).AskAsync(new ProbeDisk(process.DataPath, ProbePatienceMs), cancellation);
             if (reading.LatencyMs is not { } latencyMs || latencyMs > MaxWriteMs)
                 return new FaultEffect(false, $"{node.Id}: its disk does not work normally yet: {DiskBreaker.WordsOf(reading)}");
             slowestMs = Math.Max(slowestMs, latencyMs);

@@ -41,7 +41,7 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     {
         if (node.Process is not { IsAlive: true } process)
             return new FaultEffect(false, $"{node.Id} is down, so its memory cannot be limited");
-        var first = await kernel.AskAsync(new LookAtMemory(process.Pid), cancellation);
+        var first = await kernel.For(node.Id).AskAsync(new LookAtMemory(process.Pid), cancellation);
         process.IsEndExpected = true;
         var steps = new MemorySteps();
         for (var start = Stopwatch.GetTimestamp(); ;)
@@ -55,7 +55,7 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
 
     private async Task<LimitResult> LimitAsync(IWorldNode node, IWorldProcess process, MemoryReading first, int percent, CancellationToken cancellation)
     {
-        var before = await LookAsync(process, first, cancellation);
+        var before = await LookAsync(node, process, first, cancellation);
         var bytes = before.UsedBytes * percent / 100;
         try
         {
@@ -76,14 +76,14 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
         do
         {
             await KeepBusyAsync(node, cancellation);
-            seen = await LookAsync(process, seen, cancellation);
+            seen = await LookAsync(node, process, seen, cancellation);
             pressure.See(seen);
         }
         while (process.IsAlive && pressure.Felt is null && Stopwatch.GetElapsedTime(start) < EffectPatience);
 
         var isAlive = process.IsAlive;
         if (!isAlive)
-            seen = await LookAsync(process, seen, cancellation); // It may have died after the last reading.
+            seen = await LookAsync(node, process, seen, cancellation); // It may have died after the last reading.
         var isLimited = seen.LimitBytes <= bytes + Environment.SystemPageSize;
         var words = $"{node.Id} (pid {process.Pid}) used {Megabytes(before.UsedBytes)}; the kernel says limit {Megabytes(seen.LimitBytes)}, used {Megabytes(seen.UsedBytes)}";
         return isAlive
@@ -123,14 +123,15 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     }
 
     /// <summary>If the process has just died, reads its control group; if that is gone too, returns the last reading.</summary>
-    private async Task<MemoryReading> LookAsync(IWorldProcess process, MemoryReading last, CancellationToken cancellation) =>
-        (process.IsAlive ? await TryAsync(new LookAtMemory(process.Pid), cancellation) : null) ?? await TryAsync(new LookAtMemoryGroup(last.Group), cancellation) ?? last;
+    private async Task<MemoryReading> LookAsync(IWorldNode node, IWorldProcess process, MemoryReading last, CancellationToken cancellation) =>
+        (process.IsAlive ? await TryAsync(node, new LookAtMemory(process.Pid), cancellation) : null)
+        ?? await TryAsync(node, new LookAtMemoryGroup(last.Group), cancellation) ?? last;
 
-    private async Task<MemoryReading?> TryAsync(KernelRequest<MemoryReading> look, CancellationToken cancellation)
+    private async Task<MemoryReading?> TryAsync(IWorldNode node, KernelRequest<MemoryReading> look, CancellationToken cancellation)
     {
         try
         {
-            return await kernel.AskAsync(look, cancellation);
+            return await kernel.For(node.Id).AskAsync(look, cancellation);
         }
         catch (KernelException)
         {
@@ -141,10 +142,10 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     private async Task<FaultEffect> ReleaseAsync(IWorldNode node, CancellationToken cancellation)
     {
         var words = "";
-        if (node.Process is not { } squeezed || await LiftAsync(squeezed, cancellation) is not { } seen)
+        if (node.Process is not { } squeezed || await LiftAsync(node, squeezed, cancellation) is not { } seen)
         {
             words = $" was down (ended with code {(node.Process is { } dead ? await dead.Ended : 0)}), ready again after {await StartAsync(node, cancellation):0} ms,";
-            seen = await kernel.AskAsync(new LookAtMemory(node.Process!.Pid), cancellation);
+            seen = await kernel.For(node.Id).AskAsync(new LookAtMemory(node.Process!.Pid), cancellation);
         }
 
         var process = node.Process!;
@@ -157,12 +158,12 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     /// end is reported. So an error counts only if the process is still alive afterwards.
     /// </summary>
     /// <returns>The reading after the change; null if the process has ended.</returns>
-    private async Task<MemoryReading?> LiftAsync(IWorldProcess process, CancellationToken cancellation)
+    private async Task<MemoryReading?> LiftAsync(IWorldNode node, IWorldProcess process, CancellationToken cancellation)
     {
         try
         {
             await world.LimitMemoryAsync(process, null, cancellation);
-            return process.IsAlive ? await kernel.AskAsync(new LookAtMemory(process.Pid), cancellation) : null;
+            return process.IsAlive ? await kernel.For(node.Id).AskAsync(new LookAtMemory(process.Pid), cancellation) : null;
         }
         catch (KernelException)
         {

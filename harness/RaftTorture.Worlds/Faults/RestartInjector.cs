@@ -92,9 +92,9 @@ internal sealed class RollingRestarts(IKernel kernel, IStarter starter)
     {
         if (node.Process is not { IsAlive: true } before)
             return new FaultEffect(false, $"{node.Id} is down, so it cannot be restarted");
-        if (!await before.TryExpectEndAsync(kernel, cancellation))
+        if (!await before.TryExpectEndAsync(kernel.For(node.Id), cancellation))
             return new FaultEffect(false, $"{node.Id} (pid {before.Pid}) had ended before the restart");
-        var old = await kernel.AskAsync(new ReadProgram(before.Pid), cancellation);
+        var old = await kernel.For(node.Id).AskAsync(new ReadProgram(before.ServerPid), cancellation);
         if (await EndAsync(node, before, cancellation) is not { } end)
             return new FaultEffect(false, $"{node.Id} (pid {before.Pid}) is still running after SIGTERM and SIGKILL");
         var mustDiffer = IsChange(node, version);
@@ -106,7 +106,7 @@ internal sealed class RollingRestarts(IKernel kernel, IStarter starter)
         }), cancellation);
         var took = await starter.RecoverAsync(node, cancellation);
         var process = node.Process ?? throw new UnreachableException();
-        var now = await kernel.AskAsync(new ReadProgram(process.Pid), cancellation);
+        var now = await kernel.For(node.Id).AskAsync(new ReadProgram(process.ServerPid), cancellation);
         return new FaultEffect(
             process.Pid != before.Pid && (!mustDiffer || now != old),
             $"{node.Id} (pid {before.Pid}, {old}) {end}; pid {process.Pid} runs {now}{Words(version, mustDiffer, now == old)}, ready after {took.TotalMilliseconds:0} ms");

@@ -40,8 +40,14 @@ internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, 
     {
         var pairs = PairsOf(partition?.Cut ?? []);
         Partition = partition;
-        return kernel.AskAsync(
-            new ApplyCuts(new Cuts(If(CutMode.Blackhole), If(CutMode.Requests), If(CutMode.Reset), peerPort)), cancellation);
+        var otherPorts =
+            from node in nodes.Values
+            let port = node.Endpoint.ListenPortOf(peerPort)
+            where port != peerPort
+            from address in node.Endpoint.Addresses
+            select KeyValuePair.Create($"{address}", port);
+        var cuts = new Cuts(If(CutMode.Blackhole), If(CutMode.Requests), If(CutMode.Reset), peerPort);
+        return kernel.AskAsync(new ApplyCuts(cuts with { OtherPeerPorts = otherPorts.ToImmutableSortedDictionary() }), cancellation);
 
         ImmutableArray<AddressPair> If(CutMode mode) => partition?.Mode == mode ? pairs : [];
     }
@@ -53,7 +59,7 @@ internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, 
             .. from node in Present
                let peers = PeersOf(node.Node, healed.Cut)
                where !peers.IsEmpty
-               select new DisconnectedNode(node.Namespace, peers),
+               select new DisconnectedNode(node.Namespace, peers) { Node = node.Node },
         ]),
         cancellation);
 
@@ -105,22 +111,30 @@ internal sealed class KernelNetwork(IKernel kernel, IReadOnlyDictionary<string, 
            let process = node.Process
            where process is not null
            orderby node.Id
-           select new ProbedNode(node.Id, $"{node.Endpoint.Address}", process.NetworkNamespace),
+           select new ProbedNode(node.Id, $"{node.Endpoint.Address}", process.NetworkNamespace)
+           {
+               PeerPort = node.Endpoint.ListenPortOf(peerPort),
+           },
     ];
 
     /// <summary>A cut in one direction stops connections in both, because acknowledgements are lost.</summary>
     private ImmutableArray<string> PeersOf(string node, ImmutableArray<Link> cut) =>
     [
         .. cut.Where(link => link.From == node || link.To == node)
-            .Select(link => $"{nodes[link.From == node ? link.To : link.From].Endpoint.Address}")
+            .SelectMany(link => nodes[link.From == node ? link.To : link.From].Endpoint.Addresses)
+            .Select(address => $"{address}")
             .Distinct()
             .Order(StringComparer.Ordinal),
     ];
 
     private ImmutableArray<AddressPair> PairsOf(ImmutableArray<Link> links) =>
         links.All(Links.Contains)
-            ? [.. links.Select(link => new AddressPair($"{nodes[link.From].Endpoint.Address}", $"{nodes[link.To].Endpoint.Address}"))]
+            ? [.. links.SelectMany(PairsOf)]
             : throw new ArgumentException($"the cluster has no link {links.First(link => !Links.Contains(link))}");
+
+    /// <summary>One pair for each network that the nodes share.</summary>
+    private IEnumerable<AddressPair> PairsOf(Link link) =>
+        nodes[link.From].Endpoint.Addresses.Zip(nodes[link.To].Endpoint.Addresses, (from, to) => new AddressPair($"{from}", $"{to}"));
 }
 
 /// <summary>The latency of links without a fault.</summary>

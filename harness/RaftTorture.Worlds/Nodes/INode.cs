@@ -36,6 +36,9 @@ internal interface INodeProcess
     /// <summary>Its process id on the machine that runs it.</summary>
     int Pid { get; }
 
+    /// <summary>The process that serves, and whose clock counts. In a container it may be a child of <see cref="Pid"/>.</summary>
+    int ServerPid => Pid;
+
     bool IsAlive { get; }
 
     /// <summary>Its exit code. Completes once it has ended and its output is in the log. After signal n the code is 128 + n.</summary>

@@ -2,6 +2,7 @@ using RaftTorture.Docker.Images;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems.Reference;
 using RaftTorture.WorldKit;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Tests.Images;
 

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using RaftTorture.Docker.Images;
 using RaftTorture.WorldKit;
+using RaftTorture.Worlds.Files;
 
 namespace RaftTorture.Docker.Tests.Images;
 

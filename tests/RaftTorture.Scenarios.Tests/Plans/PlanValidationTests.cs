@@ -45,7 +45,7 @@ public sealed class PlanValidationTests
         Assert.That(Assert.Throws<PlanException>(() => PlanValidation.Demand(plan)).Message.Split('\n'), Is.EqualTo(new[]
         {
             "the name '../elsewhere' cannot be a folder: use letters, digits and dashes",
-            "unknown world 'mars': choose one of local, netns, docker, maelstrom",
+            "unknown world 'mars': choose one of local, netns, docker, ssh, maelstrom",
             "unknown workload 'chess': choose one of mixed, register, append, set, reads, counter, lock, bank, txn-append, txn-register",
             "unknown nemesis 'meteor': choose from paced, partition, kill, "
                 + "pause, packet, clock, power, disk, corruption, cpu, memory, restart, transfer, snapshot, membership, "
@@ -71,7 +71,7 @@ public sealed class PlanValidationTests
     public void A_family_that_a_world_has_not_is_refused_and_those_that_have_it_are_named() =>
         Assert.That(PlanValidation.Problems(Sound with { Nemesis = ["clock", "kill"] }), Is.EqualTo(new[]
         {
-            "the local world has no clock: use --world netns or docker, or leave clock out of the nemeses",
+            "the local world has no clock: use --world netns or docker or ssh, or leave clock out of the nemeses",
         }));
 
     [TestCase("local", "unknown packet behavior 'loss' in the local world: choose from delay, rate")]

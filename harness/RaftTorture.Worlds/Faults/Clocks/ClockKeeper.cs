@@ -91,7 +91,7 @@ internal sealed class ClockKeeper(IClockControl control) : IAsyncDisposable
     {
         try
         {
-            if (!await control.HoldsAsync(process, cancellation))
+            if (!await control.HoldsAsync(node, process, cancellation))
                 await control.SkewAsync(node, process, wrong, cancellation);
             return null;
         }

@@ -26,7 +26,7 @@ internal interface IClockControl
 
     /// <summary>Whether the change is still in force. An exec may undo it.</summary>
     /// <inheritdoc cref="SkewAsync"/>
-    Task<bool> HoldsAsync(INodeProcess process, CancellationToken cancellation) => Task.FromResult(true);
+    Task<bool> HoldsAsync(string node, INodeProcess process, CancellationToken cancellation) => Task.FromResult(true);
 
     /// <summary>Why the change may have had no effect on a node; null if unknown.</summary>
     Task<string?> WhyNoEffectAsync(string node, INodeProcess process, CancellationToken cancellation) => Task.FromResult<string?>(null);
@@ -36,12 +36,13 @@ internal interface IClockControl
 internal sealed class VdsoClockControl(IKernel kernel) : IClockControl
 {
     public Task SkewAsync(string node, INodeProcess process, ClockFault wrong, CancellationToken cancellation) =>
-        kernel.AskAsync(RequestFor(wrong, process.Pid), cancellation);
+        kernel.For(node).AskAsync(RequestFor(wrong, process.ServerPid), cancellation);
 
-    public Task ResetAsync(string node, INodeProcess process, CancellationToken cancellation) => kernel.AskAsync(new ResetClock(process.Pid), cancellation);
+    public Task ResetAsync(string node, INodeProcess process, CancellationToken cancellation) =>
+        kernel.For(node).AskAsync(new ResetClock(process.ServerPid), cancellation);
 
-    public async Task<bool> HoldsAsync(INodeProcess process, CancellationToken cancellation) =>
-        (await kernel.AskAsync(new ReadSkew(process.Pid), cancellation)).IsPatched;
+    public async Task<bool> HoldsAsync(string node, INodeProcess process, CancellationToken cancellation) =>
+        (await kernel.For(node).AskAsync(new ReadSkew(process.ServerPid), cancellation)).IsPatched;
 
     /// <summary>After a restart, a drift continues from the offset that it has reached.</summary>
     private static KernelRequest<ClockSkew> RequestFor(ClockFault wrong, int pid) => wrong.Fault switch
@@ -65,16 +66,16 @@ internal sealed class FaketimeClockControl(IKernel kernel, Func<string, Faketime
     public string? WhyNotMonotonic => "libfaketime does not change it";
 
     public Task SkewAsync(string node, INodeProcess process, ClockFault wrong, CancellationToken cancellation) =>
-        kernel.AskAsync(new SetFaketime(process.Pid, placeOf(node).File, TimeOf(wrong)), cancellation);
+        kernel.For(node).AskAsync(new SetFaketime(process.Pid, placeOf(node).File, TimeOf(wrong)), cancellation);
 
     public Task ResetAsync(string node, INodeProcess process, CancellationToken cancellation) =>
-        kernel.AskAsync(new SetFaketime(process.Pid, placeOf(node).File, new FakedTime()), cancellation);
+        kernel.For(node).AskAsync(new SetFaketime(process.Pid, placeOf(node).File, new FakedTime()), cancellation);
 
     public async Task<string?> WhyNoEffectAsync(string node, INodeProcess process, CancellationToken cancellation)
     {
         try
         {
-            return (await kernel.AskAsync(new CheckLibraryLoaded(process.Pid, placeOf(node).Library), cancellation)).IsLoaded
+            return (await kernel.For(node).AskAsync(new CheckLibraryLoaded(process.Pid, placeOf(node).Library), cancellation)).IsLoaded
                 ? "libfaketime is loaded, but does not affect programs that read the time without the C library, such as those in Go"
                 : "libfaketime is not loaded: static programs, and those with another C library, ignore it";
         }

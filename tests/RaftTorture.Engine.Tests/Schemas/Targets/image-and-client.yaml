@@ -1,4 +1,6 @@
 # The fields that exclude those of http.yaml.
+user: "1000:1000"
+data: /var/lib/my-raft
 image: my-raft:latest
 arguments: [--id, "{node}"]
 ports: {client: 8000}

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using RaftTorture.Running.Clusters;
 
-namespace RaftTorture.Docker.Images;
+namespace RaftTorture.Worlds.Files;
 
 /// <summary>A program and its directory: a .NET assembly or an executable.</summary>
 /// <param name="Directory">May contain other programs too.</param>
@@ -32,8 +32,8 @@ internal sealed record Application(string Directory, string Program)
     /// <summary>Whether it needs the .NET runtime. An executable and a self-contained program do not.</summary>
     public bool NeedsDotnet => IsAssembly && !IsSelfContained;
 
-    /// <summary>The same program in a build that containers of an engine can run.</summary>
-    /// <param name="platform">The engine's, such as <c>linux-arm64</c>.</param>
+    /// <summary>The same program in a build that runs on another machine.</summary>
+    /// <param name="platform">That machine's, such as <c>linux-arm64</c>.</param>
     /// <param name="archive">The folder of an unpacked archive for that platform; null if the user has named none.</param>
     /// <exception cref="ClusterException">It is compiled for another platform, and the archive is missing or does not fit.</exception>
     public Application For(string platform, string? archive)
@@ -42,13 +42,20 @@ internal sealed record Application(string Directory, string Program)
             return this;
         var other = archive is null ? null : new Application(Path.GetFullPath(archive), Program);
         return other?.Platform == platform ? other : throw new ClusterException(
-            $"the engine runs {platform} containers, but {Program} is built for {own}: unpack raft-torture-{platform}.tar.gz, "
+            $"the nodes run on {platform}, but {Program} is built for {own}: unpack raft-torture-{platform}.tar.gz, "
             + $"and set {ArchiveVariable} to its folder{(archive is null ? "" : $", which {archive} is not")}");
     }
 
     /// <inheritdoc cref="For(string, string?)"/>
-    public Application For(ContainerEngine engine) =>
-        For(engine.Platform, Environment.GetEnvironmentVariable(ArchiveVariable) is { Length: > 0 } folder ? folder : null);
+    public Application For(string platform) => For(platform, Archive);
+
+    /// <summary>The folder that <see cref="ArchiveVariable"/> names; null if none.</summary>
+    public static string? Archive => Environment.GetEnvironmentVariable(ArchiveVariable) is { Length: > 0 } folder ? folder : null;
+
+    /// <summary>The path of this harness: the command, or in a test what the test package brings.</summary>
+    public static string HarnessBesideThis =>
+        new[] { OfTests, "raft-torture.dll" }.Select(name => Path.Combine(AppContext.BaseDirectory, name)).FirstOrDefault(File.Exists)
+        ?? Path.Combine(AppContext.BaseDirectory, "raft-torture.dll");
 
     /// <summary>The command that starts it if its files are in <paramref name="place"/>.</summary>
     public IReadOnlyList<string> CommandIn(string place) => NeedsDotnet ? ["dotnet", $"{place}/{Program}"] : [$"{place}/{Executable}"];
@@ -60,9 +67,7 @@ internal sealed record Application(string Directory, string Program)
         {
             foreach (var part in PartsOfTests)
                 tree.AddFile($"{place}/{part}", Path.Combine(Directory, part));
-            tree.AddText(
-                $"{place}/{Path.ChangeExtension(OfTests, ".runtimeconfig.json")}",
-                $"{{\"runtimeOptions\": {{\"framework\": {{\"name\": \"Microsoft.NETCore.App\", \"version\": \"{Environment.Version.Major}.0.0\"}}, \"configProperties\": {{\"System.Globalization.Invariant\": true}}}}}}");
+            AddPlainRuntimeConfig(tree, place);
             return;
         }
 
@@ -76,6 +81,16 @@ internal sealed record Application(string Directory, string Program)
         foreach (var file in own.Concat(NamedIn(DependencyList)).Where(file => File.Exists(Path.Combine(Directory, file))))
             tree.AddFile($"{place}/{file}", Path.Combine(Directory, file));
     }
+
+    /// <summary>Lets it run as an agent on the runtime alone, without ASP.NET Core and ICU.</summary>
+    public void AddPlainRuntimeConfig(FileTree tree, string place) => tree.AddText(
+        $"{place}/{Path.GetFileName(RuntimeConfig)}",
+        $$"""
+        {"runtimeOptions": {
+          "framework": {"name": "Microsoft.NETCore.App", "version": "{{Environment.Version.Major}}.0.0"},
+          "configProperties": {"System.Globalization.Invariant": true}
+        } }
+        """);
 
     private static string Bare(string name) => name.EndsWith(".exe", StringComparison.OrdinalIgnoreCase) ? name[..^4] : name;
 

@@ -3,7 +3,7 @@ using System.Formats.Tar;
 using System.Security.Cryptography;
 using System.Text;
 
-namespace RaftTorture.Docker.Images;
+namespace RaftTorture.Worlds.Files;
 
 /// <summary>The files of an image or of a build context, by their paths there.</summary>
 /// <remarks>Equal trees make equal archives: without times, and with root as the owner.</remarks>

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.RegularExpressions;
 using RaftTorture.Running.Clusters;
 
-namespace RaftTorture.Docker.Images;
+namespace RaftTorture.Worlds.Files;
 
 /// <summary>Finds the shared libraries of programs with this machine's loader.</summary>
 internal static partial class SharedLibraries

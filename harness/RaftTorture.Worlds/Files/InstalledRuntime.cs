@@ -1,6 +1,6 @@
 using RaftTorture.Running.Clusters;
 
-namespace RaftTorture.Docker.Images;
+namespace RaftTorture.Worlds.Files;
 
 /// <summary>The .NET runtime of this process, with ASP.NET Core.</summary>
 /// <param name="Root">The directory of <c>dotnet</c>.</param>
@@ -30,14 +30,24 @@ internal sealed record InstalledRuntime(string Root, string Version)
     public async Task<FileTree> TreeAsync(CancellationToken cancellation)
     {
         var tree = new FileTree();
-        string[] parts = [SharedOf(Core, Version), SharedOf(Web, WebVersion()), Newest(Path.Combine(Root, "host", "fxr"))];
-        foreach (var part in parts)
-            tree.AddDirectory($"{Place}/{Path.GetRelativePath(Root, part)}", part);
-        tree.AddFile($"{Place}/dotnet", Path.Combine(Root, "dotnet"));
+        var parts = AddTo(tree, Place, withWeb: true);
         tree.AddLink("/usr/bin/dotnet", "../share/dotnet/dotnet");
         tree.AddBareRoot();
         await AddLibrariesAsync(tree, Root, Path.Combine(Root, "dotnet"), parts, cancellation);
         return tree;
+    }
+
+    /// <summary>Adds <c>dotnet</c> and the runtime below a directory, without the libraries of the operating system.</summary>
+    /// <param name="withWeb">Whether ASP.NET Core is added too.</param>
+    /// <returns>The directories that were added.</returns>
+    public string[] AddTo(FileTree tree, string place, bool withWeb)
+    {
+        string[] web = withWeb ? [SharedOf(Web, WebVersion())] : [];
+        string[] parts = [SharedOf(Core, Version), .. web, Newest(Path.Combine(Root, "host", "fxr"))];
+        foreach (var part in parts)
+            tree.AddDirectory($"{place}/{Path.GetRelativePath(Root, part)}", part);
+        tree.AddFile($"{place}/dotnet", Path.Combine(Root, "dotnet"));
+        return parts;
     }
 
     /// <summary>A root file system with only the libraries that this process needs, for programs that bring their runtime.</summary>

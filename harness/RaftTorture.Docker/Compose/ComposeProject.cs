@@ -1,0 +1,185 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using RaftTorture.Docker.Leftovers;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+using RaftTorture.Systems.Described;
+using YamlDotNet.RepresentationModel;
+
+namespace RaftTorture.Docker.Compose;
+
+/// <summary>The user's Compose project, changed so that a run can attack it and shares nothing with other projects.</summary>
+/// <remarks>
+/// The changes are made in the model that Compose has printed. An override file could add to the user's file, but not take away its
+/// published ports and container names.
+/// </remarks>
+internal sealed class ComposeProject
+{
+    private readonly ComposeModel _model;
+    private readonly ComposeService[] _nodes;
+
+    /// <summary>The networks between the nodes.</summary>
+    private readonly string[] _shared;
+
+    /// <param name="dataPath">Where the nodes get disks of their own; null for nowhere.</param>
+    /// <exception cref="ClusterException">The faults could not be applied to these services, or the run would not start from nothing.</exception>
+    public ComposeProject(ComposeProgram program, ComposeModel model, ComposeCluster cluster, string? dataPath)
+    {
+        (Program, _model, Cluster, DataPath) = (program, model, cluster, dataPath);
+        _nodes = [.. cluster.Nodes.Select(FindService)];
+        _shared = [.. _nodes.SelectMany(node => node.Networks).CountBy(name => name)
+            .Where(network => network.Value > 1 || _nodes.Length == 1)
+            .Select(network => network.Key)];
+        if (_nodes.Select(WhyUnfit).Concat(_shared.Select(WhyUnfit)).OfType<string>().FirstOrDefault() is { } why)
+            throw new ClusterException($"{cluster.Files[0]}: {why}");
+        Notices = [.. _nodes.SelectMany(node => LastingMounts(node).Select(mount =>
+            $"{node.Name} may write to {mount.Source}, which outlives the run: the next run finds there what this one leaves"))];
+    }
+
+    public ComposeProgram Program { get; }
+
+    public ComposeCluster Cluster { get; }
+
+    public string? DataPath { get; }
+
+    public IReadOnlyList<string> Notices { get; }
+
+    /// <exception cref="PlanException">The plan does not fit the target file.</exception>
+    /// <exception cref="ClusterException">Compose is missing or refuses the file, or the services cannot be tested.</exception>
+    public static async Task<ComposeProject> LoadAsync(Plan plan, ComposeCluster cluster, string? dataPath, CancellationToken cancellation)
+    {
+        if (!plan.Nodes.SequenceEqual(cluster.Nodes))
+            throw new PlanException($"the nodes of {plan.System} are the services {string.Join(", ", cluster.Nodes)}: name no others");
+        if (!plan.NodeArguments.IsEmpty)
+            throw new PlanException($"the nodes of {plan.System} take no arguments: its Compose file says how they start");
+        var program = await ComposeProgram.FindAsync(cancellation);
+        return new ComposeProject(program, await program.ReadAsync(cluster.Files, cancellation), cluster, dataPath);
+    }
+
+    /// <summary>Gives the project the names and labels of a run, and each network without addresses a subnet.</summary>
+    /// <param name="freeSubnet">Returns another unused subnet at each call.</param>
+    public void Isolate(RunLabels labels, Func<string> freeSubnet)
+    {
+        _model.Root.Children.Remove("name");
+        foreach (var service in _model.Services)
+            Isolate(service, labels);
+        var networks = _model.Services.SelectMany(service => service.Networks).Distinct()
+            .Select(name => (Name: name, Fields: _model.Network(name)))
+            .ToArray();
+        foreach (var (name, fields) in networks.Concat(_model.Root.Entries("volumes")).Where(each => !IsExternal(each.Fields)))
+        {
+            fields.Set("name", $"{labels.Prefix}_{name}");
+            AddLabels(fields, labels);
+        }
+
+        foreach (var network in networks.Select(each => each.Fields).Where(NeedsSubnet))
+            network.Ensure("ipam").Children["config"] = new YamlSequenceNode(new YamlMappingNode { { "subnet", freeSubnet() } });
+    }
+
+    /// <summary>Makes a service a node: it keeps its addresses, stays down after a kill, and publishes only what the harness needs.</summary>
+    /// <param name="volume">Its disk; null if it gets none.</param>
+    /// <param name="published">The address on which the engine publishes its ports, and these; null if the harness needs none.</param>
+    /// <returns>Its addresses in the networks between the nodes.</returns>
+    public ImmutableArray<IPAddress> MakeNode(string name, string? volume, (string Address, PublishedPorts Ports)? published)
+    {
+        var node = FindService(name);
+        node.Fields.Set("restart", "no");
+        (node.Fields.Find("deploy") as YamlMappingNode)?.Children.Remove("restart_policy");
+        node.Fields.Children["ports"] = new YamlSequenceNode(published is var (address, ports)
+            ? ports.Ports.Select(port => ComposeYaml.Quote($"{address}:{port.Value}:{Cluster.Ports[name][port.Key]}"))
+            : []);
+        if (volume is not null)
+        {
+            _model.Root.Ensure("volumes").Children[volume] = new YamlMappingNode { { "external", "true" }, { "name", volume } };
+            var disk = new YamlMappingNode { { "type", "volume" }, { "source", volume }, { "target", DataPath!.Replace("$", "$$") } };
+            var others = node.Mounts.Where(mount => !mount.IsAt(DataPath)).Select(mount => mount.Entry);
+            node.Fields.Children["volumes"] = new YamlSequenceNode(others.Append(disk));
+        }
+
+        return [.. _shared.Select(network => FixAddress(node, network))];
+    }
+
+    /// <summary>The Compose file, with all changes so far.</summary>
+    public override string ToString() => _model.ToString();
+
+    private static void Isolate(ComposeService service, RunLabels labels)
+    {
+        AddLabels(service.Fields, labels);
+        if (service.Fields.Find("build") is YamlMappingNode build && service.Fields.Text("image") is null)
+            AddLabels(build, labels);
+        foreach (var network in service.Networks)
+        {
+            // The name of a container is unique in the engine, so it can stay only as a name in the networks.
+            var joined = service.Fields.Ensure("networks").Ensure(network);
+            if (service.Fields.Text("container_name") is { } name)
+                joined.Children["aliases"] = new YamlSequenceNode(joined.Items("aliases").Union([ComposeYaml.Quote(name)]));
+        }
+
+        service.Fields.Children.Remove("container_name");
+    }
+
+    private static void AddLabels(YamlMappingNode fields, RunLabels labels)
+    {
+        foreach (var (name, value) in labels.All)
+            fields.Ensure("labels").Set(name, value);
+    }
+
+    /// <summary>The engine gives out addresses from the start of a subnet, so fixed ones come from the end of its first 256.</summary>
+    private IPAddress FixAddress(ComposeService node, string network)
+    {
+        var joined = node.Fields.Ensure("networks").Ensure(network);
+        if (joined.Text("ipv4_address") is { } fixedAlready)
+            return IPAddress.Parse(fixedAlready);
+        var subnet = FindSubnet(_model.Network(network))!.Value;
+        var taken = _model.Root.AllNodes.OfType<YamlScalarNode>().Select(text => text.Value).ToHashSet();
+        var first = subnet.BaseAddress.GetAddressBytes();
+        var address = Enumerable.Range(2, Math.Max(0, (1 << Math.Min(8, 32 - subnet.PrefixLength)) - 3)).Reverse()
+            .Select(offset => new IPAddress([.. first[..3], (byte)(first[3] + offset)]))
+            .FirstOrDefault(candidate => !taken.Contains($"{candidate}"))
+            ?? throw new ClusterException($"the network {network} has no free address for {node.Name} in {subnet}");
+        joined.Set("ipv4_address", $"{address}");
+        return address;
+    }
+
+    private static bool NeedsSubnet(YamlMappingNode network) =>
+        !IsExternal(network) && network.Text("driver") is null or "bridge" && FindSubnet(network) is null;
+
+    private static IPNetwork? FindSubnet(YamlMappingNode network) =>
+        ((network.Find("ipam") as YamlMappingNode)?.Items("config") ?? []).OfType<YamlMappingNode>()
+            .Select(pool => IPNetwork.TryParse(pool.Text("subnet"), out var subnet) ? subnet : (IPNetwork?)null)
+            .FirstOrDefault(subnet => subnet?.BaseAddress.AddressFamily == AddressFamily.InterNetwork);
+
+    private ComposeService FindService(string name) =>
+        _model.Services.FirstOrDefault(service => service.Name == name) ?? throw new ClusterException(
+            $"{Cluster.Files[0]} has no service '{name}': there are {string.Join(", ", _model.Services.Select(service => service.Name))}");
+
+    private string? WhyUnfit(ComposeService node) =>
+        node.Fields.Text("network_mode") is { } mode ? $"{node.Name} has network_mode: {mode}, but each node needs an address of its own"
+        : (node.Fields.Text("scale") ?? (node.Fields.Find("deploy") as YamlMappingNode)?.Text("replicas")) is { } replicas and not "1"
+            ? $"{node.Name} has {replicas} replicas, but each node must be a service of its own"
+        : _shared.Length == 0 ? "the nodes have no network in common"
+        : _shared.Except(node.Networks).FirstOrDefault() is { } network
+            ? $"{node.Name} is not in the network {network}, which other nodes share: a network must join all nodes, or at most one"
+        : DataPath is null && LastingMounts(node).FirstOrDefault() is { } mount
+            ? $"{node.Name} may write to {mount.Source}, where a run would find the data of earlier ones: if it keeps its data there, "
+                + $"write 'data: {mount.Target}' in the target file, which gives it an empty disk instead; else name the directory of its data"
+        : null;
+
+    private string? WhyUnfit(string name) => _model.Network(name) switch
+    {
+        var network when IsExternal(network) => $"the network {name} of the nodes is external, but faults need one that belongs to the run",
+        var network when network.Text("driver") is { } driver and not "bridge" => $"the network {name} is {driver}, but faults need a bridge",
+        var network when network.Text("enable_ipv6") == "true" => $"the network {name} has IPv6, which partitions would not cut",
+        _ => null,
+    };
+
+    /// <summary>Writable directories of the engine's machine, and volumes that are not made for the run.</summary>
+    private IEnumerable<ComposeMount> LastingMounts(ComposeService node) => node.Mounts.Where(mount =>
+        mount is { IsReadOnly: false, Source: { } source } && !mount.IsAt(DataPath) && !File.Exists(source)
+        && (_model.Root.Entries("volumes").FirstOrDefault(volume => volume.Name == source).Fields is not { } volume
+            || IsExternal(volume) || volume.Find("driver_opts") is not null));
+
+    private static bool IsExternal(YamlMappingNode fields) => fields.Find("external") is not (null or YamlScalarNode { Value: "false" });
+}

@@ -1,0 +1,137 @@
+using System.Collections.Immutable;
+using System.Net;
+using Docker.DotNet.Models;
+using RaftTorture.Docker.Leftovers;
+using RaftTorture.Docker.Networks;
+using RaftTorture.Linux;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Systems;
+using RaftTorture.Worlds;
+using RaftTorture.Worlds.Nodes;
+
+namespace RaftTorture.Docker.Compose;
+
+/// <summary>The <c>docker</c> world for a Compose file: Compose creates and starts all services, and the harness restarts the nodes.</summary>
+internal sealed class ComposeWorld : ContainerWorld
+{
+    private const string ServiceLabel = "com.docker.compose.service";
+
+    private readonly ContainerWorldOptions _options;
+    private readonly ComposeProject _project;
+    private readonly Lock _gate = new();
+
+    /// <summary>The containers of the project, each with its service.</summary>
+    private (string Service, string Id)[] _containers = [];
+
+    /// <summary>The one start of the whole project, in the order of its dependencies.</summary>
+    private Task? _starting;
+
+    public ComposeWorld(ContainerEngine engine, IKernel kernel, RunLabels labels, ContainerWorldOptions options, ComposeProject project)
+        : base(engine, kernel, labels, options) => (_options, _project) = (options, project);
+
+    public override async Task PrepareAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            using var free = (await FindFreeSubnetsAsync(cancellation)).GetEnumerator();
+            _project.Isolate(Labels, () => free.MoveNext() ? $"{free.Current}" : throw ClusterNetwork.NoSubnet(null));
+            if (_project.DataPath is not null)
+                await MakeDisksAsync(cancellation);
+            Endpoints = await MakeNodesAsync(cancellation);
+            await ComposeAsync(["up", "--no-start"], cancellation);
+            var all = new ContainersListParameters { All = true, Filters = Labels.Filter };
+            _containers = [.. (await Engine.Api.Containers.ListContainersAsync(all, cancellation))
+                .Where(container => container.Labels.ContainsKey(ServiceLabel))
+                .Select(container => (container.Labels[ServiceLabel], container.ID))];
+            if (_project.DataPath is not null)
+                await Task.WhenAll(_options.Nodes.Select(node => PrepareDataAsync(FindContainer(node), cancellation)));
+        }
+        catch (Exception refused) when (refused is KernelException || refused.IsOfEngine())
+        {
+            throw new ClusterException($"the Compose project cannot be made: {refused.InOneLine()}", refused);
+        }
+    }
+
+    /// <remarks>The command line is that of the Compose file.</remarks>
+    public override async Task<IWorldProcess> LaunchAsync(
+        NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
+    {
+        try
+        {
+            if (ContainerOf(node.Node) is not null)
+                return await RestartAsync(node, log, cancellation);
+            lock (_gate)
+                _starting ??= ComposeAsync(["up", "--detach", "--no-recreate"], cancellation);
+            await _starting;
+            return await FollowAsync(node, FindContainer(node.Node), log, output: null, cancellation);
+        }
+        catch (Exception refused) when (refused.IsOfEngine())
+        {
+            throw new ClusterException($"node {node.Node} cannot be started: {refused.InOneLine()}", refused);
+        }
+    }
+
+    /// <summary>Also saves the logs that nobody has followed: those of the other services, and all if Compose failed.</summary>
+    protected override async Task SaveFilesAsync()
+    {
+        await base.SaveFilesAsync();
+        foreach (var (service, id) in _containers.Where(container => ContainerOf(container.Service) is null))
+        {
+            try
+            {
+                var directory = Directory.CreateDirectory(Path.Combine(_options.RunDirectory, "services")).FullName;
+                await using var file = new FileStream(Path.Combine(directory, $"{service}.log"), FileMode.Append);
+                using var output = await Engine.Api.Containers.GetContainerLogsAsync(
+                    id, new ContainerLogsParameters { ShowStdout = true, ShowStderr = true }, CancellationToken.None);
+                await output.CopyOutputToAsync(Stream.Null, file, file, CancellationToken.None);
+            }
+            catch (Exception lost) when (lost.IsOfEngine())
+            {
+                Notice($"the log of the service {service} could not be saved: {lost.InOneLine()}");
+            }
+        }
+    }
+
+    private async Task<NodeEndpoint[]> MakeNodesAsync(CancellationToken cancellation)
+    {
+        var reach = await NodeReach.FindAsync(Engine.Endpoint, Kernel, cancellation);
+        var ports = await reach.ReserveAsync(Kernel, _options.Nodes.Length, _options.ServedPorts, cancellation);
+        if (reach is NodeReach.Published { Notice: var notice })
+            Notice(notice);
+        return [.. _options.Nodes.Zip(ports, MakeNode)];
+
+        NodeEndpoint MakeNode(string node, PublishedPorts? published)
+        {
+            var addresses = _project.MakeNode(
+                node,
+                _project.DataPath is null ? null : VolumeOf(node),
+                reach is NodeReach.Published { BindAddress: var address } ? (address, published!) : null);
+            return new NodeEndpoint(node, addresses[0], _options.Data.Path)
+            {
+                OtherAddresses = addresses[1..],
+                Published = published,
+                Shared = new SharedAddress(_project.Cluster.Ports[node], ImmutableSortedDictionary<string, string>.Empty),
+            };
+        }
+    }
+
+    private async Task<IEnumerable<Subnet>> FindFreeSubnetsAsync(CancellationToken cancellation)
+    {
+        var taken = (await Engine.Api.Networks.ListNetworksAsync(new NetworksListParameters(), cancellation))
+            .SelectMany(network => network.IPAM?.Config ?? [])
+            .Select(pool => IPNetwork.TryParse(pool.Subnet, out var subnet) ? subnet : (IPNetwork?)null)
+            .ToArray();
+        return Subnet.From(Random.Shared.Next(256))
+            .Where(subnet => !taken.Any(other => other?.Contains(subnet.Gateway) is true) && !subnet.IsOnThisMachine);
+    }
+
+    private string FindContainer(string node) => Array.Find(_containers, container => container.Service == node).Id
+        ?? throw new ClusterException($"Compose has made no container for {node}: if the service has a profile, set COMPOSE_PROFILES");
+
+    /// <summary>The project goes through standard input, because its variables may be secrets.</summary>
+    private Task<string> ComposeAsync(string[] command, CancellationToken cancellation) => _project.Program.RunAsync(
+        ["--project-name", Labels.Prefix, "--project-directory", Path.GetDirectoryName(_project.Cluster.Files[0])!, "--file", "-"],
+        command,
+        $"{_project}",
+        cancellation);
+}

@@ -1,0 +1,248 @@
+using System.Collections.Concurrent;
+using Docker.DotNet;
+using Docker.DotNet.Models;
+using RaftTorture.Docker.Disks;
+using RaftTorture.Docker.Leftovers;
+using RaftTorture.Docker.Nodes;
+using RaftTorture.Linux;
+using RaftTorture.Linux.Clocks.Faketime;
+using RaftTorture.Linux.Disks;
+using RaftTorture.Linux.Firewall;
+using RaftTorture.Linux.LinkProbes;
+using RaftTorture.Linux.Processes;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Systems;
+using RaftTorture.Worlds;
+using RaftTorture.Worlds.Nodes;
+
+namespace RaftTorture.Docker;
+
+/// <summary>Nodes in containers, whoever has made these: their disks, their restarts, and their removal.</summary>
+/// <remarks>A node restarts in the container that it had, so its data survive wherever the image keeps them.</remarks>
+/// <param name="engine">Disposed with this.</param>
+/// <param name="kernel">The engine's machine. Disposed with this.</param>
+/// <param name="labels">On everything that is made in the engine.</param>
+internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, RunLabels labels, ContainerWorldOptions options) : IWorld
+{
+    private readonly ConcurrentQueue<string> _notices = new(options.Notices);
+    private readonly ConcurrentDictionary<string, ContainerProcess> _processes = new();
+
+    /// <summary>The containers whose memory is limited by a fault.</summary>
+    private readonly ConcurrentDictionary<string, bool> _limited = new();
+    private readonly CancellationTokenSource _forgotten = new();
+    private Dictionary<string, INodeVolume> _disks = [];
+    private bool _isDisposed;
+
+    public IKernel Kernel => kernel;
+
+    public IReadOnlyList<NodeEndpoint> Endpoints { get; protected set; } = [];
+
+    public IReadOnlyList<string> Notices => [.. _notices];
+
+    public bool SharesFiles => false;
+
+    protected ContainerEngine Engine => engine;
+
+    protected RunLabels Labels => labels;
+
+    public void LogTo(Action<string> write) => engine.Log = new LineLogger(write);
+
+    public abstract Task PrepareAsync(CancellationToken cancellation);
+
+    public abstract Task<IWorldProcess> LaunchAsync(
+        NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation);
+
+    public INodeDisk DiskOf(NodeEndpoint node) => _disks[node.Node];
+
+    public virtual FaketimePlace? FaketimeOf(string node) => null;
+
+    public Task<long?> LimitMemoryAsync(IWorldProcess process, long? bytes, CancellationToken cancellation)
+    {
+        var container = ((ContainerProcess)process).Container;
+        _limited[container] = bytes is not null;
+        return new MemoryLimit(engine, container).SetAsync(bytes, cancellation);
+    }
+
+    /// <remarks>The witness of a power cut would confirm the fault even on a disk that the node does not use.</remarks>
+    public async Task VerifyDataAsync(CancellationToken cancellation)
+    {
+        if (options.AttacksData && !(await Task.WhenAll(_processes.Values.Select(HasFilesAsync))).Contains(true))
+        {
+            throw new ClusterException(
+                $"no node has written to {options.Data.Path}, so faults of disks would test nothing: "
+                + "name the directory of the data with 'data' in the target file, or leave power, disk and corruption out of --nemesis");
+        }
+
+        async Task<bool> HasFilesAsync(ContainerProcess process)
+        {
+            try
+            {
+                return (await kernel.AskAsync(new CountFiles(process.DataPath), cancellation)).Files > 0;
+            }
+            catch (KernelException)
+            {
+                return true; // A file was deleted while they were counted.
+            }
+        }
+    }
+
+    /// <summary>Kills the nodes, saves their files in the run directory, and removes everything with this run's labels. Safe to call twice.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (_isDisposed)
+            return;
+        _isDisposed = true;
+        try
+        {
+            await Task.WhenAll(_processes.Values.Where(process => process.IsAlive).Select(KillAsync));
+            await SaveFilesAsync();
+        }
+        finally
+        {
+            await _forgotten.CancelAsync();
+            await DismantleAsync();
+            _forgotten.Dispose();
+        }
+    }
+
+    protected void Notice(string sentence) => _notices.Enqueue(sentence);
+
+    /// <summary>The container in which a node ran last; null before its first start.</summary>
+    protected string? ContainerOf(string node) => _processes.GetValueOrDefault(node)?.Container;
+
+    protected string VolumeOf(string node) => $"{labels.Prefix}-{node}-data";
+
+    /// <summary>Gives each node its own file system if the engine's machine can make them, otherwise a plain volume, which cannot lose power.</summary>
+    protected async Task MakeDisksAsync(CancellationToken cancellation)
+    {
+        if (options.DiskImages is { } place)
+        {
+            try
+            {
+                await MakeAsync(node => new LoopVolumeDisk(engine, kernel, SpecOf(node), $"{place}/{VolumeOf(node)}", options.DiskBytes));
+                return;
+            }
+            catch (KernelException refused)
+            {
+                Notice($"the nodes have plain volumes, because separate disks cannot be created: {refused.Message}");
+            }
+        }
+
+        await MakeAsync(node => new VolumeDisk(engine, kernel, SpecOf(node)));
+
+        VolumeSpec SpecOf(string node) => new(VolumeOf(node), labels.OfNode(node), options.Data.Subdirectory);
+
+        async Task MakeAsync(Func<string, INodeVolume> diskOf)
+        {
+            var disks = options.Nodes.ToDictionary(node => node, diskOf);
+            await Task.WhenAll(disks.Values.Select(disk => disk.MakeAsync(cancellation)));
+            _disks = disks;
+        }
+    }
+
+    /// <summary>Lets the user of a container that was created, and not yet started, write to its disk.</summary>
+    /// <exception cref="ClusterException">The image lacks that user, or another volume would hide data from the faults.</exception>
+    protected async Task PrepareDataAsync(string container, CancellationToken cancellation)
+    {
+        var details = await engine.Api.Containers.InspectContainerAsync(container, cancellation);
+        var inner = details.Mounts?.FirstOrDefault(mount =>
+            mount.RW && mount.Destination?.StartsWith($"{options.Data.Path}/", StringComparison.Ordinal) is true);
+        if (options.AttacksData && inner is not null)
+        {
+            throw new ClusterException(
+                $"{inner.Destination} is a volume of its own inside {options.Data.Path}, so faults of disks would miss it: "
+                + $"write 'data: {inner.Destination}' in the target file, or leave power, disk and corruption out of --nemesis");
+        }
+
+        await new ContainerFiles(engine, container).GrantDataAsync(options.Data, details.Config?.User, cancellation);
+    }
+
+    /// <summary>Starts the last container of a node again.</summary>
+    protected async Task<IWorldProcess> RestartAsync(NodeEndpoint node, NodeLog log, CancellationToken cancellation)
+    {
+        var container = _processes[node.Node].Container;
+        if (_limited.TryRemove(container, out var isLimited) && isLimited)
+            await new MemoryLimit(engine, container).SetAsync(null, cancellation);
+
+        // The engine's log would have the lines of the earlier starts too.
+        var streams = new ContainerAttachParameters { Stream = true, Stdout = true, Stderr = true };
+        var output = await engine.Api.Containers.AttachContainerAsync(container, streams, cancellation);
+        try
+        {
+            await engine.Api.Containers.StartContainerAsync(container, new ContainerStartParameters(), cancellation);
+            return await FollowAsync(node, container, log, output, cancellation);
+        }
+        catch
+        {
+            output.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Makes a started container the process of a node.</summary>
+    /// <param name="output">Its output since the start; null to read the engine's log.</param>
+    protected async Task<IWorldProcess> FollowAsync(
+        NodeEndpoint node, string container, NodeLog log, MultiplexedStream? output, CancellationToken cancellation)
+    {
+        var state = (await engine.Api.Containers.InspectContainerAsync(container, cancellation)).State!;
+        var process = new ContainerProcess(engine, container, state.Pid, log, output, _forgotten.Token) { Data = options.Data };
+        _processes[node.Node] = process;
+        await kernel.AskAsync(new RegisterProcessIdentity(process.Pid), cancellation);
+
+        // At every start, because Podman's bridge exists only while a container runs.
+        foreach (var address in options.FiltersBridge ? node.Addresses : [])
+            await kernel.AskAsync(new FilterBridge($"{address}"), cancellation);
+        foreach (var neighbour in Endpoints.FirstOrDefault(other => other.Node != node.Node)?.Addresses ?? [])
+            await kernel.AskAsync(new AnnounceAddress(process.NetworkNamespace, $"{neighbour}"), cancellation);
+        return process;
+    }
+
+    /// <summary>Copies what is worth keeping to the run directory, when the nodes have ended.</summary>
+    protected virtual Task SaveFilesAsync() =>
+        options.BringsData ? Task.WhenAll(_disks.Keys.Where(_processes.ContainsKey).Select(SaveDataAsync)) : Task.CompletedTask;
+
+    private async Task SaveDataAsync(string node)
+    {
+        try
+        {
+            var target = Path.Combine(options.RunDirectory, "nodes", node, "data");
+            await new ContainerFiles(engine, _processes[node].Container).CopyOutAsync(options.Data.Path, target, CancellationToken.None);
+        }
+        catch (Exception lost) when (lost is InvalidDataException || lost.IsOfEngine())
+        {
+            Notice($"the data of node {node} could not be copied from its volume: {lost.InOneLine()}");
+        }
+    }
+
+    private async Task KillAsync(ContainerProcess process)
+    {
+        process.IsEndExpected = true;
+        try
+        {
+            var kill = new ContainerKillParameters { Signal = "KILL" };
+            await engine.Api.Containers.KillContainerAsync(process.Container, kill, CancellationToken.None);
+            await process.Ended;
+        }
+        catch (Exception ended) when (ended.IsOfEngine())
+        {
+            // It has just ended by itself, or the engine is gone. The removal that follows reports that.
+        }
+    }
+
+    /// <summary>The kernel services end first, because they may use the volumes' devices. The rest is found by label, so that nothing half made remains.</summary>
+    private async Task DismantleAsync()
+    {
+        try
+        {
+            await kernel.DisposeAsync();
+        }
+        finally
+        {
+            using (engine)
+            {
+                var all = await DockerLeftovers.AllOfAsync(engine, labels, CancellationToken.None);
+                await DockerLeftovers.RemoveAsync(engine, all, CancellationToken.None);
+            }
+        }
+    }
+}

@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using System.Formats.Tar;
+using System.IO.Compression;
+using System.Net;
+using System.Net.Sockets;
+using RaftTorture.Linux.Cleanup;
+using RaftTorture.Linux.Disks;
+using RaftTorture.Linux.Firewall;
+using RaftTorture.Linux.Packets;
+
+namespace RaftTorture.Linux.Hosts;
+
+/// <summary>Does nothing. It shows each side that the other is still there.</summary>
+internal sealed record Heartbeat : KernelRequest<EmptyReply>
+{
+    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        Task.FromResult(EmptyReply.It);
+}
+
+/// <summary>Makes all later partitions and packet faults act on what this machine receives.</summary>
+internal sealed record UseHostRules(HostRules Rules) : KernelRequest<EmptyReply>
+{
+    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        services.Get<FirewallService>().Host = Rules;
+        services.Get<PacketQueueService>().Host = Rules;
+        return Task.FromResult(EmptyReply.It);
+    }
+}
+
+/// <summary>Finds out whether a node can have an address and its ports on this machine. Sends nothing.</summary>
+/// <param name="Peers">The addresses of the other nodes.</param>
+internal sealed record InspectHost(string Address, ImmutableArray<string> Peers, ImmutableArray<int> Ports) : KernelRequest<HostState>
+{
+    private const int DiscardPort = 9;
+
+    protected override Task<HostState> PerformAsync(KernelServices services, CancellationToken cancellation) =>
+        Task.FromResult(new HostState([.. Ports.Where(IsTaken)], [.. Peers.Where(peer => SourceFor(peer) != Address)]));
+
+    private bool IsTaken(int port)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            socket.Bind(new IPEndPoint(IPAddress.Parse(Address), port));
+            return false;
+        }
+        catch (SocketException)
+        {
+            return true;
+        }
+    }
+
+    private static string? SourceFor(string peer)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        try
+        {
+            socket.Connect(IPAddress.Parse(peer), DiscardPort);
+            return $"{((IPEndPoint)socket.LocalEndPoint!).Address}";
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <param name="TakenPorts">Ports on which another program listens.</param>
+/// <param name="Misrouted">Peers that the machine reaches from another of its addresses, or not at all.</param>
+internal sealed record HostState(ImmutableArray<int> TakenPorts, ImmutableArray<string> Misrouted);
+
+/// <summary>Writes the files below a directory into a gzipped tar archive. Links are left out.</summary>
+internal sealed record PackFiles(string Directory, string Archive) : KernelRequest<EmptyReply>
+{
+    protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        await using var archive = new GZipStream(File.Create(Archive), CompressionLevel.Fastest);
+        await using var writer = new TarWriter(archive);
+        foreach (var file in DataFiles.Below(Directory))
+            await writer.WriteEntryAsync(file.FullName, Path.GetRelativePath(Directory, file.FullName), cancellation);
+        return EmptyReply.It;
+    }
+}
+
+/// <summary>Reads a piece of a file that is small enough not to delay the heartbeat.</summary>
+internal sealed record ReadPiece(string Path, long Offset) : KernelRequest<FilePiece>
+{
+    private const int MaxBytes = 256 * 1024;
+
+    protected override async Task<FilePiece> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        using var file = File.OpenHandle(Path);
+        var bytes = new byte[MaxBytes];
+        return new FilePiece(Convert.ToBase64String(bytes, 0, await RandomAccess.ReadAsync(file, bytes, Offset, cancellation)));
+    }
+}
+
+/// <param name="Base64">Empty at the end of the file.</param>
+internal sealed record FilePiece(string Base64);

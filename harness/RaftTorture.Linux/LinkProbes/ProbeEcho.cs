@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using RaftTorture.Linux.Cleanup;
+
+namespace RaftTorture.Linux.LinkProbes;
+
+/// <summary>Starts the <see cref="ProbeEcho"/> of this machine.</summary>
+/// <param name="Address">The address of its node.</param>
+/// <param name="Peers">The addresses of the other nodes. Nobody else gets an answer.</param>
+internal sealed record StartEcho(string Address, ImmutableArray<string> Peers) : KernelRequest<StartedEcho>
+{
+    protected override Task<StartedEcho> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(
+        new StartedEcho(services.Get<ProbeEcho>().Start(IPAddress.Parse(Address), [.. Peers.Select(peer => IPAddress.Parse(peer))])));
+}
+
+internal sealed record StartedEcho(int Port);
+
+/// <summary>Returns the probes of other machines as they came. Faults spare the way back, so the sender sees the fate of the way there.</summary>
+/// <remarks>The receiver cannot measure a delay itself, because two machines have no common clock.</remarks>
+internal sealed class ProbeEcho : IAsyncDisposable
+{
+    private const int BufferBytes = 4 * 1024 * 1024;
+
+    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = BufferBytes };
+
+    /// <returns>Its UDP port.</returns>
+    public int Start(IPAddress address, IReadOnlyList<IPAddress> peers)
+    {
+        _socket.Bind(new IPEndPoint(address, 0));
+        new Thread(() => Serve(peers)) { IsBackground = true, Name = "probe echo" }.Start();
+        return ((IPEndPoint)_socket.LocalEndPoint!).Port;
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _socket.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private void Serve(IReadOnlyList<IPAddress> peers)
+    {
+        var datagram = new byte[64 * 1024];
+        EndPoint sender = new IPEndPoint(IPAddress.Any, 0);
+        while (true)
+        {
+            try
+            {
+                var length = _socket.ReceiveFrom(datagram, ref sender);
+                if (peers.Contains(((IPEndPoint)sender).Address))
+                    _socket.SendTo(datagram.AsSpan(0, length), sender);
+            }
+            catch (SocketException)
+            {
+                // The sender counts the datagram as lost.
+            }
+            catch (ObjectDisposedException)
+            {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>What a target file says about containers that others have made: a vendor's image, or the services of a Compose file.</summary>
+internal sealed record ContainerSettings
+{
+    /// <summary>The fields that say how to start a node. A Compose file says that itself.</summary>
+    private static readonly string[] StartFields = ["command", "arguments", "join", "directory", "environment", "image", "files", "user"];
+
+    /// <summary>The user of the nodes, as <c>docker run --user</c> takes it; null for that of the image.</summary>
+    public string? User { get; init; }
+
+    /// <summary>The directory in which a node keeps its data, in its container; null if the file names none.</summary>
+    public string? DataPath { get; init; }
+
+    /// <summary>Null if the harness makes the containers.</summary>
+    public ComposeCluster? Compose { get; init; }
+
+    /// <param name="fields">The fields of the whole file.</param>
+    /// <param name="target">Has the ports and the directory of the file.</param>
+    /// <exception cref="Scenarios.Plans.PlanException">A field is wrong. The message has its line.</exception>
+    public static ContainerSettings Parse(YamlFieldReader fields, TargetFile target)
+    {
+        var compose = fields.Fields("compose")?.Only("file", "nodes", "ports");
+        if (compose is not null && Array.Find(StartFields, fields.Has) is { } field)
+            throw fields.Refusal(field, "has no effect with 'compose': the Compose file says how nodes start");
+        if (compose is null && target.Image is null && Array.Find(["user", "data"], fields.Has) is { } alone)
+            throw fields.Refusal(alone, "is for the containers of an existing image: name an 'image'");
+        return new ContainerSettings
+        {
+            User = fields.Text("user") is "" ? throw fields.Refusal("user", "is empty: name one, such as 1000") : fields.Text("user"),
+            DataPath = ParseDataPath(fields),
+            Compose = compose is null ? null : ParseCompose(compose, target),
+        };
+    }
+
+    private static string? ParseDataPath(YamlFieldReader fields) => fields.Text("data")?.TrimEnd('/') switch
+    {
+        null => null,
+        ['/', .. var rest] path when !rest.Split('/').Any(name => name is "" or "." or "..") => path,
+        _ => throw fields.Refusal("data", "must be an absolute path below the root of the container, such as /var/lib/my-raft"),
+    };
+
+    private static ComposeCluster ParseCompose(YamlFieldReader fields, TargetFile target)
+    {
+        var (files, nodes, ports) = (fields.Texts("file"), fields.Texts("nodes"), fields.Fields("ports"));
+        if (files.IsEmpty)
+            throw fields.Refusal("compose needs a 'file', such as file: compose.yaml");
+        if (nodes.IsEmpty)
+            throw fields.Refusal("compose needs 'nodes': the services that are the members of the cluster");
+        if (ports?.Names.Except(nodes).FirstOrDefault() is { } stranger)
+            throw ports.Refusal(stranger, "is not among the nodes");
+        return new ComposeCluster(
+            [.. files.Select(file => Path.GetFullPath(file, target.Here))],
+            nodes,
+            nodes.Distinct().ToImmutableSortedDictionary(node => node, node => ParsePorts(ports?.Fields(node), target)));
+    }
+
+    private static ImmutableSortedDictionary<int, int> ParsePorts(YamlFieldReader? own, TargetFile target)
+    {
+        var ports = target.Ports.Values.Distinct().ToImmutableSortedDictionary(port => port, port => port);
+        foreach (var name in own?.Only([.. target.Ports.Keys]).Names ?? [])
+        {
+            var port = own!.Number(name) is > 0 and < 65536 and var number ? number : throw own.Refusal(name, "is not a port");
+            ports = ports.SetItem(target.Ports[name], port);
+        }
+
+        return ports;
+    }
+}
+
+/// <summary>A cluster that Docker Compose starts.</summary>
+/// <param name="Files">The full paths of the Compose files. Later ones override earlier ones.</param>
+/// <param name="Nodes">The services that are nodes.</param>
+/// <param name="Ports">By node: maps each port of the target file to the one on which that node listens.</param>
+internal sealed record ComposeCluster(
+    ImmutableArray<string> Files, ImmutableArray<string> Nodes, ImmutableSortedDictionary<string, ImmutableSortedDictionary<int, int>> Ports);

@@ -1,0 +1,67 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+
+namespace RaftTorture.Worlds.Ssh;
+
+/// <summary>Runs scripts as root on hosts, with the system's <c>ssh</c>.</summary>
+/// <remarks>
+/// ssh hands its command to the login shell of the host. So only the scripts of this project travel that way; all text of users goes to the
+/// agent as JSON.
+/// </remarks>
+internal static class SshCommand
+{
+    /// <summary>The script gets <c>SSH_CONNECTION</c> as its argument, because sudo clears the environment.</summary>
+    private const string AsRoot =
+        """test "$(id -u)" = 0 || exec sudo -n sh -c "$1" sh "$SSH_CONNECTION"; exec sh -c "$1" sh "$SSH_CONNECTION" """;
+
+    /// <exception cref="PlanException">The plan names a file that is missing, or a host that ssh would take for something else.</exception>
+    public static void Validate(Plan plan)
+    {
+        if (plan.Nodes.FirstOrDefault(host => host[0] == '-' || !host.All(IsAllowed)) is { } wrong)
+            throw new PlanException($"'{wrong}' is not the name of a host: use letters, digits, dots, dashes and underscores");
+        if (plan.Username is { } user && (user is "" or ['-', ..] || !user.All(IsAllowed)))
+            throw new PlanException($"'{user}' is not the name of a user: use letters, digits, dots, dashes and underscores");
+        if (new[] { plan.SshPrivateKey, plan.SshConfig }.FirstOrDefault(file => file is not null && !File.Exists(file)) is { } missing)
+            throw new PlanException($"the file {missing} for ssh is missing");
+
+        // The user's configuration may put these names into a ProxyCommand, which a shell runs.
+        static bool IsAllowed(char letter) => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_' or '@';
+    }
+
+    /// <summary>The arguments of <c>ssh</c>. It must not ask questions, because several run at once.</summary>
+    /// <param name="script">For <c>sh</c>, without single quotes, backslashes and exclamation marks, which login shells treat differently.</param>
+    public static string[] Arguments(Plan plan, string host, string script) =>
+    [
+        "-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=15",
+        .. plan.SshConfig is { } config ? ["-F", config] : Array.Empty<string>(),
+        .. plan.Username is { } user ? ["-l", user] : Array.Empty<string>(),
+        .. plan.SshPrivateKey is { } key ? ["-i", key] : Array.Empty<string>(),
+        "--", host, $"sh -c '{AsRoot}' sh '{script.ReplaceLineEndings(" ")}'",
+    ];
+
+    /// <summary>Starts ssh with its standard streams redirected. It ignores Ctrl-C, because the heal that follows needs the host.</summary>
+    /// <exception cref="ClusterException">ssh is not installed.</exception>
+    public static Process Start(Plan plan, string host, string script)
+    {
+        string[] ssh = OperatingSystem.IsWindows() ? ["ssh"]
+            : ["sh", "-c", "trap '' INT; exec \"$@\"", "sh", Installation.Locate("ssh") ?? throw Missing(null)];
+        try
+        {
+            return Process.Start(new ProcessStartInfo(ssh[0], [.. ssh[1..], .. Arguments(plan, host, script)])
+            {
+                RedirectStandardInput = true,
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+            })!;
+        }
+        catch (Win32Exception missing)
+        {
+            throw Missing(missing);
+        }
+    }
+
+    private static ClusterException Missing(Exception? inner) => new("ssh is not installed: apt-get install openssh-client", inner);
+}

@@ -1,0 +1,85 @@
+using RaftTorture.TestKit;
+using Tool = RaftTorture.Cli.Tests.EndToEnd.Machine.Program;
+
+namespace RaftTorture.Cli.Tests.EndToEnd;
+
+/// <summary>etcd in the image of <c>etcd-image.sh</c>, alone and in a Compose file.</summary>
+[UsesDockerEngine]
+public sealed class VendorClusterTests
+{
+    private readonly string _image = $"rafttorture-tests/etcd:{Guid.NewGuid():n}";
+    private bool _isImported;
+
+    [OneTimeSetUp]
+    public async Task Import()
+    {
+        Need.Engine();
+        Need.Program("etcd");
+        Need.Program("docker-compose");
+        Assert.That(_isImported = (await Tool.RunAsync("bash", Target("etcd-image.sh"), _image)).Code == 0, Is.True);
+    }
+
+    [OneTimeTearDown]
+    public async Task RemoveImage()
+    {
+        if (_isImported)
+            await Tool.RunAsync("docker", "rmi", _image);
+    }
+
+    [Test]
+    public async Task A_restart_policy_does_not_undo_a_kill_and_clean_removes_the_project_of_a_killed_harness()
+    {
+        using var run = StartCompose("--nemesis", "kill", "--db-node-targets", "one", "--nemesis-interval", "2", "--time-limit", "600");
+        await run.UntilAsync(() => run.IsInForce("kill"), "a kill");
+        await run.KillAsync();
+        var project = $"-{run.Process.Id}";
+        var policies = await Tool.RunAsync("docker", ["inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", .. await ListAsync("container", project)]);
+        Assert.That(policies.Output, Does.Contain("no").And.Not.Contain("always"));
+        Assert.That(await ListAsync("network", project), Is.Not.Empty);
+
+        await Tool.RunAsync("dotnet", Path.Combine(AppContext.BaseDirectory, "raft-torture.dll"), "clean");
+
+        foreach (var kind in new[] { "container", "network", "volume" })
+            Assert.That(await ListAsync(kind, project), Is.Empty);
+    }
+
+    [Explicit("takes two minutes")]
+    [TestCase("false", ExitCode.Valid)]
+    [TestCase("true", ExitCode.Invalid)]
+    public async Task A_compose_file_has_the_verdict_that_its_reads_deserve(string stale, int expected)
+    {
+        using var run = StartCompose("--system-option", $"stale={stale}", "--nemesis", "partition,kill,pause,clock", "--time-limit", "40");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(expected), output + error);
+        Assert.That(File.ReadAllText($"{run.RunDirectory}/services/gateway.log"), Does.Contain("proxy"));
+        Assert.That(Target("data-a"), Does.Not.Exist);
+    }
+
+    [Test]
+    [Explicit("takes a minute")]
+    public async Task An_image_with_its_own_user_and_volume_survives_kills_and_power_cuts_of_all_nodes()
+    {
+        using var run = TortureRun.Start(
+            "--system", $"{Target("etcd-in-image.yaml")}@{_image}", "--world", "docker", "--node-count", "3", "--seed", "1", "--rate", "30",
+            "--nemesis", "kill,power", "--db-node-targets", "all", "--time-limit", "40");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
+    }
+
+    private TortureRun StartCompose(params string[] flags) =>
+        TortureRun.StartUnder(["env", $"ETCD_IMAGE={_image}"], ["--system", Target("etcd-in-compose.yaml"), "--seed", "1", "--rate", "30", .. flags]);
+
+    /// <summary>The names of the containers, networks or volumes of a project. The helper container removes itself.</summary>
+    private static async Task<string[]> ListAsync(string kind, string project)
+    {
+        string[] format = kind == "container" ? ["--all", "--format", "{{.Names}}"] : ["--format", "{{.Name}}"];
+        var names = (await Tool.RunAsync("docker", [kind, "ls", .. format])).Output.Split('\n');
+        return [.. names.Where(name => name.Replace('_', '-').Contains($"{project}-") && !name.EndsWith("-helper", StringComparison.Ordinal))];
+    }
+
+    private static string Target(string file) => Path.Combine(AppContext.BaseDirectory, "test-targets", file);
+}

@@ -1,0 +1,7 @@
+compose:
+  file: [compose.yaml, compose.test.yaml]
+  nodes: [a, b, c]
+  ports: {b: {client: 8002}}
+data: /data
+ports: {client: 8000, peer: 8001}
+client: [python3, "{here}/client.py", "{ip}:{port.client}"]

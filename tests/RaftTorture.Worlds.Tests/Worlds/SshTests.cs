@@ -1,0 +1,85 @@
+using System.Net;
+using RaftTorture.Linux.Cleanup;
+using RaftTorture.Linux.Hosts;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+using RaftTorture.WorldKit;
+using RaftTorture.Worlds.Ssh;
+
+namespace RaftTorture.Worlds.Tests.Worlds;
+
+/// <summary>The parts of the ssh world that need no host. <c>Cli.Tests</c> has runs on hosts.</summary>
+public sealed class SshTests
+{
+    private static readonly Plan Hosts = new() { Seed = 1, World = WorldCatalog.Ssh };
+
+    [TestCase("-oProxyCommand=x", null, "is not the name of a host")]
+    [TestCase("a;b", null, "is not the name of a host")]
+    [TestCase("n1", "$(id)", "is not the name of a user")]
+    public void A_name_that_ssh_or_a_shell_would_interpret_is_refused(string host, string? user, string message) => Assert.That(
+        () => SshCommand.Validate(Hosts with { Nodes = [host], Username = user }), Throws.TypeOf<PlanException>().With.Message.Contains(message));
+
+    [Test]
+    public void A_survey_is_read_among_the_lines_of_login_scripts()
+    {
+        var survey = HostSurvey.Parse("n1", "Welcome\n$ raft-torture: removed\nraft-torture: is Linux aarch64 198.18.0.1 4000 198.18.0.2 2222\n");
+
+        Assert.That(survey, Is.EqualTo(new HostSurvey("n1", "linux-arm64", IPAddress.Parse("198.18.0.2"), 2222) { Removed = 1 }));
+    }
+
+    [TestCase("raft-torture: is Darwin arm64 198.18.0.1 4000 198.18.0.2 22", "host n1 runs Darwin")]
+    [TestCase("raft-torture: is Linux x86_64 127.0.0.1 4000 127.0.0.1 22", "ssh reaches host n1 at '127.0.0.1'")]
+    [TestCase("raft-torture: is Linux x86_64 fd00::1 4000 fd00::2 22", "must be the IPv4 address")]
+    [TestCase("raft-torture: lacks flock\nraft-torture: is Linux x86_64 198.18.0.1 4000 198.18.0.2 22", "host n1 has no flock")]
+    public void A_host_that_cannot_have_a_node_is_refused(string output, string message) =>
+        Assert.That(() => HostSurvey.Parse("n1", output), Throws.TypeOf<ClusterException>().With.Message.Contains(message));
+
+    [Test]
+    public void Only_the_files_that_a_target_file_names_are_copied()
+    {
+        using var folder = new TemporaryDirectory();
+        foreach (var name in new[] { "my node.py", "a.jar", "b.jar", "helper.py", "client.py", "secret" })
+            File.WriteAllText(Path.Combine(folder.Path, name), "");
+
+        var files = FilesOf(folder, """[run, "{here}/my node.py", "--path={here}/a.jar:{here}/b.jar"]""");
+
+        Assert.That(files.BesideTarget.Keys, Is.EquivalentTo(new[] { "my node.py", "a.jar", "b.jar", "helper.py" }));
+    }
+
+    [TestCase("missing.py")]
+    [TestCase("../")]
+    public void A_file_that_is_not_beside_the_target_file_is_refused(string path)
+    {
+        using var folder = new TemporaryDirectory();
+
+        Assert.That(() => FilesOf(folder, $"[run, '{{here}}/{path}']"), Throws.TypeOf<ClusterException>().With.Message.Contains(path));
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public async Task The_arguments_of_a_node_reach_it_as_they_are_and_its_output_and_exit_code_come_back()
+    {
+        const string text = "$(id) `id` 'a' \"b\" ; *";
+        await using var host = new OwnKernel();
+        var start = new StartNode(["sh", "-c", "printf '%s\\n' \"$0\" \"$WORD\"; exit 3", text], new NodeLaunch([], []).Environment.Add("WORD", text), "/");
+
+        var read = new ReadNode((await host.AskAsync(start, CancellationToken.None)).Pid);
+
+        var outputs = new List<NodeOutput>();
+        while (outputs.LastOrDefault()?.Code is null)
+            outputs.Add(await host.AskAsync(read, CancellationToken.None));
+        Assert.That(outputs.SelectMany(output => output.Lines), Is.EqualTo(new[] { text, text }));
+        Assert.That(outputs[^1].Code, Is.EqualTo(3));
+    }
+
+    private static NodeFiles FilesOf(TemporaryDirectory folder, string command)
+    {
+        var plan = Hosts with { System = Path.Combine(folder.Path, "target.yaml") };
+        File.WriteAllText(
+            plan.System, $"command: {command}\nports: {{client: 1}}\nfiles: [helper.py, /usr/lib]\nclient: ['{{here}}/client.py']");
+        var system = SystemCatalog.Of(plan).Make(new SystemContext(plan));
+        using (system as IDisposable)
+            return NodeFiles.Find(system);
+    }
+}
