@@ -3,7 +3,6 @@ compose: {file: etcd-compose.yaml, nodes: [a, b, c]}
 data: /var/lib/etcd
 ports: {client: 2379, peer: 2380}
 ready: {port: peer, path: /version, within: 60}
-leader: {path: /metrics, when: {matches: 'etcd_server_is_leader 1'}}
 clock: {port: peer, path: /raft/probing, time: /Now}
 data-files: ["{data}/cluster/member/wal/*.wal"]
 

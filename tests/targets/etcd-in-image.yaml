@@ -6,7 +6,6 @@ arguments: [--name, "{node}", --initial-cluster, "{peers}",
 peer: "{node}=http://{ip}:2380"
 ports: {client: 2379, peer: 2380}
 ready: {port: peer, path: /version, within: 60}
-leader: {path: /metrics, when: {matches: 'etcd_server_is_leader 1'}}
 clock: {port: peer, path: /raft/probing, time: /Now}
 data-files: ["{data}/cluster/member/wal/*.wal"]
 

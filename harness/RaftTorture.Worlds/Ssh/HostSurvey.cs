@@ -21,8 +21,7 @@ internal sealed record HostSurvey(string Name, string Platform, IPAddress Addres
     private const string Script = $"""
         for p in flock unshare setsid tar timeout; do command -v $p > /dev/null || echo {Mark} lacks $p; done;
         for d in {RunDirectories}.*; do
-          test -d "$d" -a -O "$d" || continue;
-          if flock -n "$d" rm -rf "$d"; then echo {Mark} removed; else echo {Mark} busy; fi;
+          test -d "$d" -a -O "$d" && flock -n "$d" rm -rf "$d" && echo {Mark} removed;
         done;
         echo {Mark} is $(uname -sm) $1
         """;
@@ -31,9 +30,6 @@ internal sealed record HostSurvey(string Name, string Platform, IPAddress Addres
 
     /// <summary>How many directories of dead runs were removed.</summary>
     public int Removed { get; init; }
-
-    /// <summary>Whether another run is using the host.</summary>
-    public bool IsBusy { get; init; }
 
     /// <exception cref="ClusterException">The host cannot be reached or used. The message names it.</exception>
     public static async Task<HostSurvey> TakeAsync(Plan plan, string host, CancellationToken cancellation)
@@ -81,7 +77,6 @@ internal sealed record HostSurvey(string Name, string Platform, IPAddress Addres
         return new HostSurvey(host, platform, address, int.Parse(port, CultureInfo.InvariantCulture))
         {
             Removed = lines.Count(line => line is ["removed"]),
-            IsBusy = lines.Any(line => line is ["busy"]),
         };
     }
 

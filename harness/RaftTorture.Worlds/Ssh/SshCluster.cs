@@ -10,6 +10,7 @@ using RaftTorture.Linux.Packets;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems.Http;
 using RaftTorture.Worlds.Network;
 
 namespace RaftTorture.Worlds.Ssh;
@@ -54,6 +55,8 @@ internal sealed class SshCluster : IKernel
         try
         {
             await Task.WhenAll(starts);
+            if (cluster.Hosts.FirstOrDefault(host => host.IsShared) is { } shared)
+                throw new ClusterException($"another run is using host {shared.Name}: hosts take one run at a time");
             await cluster.PrepareNetworkAsync(cancellation);
             return cluster;
         }
@@ -131,23 +134,16 @@ internal sealed class SshCluster : IKernel
     public async ValueTask DisposeAsync() => await Task.WhenAll(Hosts.Select(host => host.DisposeAsync().AsTask()));
 
     private static string? WhyUnfit(HostSurvey[] hosts) =>
-        Array.Find(hosts, host => host.IsBusy) is { } busy ? $"another run is using host {busy.Name}: wait until it has ended"
-        : hosts.GroupBy(host => host.Address).FirstOrDefault(same => same.Count() > 1) is { } same
+        hosts.GroupBy(host => host.Address).FirstOrDefault(same => same.Count() > 1) is { } same
             ? $"the hosts {string.Join(" and ", same.Select(host => host.Name))} have the same address {same.Key}: each node needs its own"
         : Array.Find(hosts, host => host.Platform != hosts[0].Platform) is { } other
             ? $"host {other.Name} is {other.Platform} and {hosts[0].Name} is {hosts[0].Platform}: all hosts need the same processor"
         : null;
 
-    /// <summary>Clients must never reach a server that the run has not started, and faults never ssh or the clients.</summary>
+    /// <summary>Starts the echoes of the probes, and tells each host what faults must spare.</summary>
     private async Task PrepareNetworkAsync(CancellationToken cancellation)
     {
-        var states = await Task.WhenAll(Hosts.Select(host => host.AskAsync(new InspectHost(AddressOf(host), PeersOf(host), _ports), cancellation)));
-        foreach (var (host, state) in Hosts.Zip(states))
-        {
-            if (state.TakenPorts is [var port, ..])
-                throw new ClusterException($"port {port} of host {host.Name} is in use: stop the program that has it, or use other ports");
-        }
-
+        var states = await Task.WhenAll(Hosts.Select(host => InspectAsync(host, cancellation)));
         var echoes = await Task.WhenAll(Hosts.Select(host => host.AskAsync(new StartEcho(AddressOf(host), PeersOf(host)), cancellation)));
         _probed = [.. Hosts.Zip(echoes, (host, echo) => new ProbedNode(host.Name, AddressOf(host), OwnNetwork) { EchoPort = echo.Port })];
         var rules = new HostRules([.. Hosts.Zip(echoes).SelectMany(each => new SparedPort[]
@@ -158,6 +154,22 @@ internal sealed class SshCluster : IKernel
         })]);
         await Task.WhenAll(Hosts.Select(host => host.AskAsync(new UseHostRules(rules), cancellation)));
         _noNetworkFaults = await WhyNoNetworkFaultsAsync(states, cancellation);
+    }
+
+    /// <summary>Clients must never write to a server that the run has not started.</summary>
+    private async Task<HostState> InspectAsync(SshHost host, CancellationToken cancellation)
+    {
+        var state = await host.AskAsync(new InspectHost(AddressOf(host), PeersOf(host), _ports), cancellation);
+        if (state.TakenPorts is [var taken, ..])
+            throw new ClusterException($"port {taken} of host {host.Name} is in use: stop the program that has it, or use other ports");
+        foreach (var authority in _ports.Select(port => $"{AddressOf(host)}:{port}"))
+        {
+            // Behind a jump host, the same private address may belong to another machine than here.
+            if (await PortProbe.IsHeardAsync(authority, cancellation))
+                throw new ClusterException($"something answers at {authority}, but not host {host.Name}: clients need a direct route to it");
+        }
+
+        return state;
     }
 
     private async Task<Ability?> WhyNoNetworkFaultsAsync(HostState[] states, CancellationToken cancellation)

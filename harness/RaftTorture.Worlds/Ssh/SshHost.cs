@@ -43,6 +43,9 @@ internal sealed class SshHost : IKernel
     /// <summary>The directory of the run on the host.</summary>
     public string Directory { get; }
 
+    /// <summary>Whether another run is using the host. Of two that start together, at least one sees the other.</summary>
+    public bool IsShared { get; private init; }
+
     /// <summary>Completes with a sentence that names the host, if it disappears.</summary>
     public Task<string> Lost => _lost.Task;
 
@@ -58,8 +61,9 @@ internal sealed class SshHost : IKernel
         {
             var stream = new DuplexProcessStream(ssh);
             await stream.WriteAsync(archive.Bytes, limit.Token);
-            var directory = await ReadDirectoryAsync(stream, limit.Token);
-            return new SshHost(survey, directory, ssh, errors, await AgentKernel.OpenAsync(stream, limit.Token));
+            var directories = await ReadDirectoriesAsync(stream, limit.Token);
+            var agent = await AgentKernel.OpenAsync(stream, limit.Token);
+            return new SshHost(survey, directories[0], ssh, errors, agent) { IsShared = directories.Length > 1 };
         }
         catch (Exception failure)
         {
@@ -131,14 +135,17 @@ internal sealed class SshHost : IKernel
     private static string ScriptFor(HostArchive archive) => $"""
         d=$(mktemp -d {HostSurvey.RunDirectories}.XXXXXXXX) && cd "$d" || exit;
         exec 9< .; flock 9; chmod 755 .; mkdir -m 1777 tmp;
-        timeout {UploadSeconds} head -c {archive.Bytes.Length} | tar -xmf - && echo {HostSurvey.Mark} "$d" &&
+        timeout {UploadSeconds} head -c {archive.Bytes.Length} | tar -xmf - &&
+        echo {HostSurvey.Mark} "$d" $(for o in {HostSurvey.RunDirectories}.*; do
+          test -d "$o" -a -O "$o" || continue; test "$o" = "$d" || flock -n "$o" true || echo "$o"; done) &&
         TMPDIR="$d/tmp" {AgentHost.SilenceVariable}={SilenceSeconds}
         unshare --pid --fork --kill-child --mount-proc --propagation slave {string.Join(' ', archive.AgentCommand)} agent;
         s=$?; cd /; rm -rf "$d"; exit $s
         """;
 
-    /// <summary>Reads byte by byte, because what follows the line belongs to the agent.</summary>
-    private static async Task<string> ReadDirectoryAsync(Stream stream, CancellationToken cancellation)
+    /// <summary>Reads the directory of this run, and then those of other running ones.</summary>
+    /// <remarks>Byte by byte, because what follows the line belongs to the agent.</remarks>
+    private static async Task<string[]> ReadDirectoriesAsync(Stream stream, CancellationToken cancellation)
     {
         var (line, next) = (new StringBuilder(), new byte[1]);
         while (true)
@@ -146,8 +153,8 @@ internal sealed class SshHost : IKernel
             await stream.ReadExactlyAsync(next, cancellation);
             if (next[0] != '\n')
                 line.Append((char)next[0]);
-            else if ($"{line}".Split($"{HostSurvey.Mark} ") is [_, var directory])
-                return directory;
+            else if ($"{line}".Split($"{HostSurvey.Mark} ") is [_, var directories])
+                return directories.Split(' ');
             else
                 line.Clear();
         }
