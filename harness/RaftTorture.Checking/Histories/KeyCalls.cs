@@ -16,9 +16,10 @@ internal sealed class KeyCalls
     private KeyCalls(string? key, IReadOnlyList<Call> calls, Deadline deadline)
     {
         (Key, Calls) = (key, calls);
-        foreach (var (ok, unknown, lastToEnd) in deadline.InParts(calls.Count, WorthAPart, Count))
+        foreach (var (ok, misses, unknown, lastToEnd) in deadline.InParts(calls.Count, WorthAPart, Count))
         {
             OkCount += ok;
+            MissCount += misses;
             UnknownCount += unknown;
             if (LastToEnd is null || lastToEnd?.CompletedAt > LastToEnd.CompletedAt)
                 LastToEnd = lastToEnd;
@@ -32,6 +33,9 @@ internal sealed class KeyCalls
 
     /// <summary>The number of operations that succeeded, including cas that found another value.</summary>
     public int OkCount { get; private set; }
+
+    /// <summary>The number of cas that found another value. The history has them as failed.</summary>
+    public int MissCount { get; private set; }
 
     /// <summary>The number of operations with an unknown outcome.</summary>
     public int UnknownCount { get; private set; }
@@ -89,9 +93,9 @@ internal sealed class KeyCalls
         return from == to;
     }).All(isOnlyKey => isOnlyKey);
 
-    private (int Ok, int Unknown, Call? LastToEnd) Count(int from, int to, Deadline deadline)
+    private (int Ok, int Misses, int Unknown, Call? LastToEnd) Count(int from, int to, Deadline deadline)
     {
-        var (ok, unknown, last) = (0, 0, (Call?)null);
+        var (ok, misses, unknown, last) = (0, 0, 0, (Call?)null);
         for (var i = from; i < to; i++)
         {
             deadline.Tick();
@@ -100,10 +104,11 @@ internal sealed class KeyCalls
             if (!call.IsOk && !call.IsCasMiss)
                 continue;
             ok++;
+            misses += call.IsOk ? 0 : 1;
             if (last is null || call.CompletedAt > last.CompletedAt)
                 last = call;
         }
 
-        return (ok, unknown, last);
+        return (ok, misses, unknown, last);
     }
 }

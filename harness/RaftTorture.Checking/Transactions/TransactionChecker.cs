@@ -90,8 +90,12 @@ public sealed class TransactionChecker(TransactionObjects objects, ConsistencyLe
     private Verdict Analyze(TransactionTable table, CheckLimits limits, Deadline deadline)
     {
         var analysis = TransactionAnalysis.Of(table, level with { Added = AddedGuarantee.None }, limits.MaxBytes, deadline);
-        var excluded = analysis.Anomalies.Select(found => found.First).Where(anomaly => level.Implies(anomaly.RulesOut));
-        Verdict[] parts = [.. excluded.Select(anomaly => new TransactionExplainer(table, limits).Of(anomaly)).Select(Invalid)];
+
+        // The worst anomaly comes first: the one that rules out the most levels.
+        var excluded = analysis.Anomalies.Where(found => level.Implies(found.First.RulesOut))
+            .OrderByDescending(found => ConsistencyLevel.All.Count(other => other.Implies(found.First.RulesOut)));
+        Verdict[] parts = [.. excluded.Select(found =>
+            Invalid(new TransactionExplainer(table, limits).Of(found.First)) with { Facts = [new("found", $"{found.Count}")] })];
         var joint = analysis.Answer switch
         {
             OrderAnswer.Impossible => Verdict.Compose(Name, parts),

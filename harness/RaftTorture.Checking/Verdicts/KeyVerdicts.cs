@@ -17,13 +17,17 @@ internal static class KeyVerdicts
     public static Verdict OfKeys(
         string checker, IReadOnlyList<KeyCalls> keys, IReadOnlyList<Verdict> parts, string validSummary, Predicate<Call> showsState)
     {
-        var joint = parts.Count == 0 ? new Verdict(checker, Validity.Valid, validSummary) : Verdict.Compose(checker, parts);
+        var joint = parts.Count == 0 ? new Verdict(checker, Validity.Valid, validSummary) : Verdict.Compose(checker, ByTime(parts));
         return joint with
         {
             Facts = Facts(keys),
             WhyUntested = parts.Count == 0 ? WhyUntested(keys.SelectMany(key => key.Calls), showsState) : null,
         };
     }
+
+    /// <summary>The key with the earliest violation comes first, because the summary is about it, and later ones may follow from it.</summary>
+    private static Verdict[] ByTime(IEnumerable<Verdict> parts) =>
+        [.. parts.OrderBy(part => part.Violation?.FirstImpossible.Index ?? long.MaxValue)];
 
     /// <summary>
     /// Tells why no answer could have contradicted the model, or returns null. All keys count together, because an ordinary run has keys
@@ -88,7 +92,7 @@ internal static class KeyVerdicts
     [
         new("keys", $"{keys.Count}"),
         new("operations", $"{keys.Sum(key => key.Calls.Count)}"),
-        new("ok", $"{keys.Sum(key => key.OkCount)}"),
+        new("ok", $"{keys.Sum(key => key.OkCount - key.MissCount)}"),
         new("unknown", $"{keys.Sum(key => key.UnknownCount)}"),
     ];
 }

@@ -26,8 +26,6 @@ internal delegate IReadOnlyList<IReadOnlyList<Value>>? Growth(Value.Items from, 
 /// </remarks>
 internal sealed class GrowOnlyChecker
 {
-    private const int MostNamed = 10;
-
     private readonly GrowingObject _object;
     private readonly Additions _additions;
     private readonly CollectionRead[] _readsBySize;
@@ -55,10 +53,11 @@ internal sealed class GrowOnlyChecker
     /// <param name="mustReadBack">Whether a key is valid only if its acknowledged elements were read afterwards.</param>
     /// <param name="limits">Limits for explaining a violation.</param>
     /// <param name="deadline">Checked for each call and each element read.</param>
-    /// <returns>A verdict, or null if the key is valid.</returns>
+    /// <returns>A verdict, or null if the key is valid; and the number of lost elements.</returns>
     /// <exception cref="HistoryFormatException">The collection does not have this function.</exception>
     /// <exception cref="DeadlineException">The time limit was reached.</exception>
-    public static Verdict? Judge(string checker, KeyCalls key, string f, Growth growth, bool mustReadBack, CheckLimits limits, Deadline deadline)
+    public static (Verdict? Verdict, int Lost) Judge(
+        string checker, KeyCalls key, string f, Growth growth, bool mustReadBack, CheckLimits limits, Deadline deadline)
     {
         var calls = deadline.Watch(key.Calls);
         if (calls.FirstOrDefault(call => call.F != f && call.F != CollectionRead.F) is { } alien)
@@ -66,10 +65,10 @@ internal sealed class GrowOnlyChecker
         var collection = GrowingObject.Of(calls, f, growth);
         return Find(collection with { Growth = Watched }, calls) switch
         {
-            null => null,
-            GrowOnlyJudgement.Open { IsDecided: true } when !mustReadBack => null,
-            GrowOnlyJudgement.Open open => new Verdict(checker, Validity.Unknown, $"{key.Name}: {open.Words}") { Key = key.Key },
-            GrowOnlyJudgement.Broken broken => KeyVerdicts.Reject(checker, key, GrowOnlyExplainer.Of(key, collection, limits)) with { Facts = broken.Facts },
+            null => (null, 0),
+            GrowOnlyJudgement.Open { IsDecided: true } when !mustReadBack => (null, 0),
+            GrowOnlyJudgement.Open open => (new Verdict(checker, Validity.Unknown, $"{key.Name}: {open.Words}") { Key = key.Key }, 0),
+            GrowOnlyJudgement.Broken => Reject(checker, key, collection, limits),
             _ => throw new UnreachableException(),
         };
 
@@ -79,6 +78,13 @@ internal sealed class GrowOnlyChecker
                 deadline.Tick();
             return growth(from, to, isContinued);
         }
+    }
+
+    private static (Verdict Verdict, int Lost) Reject(string checker, KeyCalls key, GrowingObject collection, CheckLimits limits)
+    {
+        var verdict = KeyVerdicts.Reject(checker, key, GrowOnlyExplainer.Of(key, collection, limits));
+        var lost = collection.FindLost();
+        return (lost.Count == 0 ? verdict : verdict with { Facts = [new("lost", string.Join(" ", lost))] }, lost.Count);
     }
 
     /// <summary>The first problem in a set of calls, or null.</summary>
@@ -160,9 +166,8 @@ internal sealed class GrowOnlyChecker
     {
         var contradictions = RealTimeConflicts.Contradictions(Layers()).ToArray();
         var missing = contradictions.Where(pair => IsRead(pair.First) && !IsRead(pair.Second)).ToArray();
-        var lost = missing.Where(pair => _object.IsLost(pair.Second.Argument, pair.First)).ToArray();
-        if (lost.Length > 0)
-            return Lost(lost) with { Contradiction = [lost[0].First, lost[0].Second] };
+        if (missing.FirstOrDefault(pair => _object.IsLost(pair.Second.Argument, pair.First)) is ({ } read, { } add))
+            return Lost(read, add);
         return missing.Concat(contradictions).Select(pair => Contradiction(pair.First, pair.Second) with { Contradiction = [pair.First, pair.Second] }).FirstOrDefault();
     }
 
@@ -195,15 +200,10 @@ internal sealed class GrowOnlyChecker
         return [.. _additions.Acknowledged.Where(call => !seenSet.Contains(call.Argument))];
     }
 
-    private static GrowOnlyJudgement.Broken Lost((Call First, Call Second)[] losses)
+    private static GrowOnlyJudgement.Broken Lost(Call read, Call add)
     {
-        var elements = losses.Select(loss => loss.Second.Argument).ToArray();
-        var named = string.Join(", ", elements.Take(MostNamed).Select(ShownValue.Shown)) + (elements.Length > MostNamed ? ", ..." : "");
-        var sentence = $"lost {Acknowledged(elements.Length)}: {named}; the read by process {losses[0].First.Process} lacks {elements[0].Shown()}";
-        return Broken(ViolationClass.LostElement, sentence, [.. losses.Take(MostNamed).Select(loss => loss.Second)]) with
-        {
-            Facts = [new("lost", string.Join(" ", elements.Select(element => element.ToString())))],
-        };
+        var sentence = $"the read by process {read.Process} lacks {add.Argument.Shown()}, which had been acknowledged and is lost";
+        return Broken(ViolationClass.LostElement, sentence, add) with { Contradiction = [read, add] };
     }
 
     private static GrowOnlyJudgement.Broken Contradiction(Call first, Call second) => (IsRead(first), IsRead(second)) switch
@@ -281,18 +281,14 @@ internal static class GrowOnlyExplainer
                 _ => new OrderSearchResult.Found(GrowOnlyChecker.Order(collection, calls)),
             };
 
-        // The whole history up to that point may allow a more informative sentence than the core, such as "lost 7 elements". It is used if
-        // it belongs to the same class.
+        // Only the core is examined, so that the sentence names the same element as the evidence.
         Reason ReasonFor(CounterExample found, IReadOnlyList<Call> calls)
         {
             var known = new Deadline(limits.IsExpired).Watch(FirstImpossible.UpTo(found.Culprit.CompletedAt, calls));
             var core = ReducedHistory.History(found.Core, GrowingOmissionRules.Of(known, collection.F).MayMatter(found.Core));
-            return (GrowOnlyChecker.Find(collection, core), GrowOnlyChecker.Find(collection, known)) switch
-            {
-                (GrowOnlyJudgement.Broken ofCore, GrowOnlyJudgement.Broken ofAll) => ofCore.Reason.Class == ofAll.Reason.Class ? ofAll.Reason : ofCore.Reason,
-                (GrowOnlyJudgement.Broken ofCore, _) => ofCore.Reason,
-                _ => Reason.Unexplained(found.Culprit, $"read {found.Culprit.Result.Shown()}"),
-            };
+            return GrowOnlyChecker.Find(collection, core) is GrowOnlyJudgement.Broken broken
+                ? broken.Reason
+                : Reason.Unexplained(found.Culprit, $"read {found.Culprit.Result.Shown()}");
         }
     }
 }

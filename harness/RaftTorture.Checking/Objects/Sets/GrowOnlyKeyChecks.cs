@@ -16,8 +16,10 @@ internal static class GrowOnlyKeyChecks
         try
         {
             var keys = KeyCalls.Of(history, deadline);
-            Verdict[] parts = [.. keys.Select(key => Judge(checker, key, f, growth, mustReadBack, limits, deadline)).OfType<Verdict>()];
-            return KeyVerdicts.OfKeys(checker, keys, parts, ValidSummary, call => call.F != f);
+            var judged = keys.Select(key => Judge(checker, key, f, growth, mustReadBack, limits, deadline)).ToArray();
+            Verdict[] parts = [.. judged.Select(key => key.Verdict).OfType<Verdict>()];
+            var verdict = KeyVerdicts.OfKeys(checker, keys, parts, ValidSummary, call => call.F != f);
+            return WithLosses(verdict, keys, f, [.. judged.Select(key => key.Lost).Where(lost => lost > 0)]);
         }
         catch (DeadlineException)
         {
@@ -25,15 +27,31 @@ internal static class GrowOnlyKeyChecks
         }
     }
 
-    private static Verdict? Judge(string checker, KeyCalls key, string f, Growth growth, bool mustReadBack, CheckLimits limits, Deadline deadline)
+    /// <summary>Puts the totals first, because one violation says little about the size of the damage.</summary>
+    /// <param name="losses">The number of lost elements of each key that has any.</param>
+    private static Verdict WithLosses(Verdict verdict, IReadOnlyList<KeyCalls> keys, string f, int[] losses)
+    {
+        if (losses.Length == 0)
+            return verdict;
+        var acknowledged = keys.Sum(key => key.Calls.Count(call => call.F == f && call.IsOk));
+        var atLeast = verdict.Parts.Any(part => part.Validity == Validity.Unknown) ? "at least " : "";
+        var onKeys = keys.Count == 1 ? "" : $", on {losses.Length:N0} of {keys.Count:N0} keys";
+        var totals = $"lost {atLeast}{losses.Sum():N0} of {acknowledged:N0} acknowledged element{(acknowledged == 1 ? "" : "s")}{onKeys}";
+        return verdict with { Summary = $"{totals}; first violation: {verdict.Summary}" };
+    }
+
+    private static (Verdict? Verdict, int Lost) Judge(
+        string checker, KeyCalls key, string f, Growth growth, bool mustReadBack, CheckLimits limits, Deadline deadline)
     {
         try
         {
-            return limits.IsExpired() ? TimeLimitReached(checker, key) : GrowOnlyChecker.Judge(checker, key, f, growth, mustReadBack, limits, deadline);
+            return limits.IsExpired()
+                ? (TimeLimitReached(checker, key), 0)
+                : GrowOnlyChecker.Judge(checker, key, f, growth, mustReadBack, limits, deadline);
         }
         catch (DeadlineException)
         {
-            return TimeLimitReached(checker, key);
+            return (TimeLimitReached(checker, key), 0);
         }
     }
 

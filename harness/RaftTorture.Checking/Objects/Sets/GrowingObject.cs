@@ -49,6 +49,19 @@ internal sealed record GrowingObject(string F, Growth Growth, Additions Addition
             && LostWriteEvidence.Confirmation(missed, [last], [.. Reads.Where(read => read.InvokedAt > last.CompletedAt && read.InvokedAt != missed.InvokedAt)], isReplaced: false, Nodes) is not null;
     }
 
+    /// <summary>All elements that were acknowledged before the last read began, and are gone by <see cref="IsLost"/>.</summary>
+    public IReadOnlyList<Value> FindLost()
+    {
+        if (Reads is not [.., var last])
+            return [];
+        var present = CollectionRead.Of(last).Elements.Content.ToHashSet();
+        var missing = Additions.Acknowledged.Where(add => add.CompletedAt < last.InvokedAt).Select(add => add.Argument).Except(present);
+
+        // Elements that were last seen by the same read have the same fate, so the reads are searched once for all of them.
+        var bySighting = missing.GroupBy(element => LastReads.Value.GetValueOrDefault(element)?.InvokedAt);
+        return [.. bySighting.Where(elements => IsLost(elements.First(), last)).SelectMany(elements => elements)];
+    }
+
     private static Dictionary<Value, Call> FindLastReads(CollectionRead[] reads)
     {
         var last = new Dictionary<Value, Call>();
@@ -153,9 +166,6 @@ internal abstract record GrowOnlyJudgement
     {
         /// <summary>Two calls that contradict each other; empty if a single one is impossible.</summary>
         public IReadOnlyList<Call> Contradiction { get; init; } = [];
-
-        /// <summary>Further facts for the report.</summary>
-        public IReadOnlyList<KeyValuePair<string, string>> Facts { get; init; } = [];
     }
 
     /// <param name="Words">Why the verdict is unknown.</param>

@@ -53,14 +53,17 @@ public static class SetWorkloads
 
             var knownAtNs = KnownTimes(calls);
             var finals = FinalReadsIn(calls, adds);
-            foreach (var read in finals)
+            var losses = finals.Select(read => (Read: read, Lost: knownAtNs.Keys.Except(ElementsOf(read)).ToArray()))
+                .Where(loss => loss.Lost.Length > 0).ToArray();
+            if (losses is [var (lacking, lost), ..])
             {
-                Value[] lost = [.. knownAtNs.Keys.Except(ElementsOf(read)).OrderBy(element => sent[element].InvokedAt)];
-                if (lost is [var first, ..])
-                {
-                    var count = $"{lost.Length:N0} of {knownAtNs.Count:N0}";
-                    return Invalid($"{count} elements never reached {ClientOf(read)}; the first is {first}", sent[first], read);
-                }
+                var first = lost.MinBy(element => sent[element].InvokedAt)!;
+                var missing = losses.SelectMany(loss => loss.Lost).Distinct().Count();
+                var summary = losses.Length == 1
+                    ? $"{lost.Length:N0} of {knownAtNs.Count:N0} elements never reached {ClientOf(lacking)}; the first is {first}"
+                    : $"{missing:N0} of {knownAtNs.Count:N0} elements are missing from at least one final read, and {losses.Length} of "
+                        + $"{finals.Length} such reads lack some; {lost.Length:N0} never reached {ClientOf(lacking)}, the first is {first}";
+                return Invalid(summary, sent[first], lacking);
             }
 
             if (finals.Length == 0 || knownAtNs.Count == 0)

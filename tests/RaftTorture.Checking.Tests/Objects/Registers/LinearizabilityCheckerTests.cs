@@ -116,13 +116,42 @@ internal sealed class LinearizabilityCheckerTests
     }
 
     [Test]
+    public void The_sentence_names_the_newer_value_of_the_core_and_not_the_newest()
+    {
+        var history = Story.Of("""
+            1 invoke write k 1
+            1 ok
+            1 invoke cas k [1,2]
+            1 ok
+            1 invoke cas k [2,3]
+            1 ok
+            2 invoke read k
+            2 ok 1
+            """);
+
+        var violation = new LinearizabilityChecker().Check(history, CheckLimits.None).Violations().Single();
+
+        var written = ((Value.Items)violation.Core[^2].Invocation.Value).Content[1];
+        Assert.That(violation.Sentence, Does.Contain($"1 had been overwritten by {written} "));
+        Assert.That(violation.Named, Is.Empty);
+    }
+
+    [Test]
+    public void A_cas_that_missed_is_not_counted_as_ok()
+    {
+        var history = Story.Of("1 invoke write k 1\n1 ok\n1 invoke cas k [2,3]\n1 fail cas-miss 1");
+
+        Assert.That(new LinearizabilityChecker().Check(history, CheckLimits.None).Facts, Does.Contain(KeyValuePair.Create("ok", "1")));
+    }
+
+    [Test]
     public void A_hard_key_does_not_keep_a_broken_one_from_its_verdict()
     {
         var history = Hard();
         var stale = Story.Of("1 invoke write bad 1\n1 ok\n1 invoke write bad 2\n1 ok\n1 invoke read bad\n1 ok 1");
         history.AddRange(stale.Select(e => e with { Index = history.Count + e.Index, Process = new ProcessId(1000) }));
         var verdict = new LinearizabilityChecker().Check(history, CheckLimits.None);
-        Assert.That(verdict.Parts.Select(part => (part.Key, part.Validity)), Is.EqualTo([("k", Validity.Unknown), ("bad", Validity.Invalid)]));
+        Assert.That(verdict.Parts.Select(part => (part.Key, part.Validity)), Is.EqualTo([("bad", Validity.Invalid), ("k", Validity.Unknown)]));
     }
 
     [Test]

@@ -17,7 +17,7 @@ internal sealed class AppendCheckerTests
         3 ok [2,1]
         """);
 
-    [TestCase("lost 1 acknowledged element: 1", "1 invoke append l 1\n1 ok\n1 invoke append l 2\n1 ok\n2 invoke read l\n2 ok [2]")]
+    [TestCase("lost 1 of 2 acknowledged elements", "1 invoke append l 1\n1 ok\n1 invoke append l 2\n1 ok\n2 invoke read l\n2 ok [2]")]
     [TestCase("process 1 read 7, but nobody ever added that", "1 invoke read l\n1 ok [7]")]
     [TestCase("process 1 read 7, but the append 7 of process 1 failed (refused)", "1 invoke append l 7\n1 fail\n1 invoke read l\n1 ok [7]")]
     [TestCase("process 1 read 7 twice", "1 invoke append l 7\n1 ok\n1 invoke read l\n1 ok [7,7]")]

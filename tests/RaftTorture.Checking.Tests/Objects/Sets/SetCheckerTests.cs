@@ -18,7 +18,7 @@ internal sealed class SetCheckerTests
         """);
 
     [Test]
-    public void An_acknowledged_element_that_a_later_read_lacks_is_lost() => AssertVerdict(Validity.Invalid, "key s: lost 2 acknowledged elements: 1, 3", """
+    public void An_acknowledged_element_that_a_later_read_lacks_is_lost() => AssertVerdict(Validity.Invalid, "lost 2 of 3", """
         1 invoke add s 1
         1 ok
         1 invoke add s 2
@@ -28,6 +28,41 @@ internal sealed class SetCheckerTests
         2 invoke read s
         2 ok [2]
         """);
+
+    [Test]
+    public void The_summary_has_the_losses_of_all_keys_and_then_the_earliest_violation()
+    {
+        string[] story =
+        [
+            Add("a", 1), Add("a", 2), Add("b", 3), Add("sound", 4), Read("b", "[]"),
+            Add("b", 5), Add("b", 6), Read("a", "[2]"), Read("b", "[6]"), Read("sound", "[4]"), Add("a", 7),
+        ];
+
+        var verdict = new SetChecker().Check(Story.Of(string.Join('\n', story)), CheckLimits.None);
+
+        Assert.That(verdict.Summary, Is.EqualTo("lost 3 of 7 acknowledged elements, on 2 of 3 keys; "
+            + "first violation: key b: the read by process 2 lacks 3, which had been acknowledged and is lost"));
+        Assert.That(verdict.Parts.Select(part => part.Facts.Single().Value), Is.EqualTo(new[] { "3 5", "1" }), "nobody looked for 7");
+    }
+
+    [Test]
+    public void An_element_that_one_last_read_lacks_is_not_counted_as_lost()
+    {
+        var history = Story.Of(string.Join('\n', Add("s", 1), Read("s", "[1]"), Read("s", "[]")));
+
+        Assert.That(new SetChecker().Check(history, CheckLimits.None).Summary, Does.StartWith("key s: the read by process 2 lacks 1"));
+    }
+
+    [Test]
+    public void The_sentence_names_the_element_of_the_core()
+    {
+        var history = Story.Of(string.Join('\n', Add("s", 1), Add("s", 2), Add("s", 3), Read("s", "[]")));
+
+        var violation = new SetChecker().Check(history, CheckLimits.None).Violations().Single();
+
+        Assert.That(violation.Sentence, Does.Contain($"lacks {violation.Core[0].Invocation.Value},"));
+        Assert.That(violation.Named, Is.Empty);
+    }
 
     [TestCase("", ViolationClass.StaleRead, TestName = "One_read_that_lacks_what_was_read_before_is_stale")]
     [TestCase("4 invoke read s\n4 ok []", ViolationClass.LostElement, TestName = "What_is_read_no_more_is_lost")]
@@ -69,6 +104,10 @@ internal sealed class SetCheckerTests
     [TestCase("1 acknowledged element was never read back", "2 invoke read s\n1 invoke add s 1\n1 ok\n2 ok [1]")]
     [TestCase("1 was added twice", "1 invoke add s 1\n1 ok\n1 invoke add s 1\n1 ok\n1 invoke read s\n1 ok [1]")]
     public void What_the_reads_cannot_tell_is_unknown(string reason, string story) => AssertVerdict(Validity.Unknown, reason, story);
+
+    private static string Add(string key, int element) => $"1 invoke add {key} {element}\n1 ok";
+
+    private static string Read(string key, string elements) => $"2 invoke read {key}\n2 ok {elements}";
 
     private static void AssertVerdict(Validity validity, string reason, string story)
     {

@@ -19,6 +19,9 @@ internal sealed class ReappearedValue
     /// <summary>The operation that shows the newest value: the last of these writes, or a read if there is none.</summary>
     private readonly Call _newest;
 
+    /// <summary>What the sentence names: the operation of the core that shows a newer value, or the acknowledged write of that value.</summary>
+    private readonly Call _named;
+
     /// <summary>Where these operations were invoked.</summary>
     private readonly HashSet<int> _newer;
 
@@ -29,6 +32,7 @@ internal sealed class ReappearedValue
         _culprit = passed.Evidence.Culprit;
         _overwriters = [.. passed.Overwriters()];
         _newest = _overwriters.MaxBy(call => call.InvokedAt) ?? passed.Between;
+        _named = _overwriters.LastOrDefault(call => call.Written() == PassedValue.ThereAfter(passed.Between)) ?? passed.Between;
         _newer = [_newest.InvokedAt, .. _overwriters.Select(call => call.InvokedAt)];
     }
 
@@ -45,7 +49,7 @@ internal sealed class ReappearedValue
         var (kind, consequence, named) = Class();
         return new Reason(kind, $"process {_culprit.Process} {_culprit.Describe()}, but {Passing()}{consequence}")
         {
-            Named = [_newest, .. named],
+            Named = [_named, .. named],
             LeastK = 1 + Math.Max(1, _overwriters.Select(call => call.Written()).Distinct().Count()),
             StaleMs = acknowledged is null ? null : Milliseconds.Between(acknowledged.Completion!, _culprit.Invocation) ?? 0,
         };
@@ -58,9 +62,9 @@ internal sealed class ReappearedValue
         if (IsGoneForGood(out var second))
         {
             if (WhyTwice() is { } twice)
-                return (ViolationClass.DuplicateApply, $"; {_passed.Value.Shown()} {twice}", second);
+                return (ViolationClass.DuplicateApply, $"; {_passed.Value.Shown()} {twice}", [_newest, .. second]);
             if (IsAcknowledged)
-                return (ViolationClass.LostWrite, $", and nobody found {Newest.Shown()} after that: it is lost", second);
+                return (ViolationClass.LostWrite, $"{Later()}, and nobody found {Newest.Shown()} after that: it is lost", [_newest, .. second]);
         }
 
         return (IsAcknowledged ? ViolationClass.StaleRead : ViolationClass.Inversion, "", []);
@@ -68,17 +72,19 @@ internal sealed class ReappearedValue
 
     private string Passing()
     {
-        var (value, newest) = (_passed.Value.Shown(), Newest.Shown());
-        var earlier = Milliseconds.Before("earlier", Milliseconds.Between(_newest.Completion!, _culprit.Invocation));
-        if (!IsAcknowledged)
+        var (value, newer) = (_passed.Value.Shown(), PassedValue.ThereAfter(_named)!.Shown());
+        var earlier = Milliseconds.Before("earlier", Milliseconds.Between(_named.Completion!, _culprit.Invocation));
+        if (!_overwriters.Contains(_named))
         {
-            var reader = _newest.Process == _culprit.Process ? "it" : $"process {_newest.Process}";
-            return $"{reader} had seen {newest} ({earlier}), which came after {value}";
+            var reader = _named.Process == _culprit.Process ? "it" : $"process {_named.Process}";
+            return $"{reader} had seen {newer} ({earlier}), which came after {value}";
         }
 
-        var change = _passed.Value == _evidence.Initial ? $"{newest} had been written" : $"{value} had been overwritten by {newest}";
+        var change = _passed.Value == _evidence.Initial ? $"{newer} had been written" : $"{value} had been overwritten by {newer}";
         return $"{change} (acknowledged {earlier})";
     }
+
+    private string Later() => PassedValue.ThereAfter(_named) == Newest ? "" : $"; then {Newest.Shown()} was written";
 
     /// <summary>
     /// Whether the newer value is gone, and not only unknown to one node that lags behind: the culprit should have found it, nobody found it
