@@ -131,7 +131,10 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 
         var verdict = startFailure is null ? await DecideAsync() : RunVerdict.FailedStart(startFailure);
         var record = new RunRecord(
-            Plan, evidence.History, evidence.Receipts, [.. journal.Leaders], [.. journal.Phases], verdict, [.. environment]);
+            Plan, evidence.History, evidence.Receipts, [.. journal.Leaders], [.. journal.Phases], verdict, [.. environment])
+        {
+            Claims = [.. journal.Claims],
+        };
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, WritesReport(verdict.Validity), withScript: Program is not null, Warn);
         return new TestRunResult(record, directory, startFailure);

@@ -44,7 +44,8 @@ internal sealed record FailedRun(Plan Plan, RunDirectory Directory, IReadOnlyLis
     /// <summary>The run's verdict, with the node that answered and the faults at that moment in its summary.</summary>
     public Verdict Explain(RunRecord record)
     {
-        string?[] sentences = [$"{record.Verdict.Summary.TrimEnd('.')}.", ViolationContext.Of(RunSummary.Of(record)), Footer];
+        var headline = $"{Headline.Create(record.Verdict, record.Plan)}";
+        string?[] sentences = [$"{headline.TrimEnd('.')}.", ViolationContext.Of(RunSummary.Of(record)), Footer];
         return record.Verdict with
         {
             Summary = string.Join(' ', sentences.OfType<string>()),

@@ -74,8 +74,26 @@ public class CampaignTests
 
         Assert.That(valid.Output.TrimEnd().Split('\n'), Has.Length.EqualTo(1), valid.Output);
         Assert.That(valid.Output, Does.StartWith("✓ valid: night: nothing found in 2 runs, and 1 of 1 controls; files in "));
-        Assert.That(File.ReadAllLines(Directory.GetFiles(In("store/night"), "summary.md", SearchOption.AllDirectories).Single()), Has.Length.EqualTo(1));
+        Assert.That(File.ReadAllLines(In("store/night/latest/summary.md")), Has.Length.EqualTo(1));
         Assert.That(nights.Select(night => night.Split('\n').Single(line => line.Contains("first seen", StringComparison.Ordinal)).Split(':')[0]), Is.EqualTo(new[] { "new", "ongoing", "gone", "back" }));
+
+        var page = File.ReadAllText(In("store/mutant/latest/report.html"));
+        File.Delete(In("store/mutant/latest/report.html"));
+        await Invocation.OfAsync("report", In("store/mutant/latest"));
+        Assert.That(page, Does.Contain("Findings: 1 back."));
+        Assert.That(File.ReadAllText(In("store/mutant/latest/report.html")), Is.EqualTo(page));
+    }
+
+    [Test]
+    public void A_campaign_resumes_in_its_own_directory_and_not_through_the_link()
+    {
+        var identity = new CampaignIdentity(new CampaignPlan(), "build", Shard.Whole);
+        var first = CampaignDirectory.InStore(In("store"), "night", identity, DateTimeOffset.UnixEpoch);
+
+        var again = CampaignDirectory.InStore(In("store"), "night", identity, DateTimeOffset.UnixEpoch.AddDays(1));
+
+        Assert.That(again.Path, Is.EqualTo(first.Path));
+        Assert.That(new FileInfo(In("store/night/latest")).LinkTarget, Is.EqualTo(Path.GetFileName(first.Path)));
     }
 
     /// <summary>Docker's swarm numbers its tasks in the environment only.</summary>

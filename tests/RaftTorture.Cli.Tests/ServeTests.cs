@@ -4,6 +4,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using RaftTorture.Cli.Serving;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests;
@@ -53,8 +55,28 @@ public class ServeTests
     }
 
     [Test]
-    public async Task The_life_of_findings_is_shown() =>
-        Assert.That(await _http.GetStringAsync("/"), Does.Match(@"<td>nightly<td>raft: &lt;script&gt;<td>back\s*<td>2025-12-01<td>2025-12-31<td>3"));
+    public async Task The_life_of_findings_is_shown() => Assert.That(
+        await _http.GetStringAsync("/"),
+        Does.Match(@">back</span><td>&lt;script&gt;<small>raft</small>\s*<td>2025-12-01 to 2025-12-31<small>in 3 campaigns"));
+
+    [Test]
+    public async Task A_campaign_without_a_page_gets_one_from_its_journal_and_markdown_is_not_shown()
+    {
+        var identity = new CampaignIdentity(new CampaignPlan { Name = "running" }, "build", Shard.Whole);
+        File.WriteAllText(CampaignDirectory.At(InStore("running/tonight"), identity).In("summary.md"), "### text");
+
+        var (start, page) = (await _http.GetStringAsync("/"), await _http.GetStringAsync("/files/running/tonight/report.html"));
+        using var markdown = await _http.GetAsync("/files/running/tonight/summary.md");
+        Directory.Delete(InStore("running"), recursive: true);
+
+        Assert.That(start, Does.Contain("/files/running/tonight/report.html").And.Not.Contain(".md"));
+        Assert.That(page, Does.Contain("nothing found in 0 runs").And.Contain("not complete"));
+        Assert.That(markdown.Content.Headers.ContentType!.MediaType, Is.EqualTo("application/octet-stream"));
+    }
+
+    [Test]
+    public async Task The_page_of_a_damaged_campaign_says_so() =>
+        Assert.That(await _http.GetStringAsync("/files/nightly/20251231T000000.000Z/report.html"), Does.Contain("cannot be read: "));
 
     [TestCase("/")]
     [TestCase("/?text=%22%3E%3Cscript%3Ealert(1)%3C/script%3E")]

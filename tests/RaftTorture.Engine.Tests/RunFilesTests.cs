@@ -27,6 +27,7 @@ public sealed class RunFilesTests
         Assert.That(loaded.History, Is.EqualTo(run.History));
         Assert.That(loaded.Receipts, Is.EqualTo(run.Receipts).And.Not.Empty);
         Assert.That(loaded.Leaders, Is.EqualTo(run.Leaders).And.Not.Empty);
+        Assert.That(loaded.Claims.Select(claims => claims.TimeNs), Is.EqualTo(run.Claims.Select(claims => claims.TimeNs)).And.Not.Empty);
         Assert.That(loaded.Phases, Is.EqualTo(run.Phases));
         Assert.That(loaded.Environment, Is.EqualTo(run.Environment));
         Assert.That(Flat(loaded.Verdict), Is.EqualTo(Flat(run.Verdict)).And.Some.StartsWith("StaleRead"));

@@ -248,6 +248,7 @@ public sealed class TestRunTests
         var run = await _store.RunAsync(Store.Quick, new MemoryCluster());
 
         Assert.That(run.Leaders.Select(leader => (leader.Node, leader.Term)), Is.EqualTo(new[] { ("n2", 3L) }));
+        Assert.That(run.Claims.Single().Nodes, Is.EqualTo(new[] { "n2", "n3" }), "the old leader still claims to lead");
     }
 
     [Test]

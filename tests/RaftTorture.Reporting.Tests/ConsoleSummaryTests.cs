@@ -53,7 +53,7 @@ public class ConsoleSummaryTests
         var answer = new HistoryEvent { Index = 4, TimeNs = 6_000_000_000, Process = new ProcessId(4), Type = EventType.Ok, F = "poll", Value = Value.Of(7), Node = "n1" };
         var verdict = new Verdict("kafka", Validity.Invalid, "offset 0 has two messages") { Evidence = [answer] };
 
-        Assert.That(Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }), Does.Contain("The answer came through n1, the leader."));
+        Assert.That(Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }), Does.Contain("came through n1, the leader."));
     }
 
     [Test]

@@ -44,6 +44,32 @@ public class ReportInBrowserTests
     }
 
     [Test]
+    public async Task The_headline_leads_to_all_operations_of_the_contradiction()
+    {
+        var run = SyntheticRun.WithStaleRead(SyntheticRun.Of(operations: 50));
+        var core = run.Verdict.Violations().Single().Core;
+        var open = await _browser.OpenAsync(HtmlReport.Render(run));
+
+        await open.Page.GetByText("Show it in the timeline").ClickAsync();
+
+        foreach (var operation in core)
+            await Assertions.Expect(open.Page.Locator("#timeline-detail")).ToContainTextAsync($"event {operation.Invocation.Index},");
+        var view = await open.Page.EvaluateAsync<double[]>("openTimeline().then(timeline => [timeline.view.from, timeline.view.to])");
+        Assert.That(core.Select(operation => operation.Invocation.TimeNs / 1000), Has.All.InRange(view[0], view[1]));
+        Assert.That(open.Complaints, Is.Empty);
+    }
+
+    [Test]
+    public async Task The_page_of_a_campaign_fits_a_phone_and_asks_the_network_for_nothing()
+    {
+        var open = await _browser.OpenAsync(CampaignPageTests.FourthNight(), width: 390);
+
+        Assert.That(await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.EqualTo(390));
+        Assert.That(open.Complaints, Is.Empty);
+        Assert.That(open.Requests, Has.Count.EqualTo(1));
+    }
+
+    [Test]
     public async Task An_operation_of_a_counter_example_leads_to_what_the_nodes_did_then()
     {
         var run = SyntheticRun.WithStaleRead(SyntheticRun.Of(operations: 50));

@@ -42,6 +42,18 @@ public class TransactionViolationTests
     }
 
     [Test]
+    public void The_headline_counts_the_anomalies_and_shows_the_worst()
+    {
+        // Besides the stale read, process 2 reads an element that nobody appended.
+        Value[] answer = [Part("r", "6", Value.Of([Value.Of(99)]))];
+        HistoryEvent[] history = [.. History, .. Transaction(8, 2, "n1", [Part("r", "6", Value.Absent)], answer)];
+        var verdict = new TransactionChecker(TransactionObjects.Lists, ConsistencyLevel.StrictSerializable).Check(history, CheckLimits.None);
+
+        Assert.That($"{Headline.Create(verdict, null)}", Does.StartWith(
+            "the transactions have at least 2 anomalies: 1 × garbage read, 1 × G-single-realtime; worst anomaly: garbage read"));
+    }
+
+    [Test]
     public void Each_transaction_is_shown_with_all_that_it_read_and_wrote()
     {
         var lines = Written(Run.Verdict);
@@ -56,7 +68,7 @@ public class TransactionViolationTests
         ViolationContext.Of(RunSummary.Of(Run)),
         Is.EqualTo("The answer came through n2. The transaction that it contradicts came through n1. "
             + "After the first of these transactions had begun, n2 was paused (0.025 s to 0.035 s). "
-            + "When the answer came, no fault was active."));
+            + "During the request, no fault was active."));
 
     [Test]
     public void A_large_violation_does_not_bury_the_first_one_on_the_terminal()

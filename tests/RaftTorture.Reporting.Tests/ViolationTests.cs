@@ -89,18 +89,27 @@ public class ViolationTests
     /// <summary>Times in milliseconds before the wrong answer of n2.</summary>
     [TestCase("n2 90", "", ExpectedResult = "The answer came through n2, the leader. There had been no fault yet.")]
     [TestCase("n3 90", "", ExpectedResult = "The answer came through n2, a follower; n3 was the leader. There had been no fault yet.")]
-    [TestCase("n2 90, n3 50, n4 20", "", ExpectedResult = "The answer came through n2, which had been the leader until n3 was elected 50 ms earlier. There had been no fault yet.")]
-    [TestCase("n2 9000, n3 5000", "", ExpectedResult = "The answer came through n2, a follower; n3 was the leader. There had been no fault yet.")]
-    [TestCase("n3 90", "kill 70 -1", ExpectedResult = "The answer came through n2, a follower; the last leader was n3. At that moment n1 and n3 were down.")]
-    [TestCase("", "partition 70 60", ExpectedResult = "The answer came through n2. No fault was active; "
+    [TestCase("n2 90, n3 50, n4 20", "", ExpectedResult =
+        "The answer came through n2, a former leader (n4 was first seen to lead 20 ms earlier). There had been no fault yet.")]
+    [TestCase("n3 90, n2 -40", "", ExpectedResult =
+        "The answer came through n2, which was seen to lead 40 ms later. There had been no fault yet.")]
+    [TestCase("n3 90", "kill 70 -1", ExpectedResult =
+        "The answer came through n2, a follower; the last leader was n3. During the request, n1 and n3 were down.")]
+    [TestCase("n1 90", "partition 70 60", ExpectedResult = "The answer came through n2, a follower; n1 was the leader. No fault was active; "
         + "the last one had ended 57 ms earlier: no message from n1 reached n2 and n3.")]
-    [TestCase("", "kill 70 -1, partition 50 -1", ExpectedResult = "The answer came through n2. At that moment n1 and n3 were down, and no message from n1 reached n2 and n3.")]
+    [TestCase("n1 90", "kill 70 -1, partition 50 -1", ExpectedResult = "The answer came through n2, a follower; the last leader was n1. "
+        + "During the request, n1 and n3 were down, and no message from n1 reached n2 and n3.")]
     [TestCase("", "power 70 60", ExpectedResult = "The answer came through n2. No fault was active; "
         + "the last one had ended 57 ms earlier: all nodes were without power.")]
     [TestCase("", "power 8 5", ExpectedResult = "The answer came through n2. After the write had been acknowledged, "
-        + "all nodes were without power (57.495 s to 57.498 s). When the answer came, no fault was active.")]
-    [TestCase("", "power 8 5, pause 4 -1", ExpectedResult = "The answer came through n2. After the write had been acknowledged, all nodes were without power (57.495 s to 57.498 s). When the answer came, n1 was paused.")]
-    [TestCase("", "pause 70 2", ExpectedResult = "The answer came through n2. At that moment n1 was paused.")]
+        + "all nodes were without power (57.495 s to 57.498 s). During the request, no fault was active.")]
+    [TestCase("", "power 8 5, kill 4 -1", ExpectedResult = "The answer came through n2. After the write had been acknowledged, "
+        + "all nodes were without power (57.495 s to 57.498 s). During the request, no fault involved n2.")]
+    [TestCase("", "pause 70 2, kill 60 -1", ExpectedResult = "The answer came through n2. During the request, n2 was paused.")]
+    [TestCase("", "pause 70 60, kill 50 -1", ExpectedResult =
+        "The answer came through n2. The last fault that involved n2 had ended 57 ms earlier: n2 was paused.")]
+    [TestCase("n4 90", "kill 70 -1, partition 50 -1", ExpectedResult =
+        "The answer came through n2, a follower; n4 was the leader. No fault had involved n2 or n4 yet.")]
     [TestCase("", "kill -5 -9", ExpectedResult = "The answer came through n2. There had been no fault yet.")]
     public string? The_run_tells_who_answered_and_what_was_broken_then(string leaders, string faults)
     {
@@ -121,7 +130,7 @@ public class ViolationTests
             Fault fault = kind switch
             {
                 "kill" => new Fault.Kill(["n1", "n3"]),
-                "pause" => new Fault.Pause(["n1"]),
+                "pause" => new Fault.Pause(["n2"]),
                 "power" => new Fault.CutPower([.. Run.Plan.Nodes]),
                 _ => new Fault.Partition("majority", [new Link("n1", "n2"), new Link("n1", "n3")]),
             };
@@ -129,12 +138,40 @@ public class ViolationTests
         }
     }
 
+    /// <summary>n2 led first, and n3 since 5 s before the wrong answer of n2.</summary>
+    [TestCase("n2 n3", ExpectedResult = "n2, while n2 and n3 both claimed to lead")]
+    [TestCase("n1 n3 n4", ExpectedResult = "n2, a follower, while n1, n3 and n4 all claimed to lead")]
+    [TestCase("n3", ExpectedResult = "n2, a follower; n3 was the leader")]
+    [TestCase("n2", ExpectedResult = "n2, which claimed to lead")]
+    [TestCase("", ExpectedResult = "n2, a follower; the last leader was n3")]
+    public string Roles_follow_what_the_nodes_claimed(string claiming)
+    {
+        var nowNs = Violation.FirstImpossible.TimeNs;
+        var run = Run with
+        {
+            Receipts = [],
+            Leaders = [new(0, "n2", 1), new(nowNs - 5_000_000_000, "n3", 2)],
+            Claims = [new(0, ["n2"]), new(nowNs - 1, [.. claiming.Split(' ', StringSplitOptions.RemoveEmptyEntries)]), new(nowNs + 1, ["n5"])],
+        };
+        return ViolationContext.Of(RunSummary.Of(run))!["The answer came through ".Length..].Split(". ")[0];
+    }
+
+    [Test]
+    public void A_fault_that_was_not_confirmed_is_not_told_as_a_fact()
+    {
+        var pause = new Receipt(FaultKind.Pause, "pause", "n2", false, false, "it still answers", 0, 0);
+
+        Assert.That(ViolationContext.Of(RunSummary.Of(Run with { Receipts = [pause] })), Does.EndWith("tried but not confirmed (n2)."));
+    }
+
     [Test]
     public void The_node_that_acknowledged_what_is_missing_is_named_too()
     {
         var core = Violation.Core.Select(operation => operation.Invocation.Value == Value.Of(21) ? operation with { Completion = operation.Completion! with { Node = "n1" } } : operation);
 
-        Assert.That(ViolationContext.Of(RunSummary.Of(Run), Violation with { Core = [.. core] }), Does.StartWith("The answer came through n2").And.Contain("The write that it lacks had been acknowledged through n1."));
+        Assert.That(
+            ViolationContext.Of(RunSummary.Of(Run with { Leaders = [] }), Violation with { Core = [.. core] }),
+            Does.StartWith("The answer came through n2").And.Contain("The write that it lacks had been acknowledged through n1."));
     }
 
     /// <summary>The checkers of ids, logs and counters of Maelstrom explain nothing, but name the answers that prove it.</summary>
@@ -148,8 +185,9 @@ public class ViolationTests
 
         var moment = ViolationContext.Of(RunSummary.Of(run));
 
-        Assert.That(moment, Is.EqualTo("The answer came through n1, the leader. The earlier generate was answered by n3. At that moment n1 was cut off from n2 and n3."));
-        Assert.That(HtmlReport.Render(run), Does.Contain("<a href=\"#timeline\" data-event=\"3\">Show it in the timeline</a>"));
+        Assert.That(moment, Is.EqualTo("The last answer in the evidence, to the generate by process 4, came through n1, the leader. "
+            + "The earlier generate was answered by n3. During the request, n1 was cut off from n2 and n3."));
+        Assert.That(HtmlReport.Render(run), Does.Contain("<a href=\"#timeline\" data-event=\"3 1 2 4\">Show it in the timeline</a>"));
     }
 
     /// <summary>Maelstrom's counters and sets are judged by what every node has at the end.</summary>
@@ -158,18 +196,18 @@ public class ViolationTests
     {
         var read = Violation.FirstImpossible with { Index = 2, TimeNs = 18_000_000_000, Value = Value.Of(3) };
         HistoryEvent[] evidence = [read with { Index = 1, Type = EventType.Invoke, Value = Value.Of("final") }, read];
-        var run = SyntheticRun.Of(operations: 50, seconds: 18) with { Leaders = [], Verdict = Verdict.Compose("run", [new Verdict("g-counter", Validity.Invalid, "3 of 4") { Evidence = evidence }]) };
+        var run = SyntheticRun.Of(operations: 50, seconds: 18) with { Leaders = [new(0, "n1", 1)], Verdict = Verdict.Compose("run", [new Verdict("g-counter", Validity.Invalid, "3 of 4") { Evidence = evidence }]) };
 
         Assert.That(ViolationContext.Of(RunSummary.Of(run)), Is.EqualTo(
-            "The answer came through n2. During the run, n1 was cut off from n2 and n3 (5.000 s to 10.041 s). "
-            + "When the answer came, no fault was active."));
+            "The last answer in the evidence, to the read by process 1004, came through n2, a follower; n1 was the leader. "
+            + "During the run, n1 was cut off from n2 and n3 (5.000 s to 10.041 s). At that moment no fault was active."));
     }
 
     [Test]
     public void What_was_counted_twice_is_told_with_the_faults_since_the_last_right_read()
     {
         var nowNs = Violation.FirstImpossible.TimeNs;
-        var kill = new Fault.Kill(["n3"]);
+        var kill = new Fault.Kill(["n2"]);
         Receipt[] receipts =
         [
             new(kill.Kind, kill.F, kill.Description, false, true, "seen", nowNs - 3_900_000, nowNs - 3_900_000),
@@ -179,7 +217,7 @@ public class ViolationTests
         var moment = ViolationContext.Of(RunSummary.Of(Run with { Receipts = [.. receipts] }), Violation with { Class = ViolationClass.ImpossibleSum });
 
         Assert.That(moment, Does.EndWith(
-            "After the last correct read of this key, n3 was down (at 57.499 s). When the answer came, no fault was active."));
+            "After the last correct read of this key, n2 was down (at 57.499 s). During the request, no fault was active."));
     }
 
     [Test]

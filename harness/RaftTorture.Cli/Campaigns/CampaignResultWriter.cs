@@ -19,14 +19,14 @@ internal static class CampaignResultWriter
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public static int Write(CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error)
     {
-        var lives = trend is null
+        var campaigns = trend is null
             ? []
             : TrendFile.Add(trend, TrendPoint.Of(outcome, DateTimeOffset.UtcNow), line => Failure.Say(line, error));
         Print(outcome, directory, $"files in {directory}", output);
-        foreach (var life in lives.Where(life => life.IsNews))
+        foreach (var life in FindingLife.Of(campaigns).Where(life => life.IsNews))
             output.WriteLine(VisibleText.Of(life.Words));
         Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), error);
-        foreach (var (name, text) in CampaignFiles.Of(outcome, lives))
+        foreach (var (name, text) in CampaignFiles.Of(outcome, campaigns))
         {
             Try(() => AtomicFile.Write(Path.Combine(directory, name), text), error);
             if (name == RunExports.Summary)
@@ -50,10 +50,12 @@ internal static class CampaignResultWriter
         }
     }
 
-    /// <summary>Prints the result of an incomplete campaign. Only its findings are certain.</summary>
+    /// <summary>Prints the result of an incomplete campaign, and writes its page. Only its findings are certain.</summary>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
-    public static int TellInterrupted(CampaignSummary outcome, string directory, TextWriter output)
+    public static int TellInterrupted(CampaignSummary outcome, string directory, TextWriter output, TextWriter error)
     {
+        var page = CampaignPage.Render(outcome, [], isComplete: false);
+        Try(() => AtomicFile.Write(Path.Combine(directory, CampaignPage.FileName), page), error);
         Print(outcome, directory, "interrupted, run the same command again to resume", output);
         return outcome.Validity == Validity.Invalid ? ExitCode.Invalid : ExitCode.Unknown;
     }
@@ -83,5 +85,6 @@ internal static class CampaignResultWriter
 
         foreach (var reservation in outcome.Reservations)
             output.WriteLine(VisibleText.Of(reservation));
+        output.WriteLine(VisibleText.Of($"report: {Path.Combine(directory, CampaignPage.FileName)}"));
     }
 }

@@ -110,14 +110,14 @@ public sealed class CampaignCommand
         var isComplete = directory.IsFinished || await run.PlayAsync(interrupt.Token);
         var outcome = CampaignSummary.Of(plan, shard, directory.Journal());
         if (!isComplete)
-            return CampaignResultWriter.TellInterrupted(outcome, directory.Path, output);
+            return CampaignResultWriter.TellInterrupted(outcome, directory.Path, output, error);
         var exitCode = CampaignResultWriter.Write(outcome, directory.Path, trend ?? TrendOf(directory, shard, parsed), output, error);
         return !parsed.GetValue(_defersVerdict) ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
     }
 
     /// <summary>Campaigns in a store are compared with those before. A part of a campaign would say that findings of other parts are gone.</summary>
     private string? TrendOf(CampaignDirectory directory, Shard shard, ParseResult parsed) =>
-        shard != Shard.Whole || parsed.GetValue(_bisect) || parsed.GetValue(_out) is not null ? null : Path.Combine(Path.GetDirectoryName(directory.Path)!, "trend.jsonl");
+        shard != Shard.Whole || parsed.GetValue(_bisect) || parsed.GetValue(_out) is not null ? null : directory.DefaultTrend;
 
     private ICaseRunner RunnerOf(string world, CampaignDirectory directory, ParseResult parsed)
     {

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Artifacts;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
 
 namespace RaftTorture.Cli.Commands;
@@ -10,8 +12,9 @@ public static class ReportCommand
 {
     public static Command Create()
     {
-        var path = new Argument<string>("directory") { HelpName = "DIR", Description = "A run directory." };
-        var command = new DocumentedCommand("report", "Write report.html and the other result files of a recorded run again.")
+        var path = new Argument<string>("directory") { HelpName = "DIR", Description = "The directory of a run, or of a campaign." };
+        var command = new DocumentedCommand(
+            "report", "Write report.html and the other result files of a recorded run again, or the page of a campaign.")
         {
             path,
             new Example("raft-torture report store/latest", "Writes the report of the last run."),
@@ -19,6 +22,8 @@ public static class ReportCommand
         command.Working = "making the report";
         command.SetAction(parsed =>
         {
+            if (CampaignDirectory.Exists(parsed.GetRequiredValue(path)))
+                return WritePage(CampaignDirectory.Open(parsed.GetRequiredValue(path)), parsed.InvocationConfiguration.Output);
             var directory = RunDirectory.Open(parsed.GetRequiredValue(path));
             var record = RunDirectory.Load(directory.Path, parsed.InvocationConfiguration.Error.WriteLine);
             var problems = new RunProblems(parsed.InvocationConfiguration.Error);
@@ -28,5 +33,12 @@ public static class ReportCommand
             return directory.Unwritten.Count == 0 ? ExitCode.Valid : ExitCode.InternalError;
         });
         return command;
+    }
+
+    private static int WritePage(CampaignDirectory campaign, TextWriter output)
+    {
+        AtomicFile.Write(campaign.In(CampaignPage.FileName), campaign.RenderPage());
+        output.WriteLine(campaign.In(CampaignPage.FileName));
+        return ExitCode.Valid;
     }
 }

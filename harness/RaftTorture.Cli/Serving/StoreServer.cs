@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Stores;
 using RaftTorture.Running.Files;
@@ -66,7 +67,9 @@ public sealed class StoreServer : IAsyncDisposable
             http.Response.StatusCode = StatusCodes.Status403Forbidden;
         else if (http.Request.Path == "/")
             await ShowAsync(http, StartPage(FilterOf(http.Request.Query)));
-        else if (http.Request.Path.StartsWithSegments("/files", out var file) && _files.Find(file.Value!) is { } found)
+        else if (http.Request.Path.StartsWithSegments("/files", out var file) && PageFromJournal(file.Value!) is { } page)
+            await ShowAsync(http, page);
+        else if (http.Request.Path.StartsWithSegments("/files", out file) && _files.Find(file.Value!) is { } found)
             await (Directory.Exists(found) ? ShowAsync(http, FolderPage(file.Value!.Trim('/'), found)) : SendAsync(http, found));
         else if (http.Request.Path.StartsWithSegments("/zip", out var folder) && folder.Value is not ("" or "/") && FolderOf(folder.Value!) is { } packed)
             await PackAsync(http, packed);
@@ -78,7 +81,24 @@ public sealed class StoreServer : IAsyncDisposable
     {
         var runs = RunStore.List(_store);
         var newest = runs.Where(run => run.Seed is null && File.Exists(FindingsOf(run))).DistinctBy(run => run.Name);
-        return StorePage.Render(runs, filter, [.. newest.SelectMany(campaign => LivesOf(FindingsOf(campaign)).Select(life => (campaign.Name, life)))]);
+        return StorePage.Render(runs, filter, [.. newest.SelectMany(campaign => LivesOf(FindingsOf(campaign)).Select(life => (campaign, life)))]);
+    }
+
+    /// <summary>The page of a campaign that is still running, or that an earlier version ran; null for any other path.</summary>
+    private string? PageFromJournal(string path)
+    {
+        const string page = $"/{CampaignPage.FileName}";
+        if (!path.EndsWith(page, StringComparison.Ordinal) || FolderOf(path[..^page.Length]) is not { } folder)
+            return null;
+        try
+        {
+            var campaign = CampaignDirectory.Exists(folder) ? CampaignDirectory.Open(folder) : null;
+            return campaign is null || (campaign.IsFinished && _files.Find(path) is not null) ? null : campaign.RenderPage();
+        }
+        catch (Exception damage) when (damage is JsonException or PlanException or IOException or UnauthorizedAccessException)
+        {
+            return StorePage.RenderProblem(path.Trim('/'), $"This campaign cannot be read: {damage.Message}");
+        }
     }
 
     private string FindingsOf(StoreEntry campaign) => Path.Combine(_store, campaign.Path, FindingLife.FileName);
@@ -159,6 +179,7 @@ public sealed class StoreServer : IAsyncDisposable
 }
 
 /// <summary>The media type of a file in the store: pages are shown as pages, and everything readable as text.</summary>
+/// <remarks>Markdown is for other programs, and is downloaded: <c>report.html</c> beside it has the same content.</remarks>
 internal static class ContentTypes
 {
     private const string Text = "text/plain; charset=utf-8";
@@ -169,7 +190,7 @@ internal static class ContentTypes
         ".svg" => "image/svg+xml",
         ".png" => "image/png",
         ".json" => "application/json",
-        ".yaml" or ".jsonl" or ".ndjson" or ".edn" or ".log" or ".md" or ".xml" or ".sarif" or ".sh" or ".txt" => Text,
+        ".yaml" or ".jsonl" or ".ndjson" or ".edn" or ".log" or ".xml" or ".sarif" or ".sh" or ".txt" => Text,
         _ => "application/octet-stream",
     };
 }

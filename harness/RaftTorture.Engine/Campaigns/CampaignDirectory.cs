@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
@@ -13,6 +14,7 @@ public sealed class CampaignDirectory
     internal const string StoriesFile = "stories.jsonl";
 
     private const string IdentityFile = "campaign.json";
+    private const string Latest = "latest";
     private const string LockFile = "lock";
     private const string TimeFormat = "yyyyMMdd'T'HHmmss.fff'Z'";
 
@@ -26,9 +28,13 @@ public sealed class CampaignDirectory
     /// <summary>Whether the campaign is complete. A complete campaign is not resumed.</summary>
     public bool IsFinished => File.Exists(In("results.json"));
 
+    /// <summary>The trend file of the campaigns beside this one.</summary>
+    public string DefaultTrend => System.IO.Path.GetFullPath(In($"../{TrendFile.DefaultName}"));
+
     public string In(string file) => System.IO.Path.Combine(Path, file);
 
     /// <summary>Opens the newest campaign with this identity if it is incomplete, or else creates a new one.</summary>
+    /// <remarks>The link <c>latest</c> beside it then leads to it.</remarks>
     /// <param name="store">The root of the store.</param>
     /// <param name="name">The name of the campaign.</param>
     /// <param name="identity">The identity of the campaign to run.</param>
@@ -36,12 +42,15 @@ public sealed class CampaignDirectory
     {
         var folder = System.IO.Path.GetFullPath(System.IO.Path.Combine(store, name));
         var begun = (Directory.Exists(folder) ? Directory.EnumerateDirectories(folder) : [])
+            .Where(path => System.IO.Path.GetFileName(path) != Latest)
             .OrderDescending(StringComparer.Ordinal)
             .Select(Load)
             .FirstOrDefault(each => each is not null && each.Identity.DifferenceFrom(identity) is null);
-        return begun is { IsFinished: false }
+        var directory = begun is { IsFinished: false }
             ? begun
             : At(System.IO.Path.Combine(folder, now.UtcDateTime.ToString(TimeFormat) + Part(identity.Shard)), identity);
+        RunDirectory.Link(System.IO.Path.Combine(folder, Latest), directory.Path);
+        return directory;
     }
 
     /// <summary>Opens the campaign in the given directory, or creates it there.</summary>
@@ -64,6 +73,18 @@ public sealed class CampaignDirectory
     /// <exception cref="PlanException">The directory holds no campaign.</exception>
     public static CampaignDirectory Open(string path) =>
         Load(path) ?? throw new PlanException($"{path} is not the directory of a campaign: it has no {IdentityFile}");
+
+    /// <summary>Whether a directory holds a campaign.</summary>
+    public static bool Exists(string path) => File.Exists(System.IO.Path.Combine(path, IdentityFile));
+
+    /// <summary>Its page as the journal is now, with the trend beside it if that has this campaign.</summary>
+    /// <exception cref="JsonException">The journal or the trend is damaged.</exception>
+    public string RenderPage()
+    {
+        var outcome = CampaignSummary.Of(Identity.Plan, Identity.Shard, Journal());
+        var trend = TrendFile.Read(DefaultTrend, TrendPoint.Of(outcome, now: default));
+        return CampaignPage.Render(outcome, trend, IsFinished);
+    }
 
     /// <summary>Reads all results so far.</summary>
     /// <param name="notice">Receives a message if the last line is incomplete because the process was killed.</param>

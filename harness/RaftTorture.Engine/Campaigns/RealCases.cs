@@ -3,6 +3,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
@@ -66,7 +67,8 @@ public sealed class RealCases(
             ? new(each.Number, record.Verdict.Validity)
             {
                 Signature = record.Verdict.Validity == Validity.Invalid ? RunVerdict.SignatureOf(record.Verdict) : null,
-                Sentence = record.Verdict.Summary,
+                Sentence = $"{Headline.Create(record.Verdict, record.Plan)}",
+                Faults = record.Receipts.Count(receipt => receipt is { IsHeal: false, Confirmed: true }),
                 Operations = record.History.Count(e => e.Type == EventType.Invoke && !e.Process.IsNemesis),
                 Directory = $"runs/{NameOf(each)}/{Path.GetFileName(files.Path)}",
             }

@@ -7,12 +7,15 @@ namespace RaftTorture.Engine.Campaigns;
 /// <summary>A file with a line for each campaign, and beside it a chart and a badge.</summary>
 public static class TrendFile
 {
+    /// <summary>The name of the file beside the campaigns of one name in a store.</summary>
+    public const string DefaultName = "trend.jsonl";
+
     /// <summary>Adds a campaign, unless the file has it already: a finished campaign may be run again.</summary>
     /// <param name="path">The file. The chart has the same name with <c>.svg</c>, and the badge with <c>.badge.svg</c>.</param>
     /// <param name="campaign">The line to add.</param>
     /// <param name="warn">Receives the reason if no new chart can be drawn.</param>
-    /// <returns>All findings up to this campaign.</returns>
-    public static IReadOnlyList<FindingLife> Add(string path, TrendPoint campaign, Action<string> warn)
+    /// <returns>All campaigns up to this one.</returns>
+    public static IReadOnlyList<TrendPoint> Add(string path, TrendPoint campaign, Action<string> warn)
     {
         try
         {
@@ -25,10 +28,10 @@ public static class TrendFile
             }
 
             TrendPoint[] campaigns = [.. JsonLines.Read<TrendPoint>(path, notice: null)];
-            var lives = FindingLife.Of(campaigns[..(Array.FindLastIndex(campaigns, campaign.IsOfSameCampaignAs) + 1)]);
+            var trend = UpTo(campaign, campaigns);
             AtomicFile.Write(Path.ChangeExtension(path, ".svg"), TrendChart.Render(campaigns));
-            AtomicFile.Write(Path.ChangeExtension(path, ".badge.svg"), FindingLife.Badge(lives));
-            return lives;
+            AtomicFile.Write(Path.ChangeExtension(path, ".badge.svg"), FindingLife.Badge(FindingLife.Of(trend)));
+            return trend;
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -36,4 +39,12 @@ public static class TrendFile
             return [];
         }
     }
+
+    /// <returns>All campaigns of the file up to this one; empty if the file does not have it.</returns>
+    /// <exception cref="JsonException">The file is damaged.</exception>
+    internal static IReadOnlyList<TrendPoint> Read(string path, TrendPoint campaign) =>
+        UpTo(campaign, [.. JsonLines.Read<TrendPoint>(path, notice: null)]);
+
+    private static TrendPoint[] UpTo(TrendPoint campaign, TrendPoint[] campaigns) =>
+        campaigns[..(Array.FindLastIndex(campaigns, campaign.IsOfSameCampaignAs) + 1)];
 }

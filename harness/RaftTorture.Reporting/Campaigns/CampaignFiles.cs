@@ -16,10 +16,10 @@ public static class CampaignFiles
 
     /// <returns>Names relative to the campaign's directory, and texts. The results come last, so that their presence means that all files are there.</returns>
     /// <param name="outcome">The result.</param>
-    /// <param name="lives">Its findings and those of earlier campaigns, if there is a trend.</param>
-    public static IEnumerable<(string Name, string Text)> Of(CampaignSummary outcome, IReadOnlyList<FindingLife> lives)
+    /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
+    public static IEnumerable<(string Name, string Text)> Of(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend)
     {
-        var trials = CampaignTrials.Of(outcome);
+        var (trials, lives) = (CampaignTrials.Of(outcome), FindingLife.Of(trend));
         return
         [
             .. outcome.Mistakes.Where(foundBug => foundBug.Story is not null).Select(foundBug => ($"{Stories}/{foundBug.FileName}.yaml", foundBug.Story!.Plan)),
@@ -27,6 +27,7 @@ public static class CampaignFiles
             ("results.sarif", SarifLog.Render(trials)),
             .. lives.Count == 0 ? Array.Empty<(string, string)>() : [(FindingLife.FileName, FindingLife.Json(lives))],
             (RunExports.Summary, CampaignMarkdown.Render(outcome, lives)),
+            (CampaignPage.FileName, CampaignPage.Render(outcome, trend)),
             (Results, CampaignJson.Render(outcome)),
         ];
     }

@@ -1,8 +1,11 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Workloads;
@@ -42,16 +45,29 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
 
     /// <summary>The signature; in words if it only names a checker.</summary>
     [JsonIgnore]
-    public string What => Signature switch
+    public string What => InWords(Signature);
+
+    /// <summary>The stage as a word, such as <c>new</c>.</summary>
+    internal string Status => Stage.ToString().ToLowerInvariant();
+
+    /// <summary>A signature as the heading of a page: "set LostElement" becomes "lost element in set".</summary>
+    internal static string TitleOf(string signature) =>
+        signature.Split(' ') is [var checker, var name] && Enum.GetNames<ViolationClass>().Contains(name)
+            ? ViolationWords.Name(Enum.Parse<ViolationClass>(name)) + (checker == "linearizable" ? "" : $" in {checker}")
+            : InWords(signature);
+
+    internal bool IsOf(FoundBug bug) => System == bug.SystemName && Signature == bug.Signature;
+
+    private static string InWords(string signature) => signature switch
     {
         ProcessesVerdict.Name => "a node ended by itself",
         LivenessVerdict.Name => "the cluster did not recover",
         LogsVerdict.Name => "a node logged a failure",
         ResourcesVerdict.Name => "a node used more than its bounds",
-        _ => Signature,
+        _ => signature,
     };
 
-    public string Words => $"{Stage.ToString().ToLowerInvariant()}: {System}: {What}, first seen {FirstSeen:yyyy-MM-dd}, last seen {LastSeen:yyyy-MM-dd}";
+    public string Words => $"{Status}: {System}: {What}, first seen {FirstSeen:yyyy-MM-dd}, last seen {LastSeen:yyyy-MM-dd}";
 
     /// <param name="campaigns">In the order of time. Lines of earlier versions have no findings, and are skipped.</param>
     public static IReadOnlyList<FindingLife> Of(IReadOnlyList<TrendPoint> campaigns)
@@ -72,7 +88,7 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
     /// <summary>A table for the summary, without what has been gone for longer; empty if there is nothing to tell.</summary>
     public static string Markdown(IReadOnlyList<FindingLife> lives) => !lives.Any(life => life.IsNews) ? "" :
         "\n| finding | | first seen | last seen | campaigns |\n|---|---|---|---|---|\n" + string.Concat(lives.Where(life => life.IsNews).Select(life =>
-            $"| {MarkdownText.Of($"{life.System}: {life.What}")} | {life.Stage.ToString().ToLowerInvariant()} | {life.FirstSeen:yyyy-MM-dd} | {life.LastSeen:yyyy-MM-dd} | {life.Campaigns} |\n"));
+            $"| {MarkdownText.Of($"{life.System}: {life.What}")} | {life.Status} | {life.FirstSeen:yyyy-MM-dd} | {life.LastSeen:yyyy-MM-dd} | {life.Campaigns} |\n"));
 
     /// <summary>An SVG badge: how many findings the latest campaign has, and how many of them are new or back.</summary>
     public static string Badge(IReadOnlyList<FindingLife> lives)

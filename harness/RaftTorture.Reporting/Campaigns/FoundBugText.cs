@@ -21,8 +21,13 @@ public static class FoundBugText
     {
         var first = foundBug.Seen[0];
         var rate = first.Reruns.Count == 0 ? "" : $"; seed {foundBug.First.Seed} repeated {Times(first.Reruns.Count)}: {Outcomes(first)}";
-        return $"found in {foundBug.Seeds.Count} of {CampaignSummary.Runs(foundBug.Played)}, {Listed(foundBug.Seeds)}{rate}";
+        return $"found in {foundBug.Seeds.Count} of {CampaignSummary.Runs(foundBug.Played)}, {Listed([.. foundBug.Seeds.Distinct()])}{rate}";
     }
+
+    /// <summary>What follows the size of a shrunk run: its rate, and whether it may have more than it needs.</summary>
+    internal static string Remarks(ShrunkFailure story) =>
+        (story.Rate is { Runs: > 0 } rate ? $", which failed in {rate} runs" : "")
+        + (story.IsSmallest ? "" : " (the time limit ended the search)");
 
     private static string Times(int count) => count == 1 ? "once" : $"{count} times";
 
@@ -52,14 +57,13 @@ public static class FoundBugText
 
     private static string In(string path, string? directory) => RepeatCommand.Quoted(Path.Combine(directory ?? "", path));
 
-    private static string Other(FailureGroup failureGroup) => $"also seen as {failureGroup.Signature}, {Listed([.. failureGroup.Seeds])}";
+    private static string Other(FailureGroup failureGroup) => $"also seen as {failureGroup.Signature}, {Listed([.. failureGroup.Seeds.Distinct()])}";
 
     private static string Listed(IReadOnlyList<long> seeds) => (seeds.Count == 1 ? "seed " : "seeds ") + string.Join(", ", seeds.Take(Named)) + (seeds.Count > Named ? ", ..." : "");
 
     private static IEnumerable<string> Story(ShrunkFailure? story) => story is null ? [] :
     [
-        $"shrunk to {story.Size}{(story.Rate is { Runs: > 0 } rate ? $", which failed in {rate} runs" : "")}"
-            + $"{(story.IsSmallest ? "" : " (the time limit ended the search)")}:",
+        $"shrunk to {story.Size}{Remarks(story)}:",
         .. story.Lines.Select(line => $"  {line}"),
     ];
 }

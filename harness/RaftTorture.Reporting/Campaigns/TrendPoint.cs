@@ -11,6 +11,9 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     /// <summary>What was found, besides controls; null in lines of earlier versions.</summary>
     public IReadOnlyList<CampaignFinding>? Findings { get; init; }
 
+    /// <summary>When it ended, to the minute.</summary>
+    internal string Time => $"{At.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
+
     public static TrendPoint Of(CampaignSummary outcome, DateTimeOffset now) =>
         new(now, outcome.Plan.Name, [.. outcome.Systems.Where(system => system.Played > 0).Select(SystemTrendPoint.Of)])
         {

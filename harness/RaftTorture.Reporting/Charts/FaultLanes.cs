@@ -1,17 +1,19 @@
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Charts;
 
-/// <summary>A lane for each fault family and one for leaders. They label the shading of the charts below, and need no colours to be read.</summary>
+/// <summary>Lanes for fault families, leaders and violations. They label the shading of the charts below, and need no colours to be read.</summary>
 public static class FaultLanes
 {
     public static Html Render(RunSummary summary, TimeAxis time) => Html.Of(
         $"""
         <div class="lanes">
         {Enum.GetValues<FaultKind>().Select(kind => FaultLane(kind, summary, time))}{LeaderLane(summary, time)}
+        {RivalsLane(summary, time)}{ViolationLane(summary, time)}
         </div>
 
         """);
@@ -28,6 +30,30 @@ public static class FaultLanes
             Reign(leader, n + 1 < summary.Record.Leaders.Length ? summary.Record.Leaders[n + 1].TimeNs : summary.EndNs, time));
         return summary.Record.Leaders.IsEmpty ? Html.Empty : Lane("leader", reigns);
     }
+
+    /// <summary>The times in which several nodes claimed to lead.</summary>
+    private static Html RivalsLane(RunSummary summary, TimeAxis time)
+    {
+        var claims = summary.Record.Claims;
+        var bars = claims.Zip([.. claims.Skip(1).Select(next => next.TimeNs), summary.EndNs], (now, endNs) => (now.Nodes, now.TimeNs, endNs))
+            .Where(period => period.Nodes.Length > 1)
+            .Select(period => Mark("rivals", period.TimeNs, period.endNs, $"{FaultWords.Listed([.. period.Nodes])} claim to lead", time))
+            .ToArray();
+        return bars.Length == 0 ? Html.Empty : Lane("2 leaders", bars);
+    }
+
+    /// <summary>The moment of the headline, and the first violation of each other key.</summary>
+    private static Html ViolationLane(RunSummary summary, TimeAxis time)
+    {
+        var verdict = summary.Record.Verdict;
+        if (ViolationContext.PlaceOf(verdict) is not var (atNs, _))
+            return Html.Empty;
+        var moments = verdict.Violations().Select(violation => violation.FirstImpossible.TimeNs).Prepend(atNs).DistinctBy(time.X);
+        return Lane("violation", moments.Select(ns => Mark("wrong", ns, ns, "violation", time)));
+    }
+
+    private static Html Mark(string cssClass, long startNs, long endNs, string title, TimeAxis time) =>
+        Html.Of($"""<span class="{cssClass}" style="{Place(startNs, endNs, time)}" title="{title} at {Duration.Moment(startNs)}"></span>""");
 
     private static Html Lane(string name, IEnumerable<Html> bars) =>
         Html.Of($"""<div class="lane"><b>{name}</b><div>{bars}</div></div>""");

@@ -1,6 +1,7 @@
 using System.Text;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Reporting.Charts;
@@ -38,11 +39,15 @@ public static class Plot
         Html.Of($"""<path class="grid" d="M0 {Y(scale, value)}H{TimeAxis.Width}"/>""");
 }
 
-/// <summary>Shades the time of each fault behind a chart, and marks each change of leader with a line.</summary>
+/// <summary>Shades the time of each fault behind a chart, and marks each change of leader and the violation with a line.</summary>
 public static class FaultBands
 {
-    public static Html Render(RunSummary summary, TimeAxis time) => Html.Of(
-        $"{summary.Faults.Select(fault => Band(fault, time))}{summary.Record.Leaders.Skip(1).Select(leader => Line(time.X(leader.TimeNs)))}");
+    public static Html Render(RunSummary summary, TimeAxis time) => Html.Concat(
+    [
+        .. summary.Faults.Select(fault => Band(fault, time)),
+        .. summary.Record.Leaders.Skip(1).Select(leader => Line("leader", time.X(leader.TimeNs))),
+        ViolationContext.PlaceOf(summary.Record.Verdict) is var (atNs, _) ? Line("wrong", time.X(atNs)) : Html.Empty,
+    ]);
 
     private static Html Band(FaultPeriod fault, TimeAxis time)
     {
@@ -50,7 +55,7 @@ public static class FaultBands
         return Html.Of($"""<rect class="fault {fault.Kind.Word()}" x="{from}" width="{Math.Max(1, to - from)}" height="{Plot.Height}"/>""");
     }
 
-    private static Html Line(int x) => Html.Of($"""<path class="leader" d="M{x} 0V{Plot.Height}"/>""");
+    private static Html Line(string cssClass, int x) => Html.Of($"""<path class="{cssClass}" d="M{x} 0V{Plot.Height}"/>""");
 }
 
 /// <summary>A line through points of the drawing.</summary>

@@ -39,20 +39,24 @@ public static class RunMarkdown
     {
         var (verdict, plan, summary) = (record.Verdict, record.Plan, RunSummary.Of(record));
         var (total, moment) = (summary.Total, ViolationContext.Of(summary));
+        var headline = Headline.Create(verdict, plan);
         return $"""
             ### {Words(verdict.Validity)}: {MarkdownText.Of(plan.Name)}, seed {plan.Seed}
 
-            {MarkdownText.Of(moment is null ? verdict.Summary : $"{verdict.Summary}. {moment}")}
+            {MarkdownText.Of(moment is null ? $"{headline}" : $"{headline}. {moment}")}
 
             | checker | verdict | why |
             |---|---|---|
-            {string.Join('\n', verdict.Parts.Select(part => $"| {MarkdownText.Of(part.Checker)} | {Words(part.Validity)} | {MarkdownText.Of(part.Summary)} |"))}
+            {string.Join('\n', verdict.Parts.Select(part => Row(part, verdict)))}
 
             {total.Total:N0} operations: {total.Ok:N0} ok, {total.Fail:N0} fail, {total.Info:N0} info. Repeat:
 
             {MarkdownText.Fenced("sh", RepeatCommand.For(record))}
             """.ReplaceLineEndings("\n") + "\n";
     }
+
+    private static string Row(Verdict part, Verdict whole) =>
+        $"| {MarkdownText.Of(part.Checker)} | {Words(part.Validity)} | {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(part.Summary))} |";
 
     private static string Words(Validity validity) => $"{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}";
 }

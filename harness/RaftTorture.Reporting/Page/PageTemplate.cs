@@ -12,6 +12,22 @@ public static partial class PageTemplate
     public static string Fill(string file, Func<string, Html> slot) =>
         Slot().Replace(PageResource.Read(file), match => slot(match.Groups[1].Value).ToString());
 
+    /// <summary>A page in the design of a run's report that needs no script: that of a campaign, or of the store.</summary>
+    /// <param name="links">The addresses and names of the navigation.</param>
+    public static string Overview(string title, IEnumerable<(string Address, string Name)> links, Html main) =>
+        Fill("overview.html", slot => slot switch
+        {
+            "title" => Html.Of($"{title}"),
+            "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("overview.css")),
+            "nav" => Html.Concat(links.Select(link => Html.Of($"""<a href="{link.Address}">{link.Name}</a> """))),
+            "main" => main,
+            _ => throw new InvalidOperationException($"overview.html has an unknown slot: {slot}"),
+        });
+
+    /// <summary>A path as the address of a link. Names may contain any character that a file system allows.</summary>
+    public static string Address(string path) =>
+        string.Join('/', path.Split('/', Path.DirectorySeparatorChar).Select(Uri.EscapeDataString));
+
     [GeneratedRegex(@"\{\{([a-z-]+)\}\}")]
     private static partial Regex Slot();
 }

@@ -34,6 +34,6 @@ control(openTimeline);
 whenNear('timeline', openTimeline);
 whenNear('watch', openReplay);
 for (const link of document.querySelectorAll('[data-event]'))
-  link.addEventListener('click', () => openTimeline().then(timeline => timeline.show(Number(link.dataset.event))));
+  link.addEventListener('click', () => openTimeline().then(timeline => timeline.show(link.dataset.event.split(' ').map(Number))));
 for (const link of document.querySelectorAll('[data-moment]'))
   link.addEventListener('click', () => openReplay().then(player => player.seek(Number(link.dataset.moment))));

@@ -2,6 +2,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
 
 namespace RaftTorture.Reporting.Sections;
 
@@ -20,20 +21,22 @@ public static class CheckersSection
         """);
 
     private static Html Whole(Verdict verdict, RunSummary summary) =>
-        verdict.Parts.Count == 0 ? Node(verdict, summary, isOpen: verdict.Validity != Validity.Valid) : Children(verdict, summary, isWhole: true);
+        verdict.Parts.Count == 0
+            ? Node(verdict, summary, isOpen: verdict.Validity != Validity.Valid, above: verdict)
+            : Children(verdict, summary, isWhole: true);
 
     /// <param name="verdict">The verdict to show.</param>
     /// <param name="summary">The run.</param>
     /// <param name="isOpen">Whether the reader sees its evidence at once.</param>
-    /// <param name="above">The summary of the parent verdict, which is not repeated.</param>
-    private static Html Node(Verdict verdict, RunSummary summary, bool isOpen, string? above = null) => Html.Of(
+    /// <param name="above">The parent verdict, whose summary is not repeated.</param>
+    private static Html Node(Verdict verdict, RunSummary summary, bool isOpen, Verdict above) => Html.Of(
         $"""
         <details class="checker {VerdictWords.Word(verdict.Validity)}"{(isOpen ? Html.Trusted(" open") : Html.Empty)}>
-          <summary>{Badge(verdict.Validity)} <b>{Title(verdict)}</b> <span>{(verdict.Summary == above ? "" : VerdictSection.WithoutLog(verdict.Summary))}</span></summary>
+          <summary>{Badge(verdict.Validity)} <b>{Title(verdict)}</b> <span>{(Headline.Repeats(verdict, above) ? "" : Sentence(verdict))}</span></summary>
           <div class="inside">
             {ViolationSection.Render(verdict.Violation, summary)}
             {Children(verdict, summary)}
-            {EvidenceTable.Render(verdict.Evidence)}
+            {Evidence(verdict)}
             {Facts(verdict)}
             {LinearizationList.Render(verdict.Linearizations, summary)}
           </div>
@@ -51,14 +54,19 @@ public static class CheckersSection
             ? Html.Of($"{others.Select(Child)}{valid.Select(Child)}")
             : Html.Of($"{others.Select(Child)}{Folded(valid)}");
 
-        Html Child(Verdict part) => Node(part, summary, isOpen: part.Validity != Validity.Valid && (isWhole || part == others[0]), above: isWhole ? null : verdict.Summary);
+        Html Child(Verdict part) => Node(part, summary, isOpen: part.Validity != Validity.Valid && (isWhole || part == others[0]), above: verdict);
     }
+
+    /// <summary>Folded if the diagram of the violation shows the same operations.</summary>
+    private static Html Evidence(Verdict verdict) => verdict.Violation is null
+        ? EvidenceTable.Render(verdict.Evidence)
+        : Html.Of($"""<details class="order"><summary>Events, with whole values</summary>{EvidenceTable.Render(verdict.Evidence)}</details>""");
 
     private static Html Folded(List<Verdict> valid) => Html.Of(
         $"""
         <details class="checker valid">
           <summary>{Badge(Validity.Valid)} <b>{valid.Count} others</b> <span>are valid</span></summary>
-          <ul class="inside">{valid.Select(part => Html.Of($"<li><b>{Title(part)}</b> {part.Summary}</li>"))}</ul>
+          <ul class="inside">{valid.Select(part => Html.Of($"<li><b>{Title(part)}</b> {Sentence(part)}</li>"))}</ul>
         </details>
 
         """);
@@ -67,6 +75,13 @@ public static class CheckersSection
         Html.Of($"""<span class="badge">{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}</span>""");
 
     private static string Title(Verdict verdict) => verdict.Key is null ? verdict.Checker : $"{verdict.Checker} · key {verdict.Key}";
+
+    /// <summary>Without the key, which the title has.</summary>
+    private static string Sentence(Verdict verdict)
+    {
+        var (sentence, key) = (Headline.WithoutLog(verdict.Summary), $"key {verdict.Key}: ");
+        return sentence.StartsWith(key, StringComparison.Ordinal) ? sentence[key.Length..] : sentence;
+    }
 
     private static Html Facts(Verdict verdict) => verdict.Facts.Count == 0
         ? Html.Empty

@@ -11,6 +11,28 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
     /// <summary>When its heal began, which may take a while: nodes start one after the other.</summary>
     public long HealNs { get; init; } = EndNs;
 
+    /// <summary>Whether a probe saw it take effect.</summary>
+    public bool IsConfirmed { get; init; } = true;
+
+    /// <summary>Whether it involves one of some nodes. A fault that names no node, such as a transfer of the leadership, may involve any.</summary>
+    /// <remarks>
+    /// Every node is on one side of a partition. So a fault of links counts only if it lies between two of these nodes, leaves one of them
+    /// without a majority, or has only links of one of them.
+    /// </remarks>
+    /// <param name="all">All nodes of the cluster.</param>
+    public bool Involves(IReadOnlyCollection<string> nodes, IReadOnlyCollection<string> all)
+    {
+        var words = Description.Split([' ', ',', ':', ';', '(', ')']);
+        string[][] links = [.. words.Select(word => word.Split('>')).Where(ends => ends.Length == 2 && ends.All(all.Contains))];
+        if (links.Length == 0)
+            return Kind == FaultKind.Transfer || words.Any(nodes.Contains) || !words.Any(all.Contains);
+        return nodes.Any(node =>
+        {
+            var peers = links.Where(ends => ends.Contains(node)).SelectMany(ends => ends).Where(peer => peer != node).ToHashSet();
+            return peers.Overlaps(nodes) || 2 * peers.Count >= all.Count || links.All(ends => ends.Contains(node));
+        });
+    }
+
     /// <summary>Matches faults with their heals, in the order of time. A fault that was never healed lasts until <paramref name="endNs"/>.</summary>
     /// <remarks>
     /// A heal ends the fault that it names (<c>kill n3</c> and <c>start n3</c>), or all faults of its family if it names none of them
@@ -36,7 +58,8 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
         return [.. ended.Concat(inForce).OrderBy(period => period.StartNs)];
     }
 
-    private static FaultPeriod Period(Receipt fault, long endNs) => new(fault.Kind, fault.Description, fault.StartNs, endNs);
+    private static FaultPeriod Period(Receipt fault, long endNs) =>
+        new(fault.Kind, fault.Description, fault.StartNs, endNs) { IsConfirmed = fault.Confirmed };
 
     private static void End(Receipt heal, List<FaultPeriod> inForce, List<FaultPeriod> ended)
     {

@@ -57,9 +57,11 @@ public sealed record OutcomeCount(string F, int Ok, int Fail, int Info)
     public int Total => Ok + Fail + Info;
 
     /// <summary>One count for each kind of operation, in alphabetical order.</summary>
+    /// <remarks>As for the checker <c>stats</c>, the restart of a client in Kafka tests, <c>crash</c>, is not an operation.</remarks>
     public static IReadOnlyList<OutcomeCount> ByFunction(IEnumerable<OperationSpan> spans) =>
     [
         .. spans.GroupBy(span => span.Invoke.F)
+            .Where(group => group.Key != "crash")
             .OrderBy(group => group.Key, StringComparer.Ordinal)
             .Select(group => Of(group.Key, group.CountBy(span => span.Outcome).ToDictionary())),
     ];

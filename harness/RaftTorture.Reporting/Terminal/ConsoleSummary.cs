@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 
@@ -35,7 +36,7 @@ public static class ConsoleSummary
     private static void WriteCheckers(IAnsiConsole console, Verdict verdict, RunSummary? summary)
     {
         console.WriteLine();
-        console.Write(VerdictLine(verdict));
+        console.Write(VerdictLine(verdict, summary?.Record.Plan));
         console.Write(CheckerTable(verdict));
         ViolationSummary.Write(console, verdict, summary);
     }
@@ -47,9 +48,9 @@ public static class ConsoleSummary
         console.WriteLine();
     }
 
-    private static Paragraph VerdictLine(Verdict verdict) => new Paragraph()
+    private static Paragraph VerdictLine(Verdict verdict, Plan? plan) => new Paragraph()
         .Append($"{VerdictWords.Symbol(verdict.Validity)} {VerdictWords.Word(verdict.Validity)}", StyleOf(verdict.Validity))
-        .Append($"  {VisibleText.Sentence(verdict.Summary)}\n");
+        .Append($"  {VisibleText.Sentence($"{Headline.Create(verdict, plan)}")}\n");
 
     private static Table CheckerTable(Verdict verdict)
     {
@@ -57,7 +58,7 @@ public static class ConsoleSummary
         foreach (var part in verdict.Parts.Count == 0 ? [verdict] : verdict.Parts)
         {
             var word = $"{VerdictWords.Symbol(part.Validity)} {VerdictWords.Word(part.Validity)}";
-            var why = part.Summary == verdict.Summary ? "see above" : part.Summary;
+            var why = Headline.Repeats(part, verdict) ? "see above" : part.Summary;
             table.AddRow(Words(part.Checker), new Text(word, StyleOf(part.Validity)), Words(why));
         }
 

@@ -38,11 +38,18 @@ public static class TimelineData
     {
         var rows = summary.Record.Verdict.Violations().Take(MostViolations).SelectMany(CoreRow.Of)
             .GroupBy(row => row.Invocation.Index).ToDictionary(rows => rows.Key, rows => rows.Any(row => row.Part == OperationRole.Impossible));
-        if (rows.Count == 0 && WrongAnswer.Of(summary.Record.Verdict) is { } wrong)
+        var verdict = summary.Record.Verdict;
+        if (ViolationContext.InHeadline(verdict) is null && WrongAnswer.Of(verdict) is { } wrong)
+        {
+            foreach (var e in WrongAnswer.EvidenceOf(verdict))
+                rows.TryAdd(e.Index, false);
             rows[wrong.Asked.Index] = true;
+        }
+
         for (var i = 0; i < summary.Spans.Count && rows.Count > 0; i++)
         {
-            if (rows.Remove(summary.Spans[i].Invoke.Index, out var isImpossible))
+            var (invoke, completion) = summary.Spans[i];
+            if (rows.Remove(invoke.Index, out var isImpossible) || (completion is not null && rows.Remove(completion.Index, out isImpossible)))
                 yield return [i, isImpossible ? 1 : 0];
         }
     }

@@ -14,7 +14,7 @@ class Painter {
     return axisHeight + worker * this.rowHeight;
   }
 
-  draw(rows, selected) {
+  draw(rows, selected, shown) {
     const { canvas, paint } = this;
     const scale = window.devicePixelRatio || 1;
     canvas.width = Math.round(canvas.clientWidth * scale);
@@ -33,6 +33,7 @@ class Painter {
       }
       if (selected >= 0) this.drawSelected(selected);
       this.drawMarks(rows);
+      for (const n of shown.filter(n => isIn(this.operations, rows, n))) this.drawCallout(n);
     });
   }
 
@@ -98,6 +99,22 @@ class Painter {
       paint.lineTo(right, axisHeight);
       paint.fill();
     }
+  }
+
+  // Names an operation beside its bar, if that is too short for a label: the operations of a contradiction may be far apart.
+  drawCallout(n) {
+    const { paint, operations, view } = this;
+    const [left, right] = [view.x(operations.start[n]), view.x(operations.endOf(n))];
+    if (right - left > 200 || right < gutter || left > this.canvas.clientWidth) return;
+    const { f, argument, result } = operations.at(n);
+    const text = `${f} ${argument ?? result ?? ''}`.replace(/^(.{28}).+/s, '$1…');
+    const width = paint.measureText(text).width + 8;
+    const [x, y] = [right + 6 + width < this.canvas.clientWidth ? right + 6 : left - 4 - width, this.y(operations.worker[n])];
+    paint.fillStyle = this.ink('--ink');
+    paint.fillRect(x, y + this.rowHeight / 2 - 8, width, 16);
+    paint.fillStyle = this.ink('--paper');
+    paint.textAlign = 'left';
+    paint.fillText(text, x + 4, y + this.rowHeight / 2);
   }
 
   drawLeaders() {

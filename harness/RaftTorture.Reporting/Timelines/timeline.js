@@ -7,7 +7,7 @@ class Timeline {
     this.operations = operations;
     this.view = new TimeWindow(this.canvas, operations.start[0] ?? 0, operations.end);
     this.painter = new Painter(this.canvas, operations, this.view);
-    [this.selected, this.frame] = [-1, 0];
+    [this.selected, this.frame, this.shown] = [-1, 0, []];
     this.arrange();
     new ResizeObserver(() => this.redraw()).observe(this.canvas.parentElement);
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.redraw());
@@ -24,7 +24,7 @@ class Timeline {
     if (this.frame === 0)
       this.frame = requestAnimationFrame(() => {
         this.frame = 0;
-        this.painter.draw(this.rows, this.selected);
+        this.painter.draw(this.rows, this.selected, this.shown);
       });
   }
 
@@ -72,16 +72,21 @@ class Timeline {
     }
   }
 
-  // Zooms to the operation that an event of the history belongs to.
-  show(event) {
-    const n = this.operations.find(event);
-    if (n < 0) return;
-    this.keyInput.value = '';
+  // Zooms to the operations that events of the history belong to, and selects the first. If there are several on one key, other keys are hidden.
+  show(events) {
+    const { operations } = this;
+    this.shown = [...new Set(events.map(event => operations.find(event)))].filter(n => n >= 0);
+    if (this.shown.length === 0) return;
+    const keys = new Set(this.shown.map(n => operations.text(operations.key, n) ?? ''));
+    this.keyInput.value = this.shown.length > 1 && keys.size === 1 ? [...keys][0] : '';
+    for (const box of document.querySelectorAll('[data-outcome]')) box.checked = true;
     this.arrange();
-    const [start, end] = [this.operations.start[n], this.operations.endOf(n)];
-    const length = Math.max(end - start, 1000) * 12;
+    const start = Math.min(...this.shown.map(n => operations.start[n]));
+    const end = Math.max(...this.shown.map(n => operations.start[n] + Math.max(0, operations.length[n])));
+    const length = Math.max(end - start, 1000) * (this.shown.length === 1 ? 12 : 1.4);
     this.look((start + end) / 2 - length / 2, length);
-    this.select(n);
+    this.read(this.shown[0]);
+    this.detail.textContent = this.shown.toSorted((a, b) => a - b).map(n => describe(operations.at(n))).join('\n');
     this.canvas.focus({ preventScroll: true });
   }
 }

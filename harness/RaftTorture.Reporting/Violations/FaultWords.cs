@@ -15,6 +15,7 @@ internal static class FaultWords
         var (who, were) = (nodes.Length > 2 && nodes.Length == all.Count ? "all nodes" : Listed(nodes), Were(nodes));
         return fault.Kind switch
         {
+            _ when !fault.IsConfirmed => $"a {fault.Kind.Word()} fault was tried but not confirmed ({details})",
             FaultKind.Kill => $"{who} {were} down",
             FaultKind.Power => $"{who} {were} without power",
             FaultKind.Pause => $"{who} {were} paused",
@@ -35,6 +36,7 @@ internal static class FaultWords
     /// <summary>What it did at a moment: it may just begin, or its heal may be under way.</summary>
     public static string At(FaultPeriod fault, long atNs, IReadOnlyCollection<string> all) => fault.Kind switch
     {
+        _ when !fault.IsConfirmed => Of(fault, all),
         FaultKind.Kill or FaultKind.Power when atNs < fault.InForceNs => $"{Listed(NodesOf(fault))} {Were(NodesOf(fault))} just being killed",
         FaultKind.Kill or FaultKind.Power when fault.HealNs < atNs => $"{Listed(NodesOf(fault))} {Were(NodesOf(fault))} starting again",
         _ => Of(fault, all),
@@ -61,5 +63,6 @@ internal static class FaultWords
     private static string Were(string[] nodes) => nodes.Length == 1 ? "was" : "were";
 
     /// <summary>"a", "a and b", "a, b and c".</summary>
-    public static string Listed(string[] words) => words.Length == 1 ? words[0] : $"{string.Join(", ", words[..^1])} and {words[^1]}";
+    public static string Listed(string[] words, string conjunction = "and") =>
+        words.Length == 1 ? words[0] : $"{string.Join(", ", words[..^1])} {conjunction} {words[^1]}";
 }

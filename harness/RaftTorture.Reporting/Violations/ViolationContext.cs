@@ -4,7 +4,6 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
-using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Violations;
@@ -15,11 +14,15 @@ namespace RaftTorture.Reporting.Violations;
 /// <param name="Other">The answer of another node that it contradicts, if the checker names one and does not explain the violation itself.</param>
 public sealed record WrongAnswer(HistoryEvent Asked, HistoryEvent Answer, HistoryEvent? Other = null)
 {
-    /// <summary>Of the first violation; if the checkers explain none, the last answer in the evidence of the first invalid one.</summary>
+    /// <summary>Of the violation in the headline; if the checker explains none, the last answer in its evidence.</summary>
     public static WrongAnswer? Of(Verdict verdict) =>
-        verdict.Violations().FirstOrDefault() is { } violation ? Of(violation)
-        : Invalid(verdict).FirstOrDefault(part => part.Evidence.Any(IsAnswer)) is { } shown ? Of(shown.Evidence)
+        ViolationContext.InHeadline(verdict) is { } violation ? Of(violation)
+        : EvidenceOf(verdict) is { Count: > 0 } evidence ? Of(evidence)
         : null;
+
+    /// <summary>The evidence of the checker that decided the verdict; empty if it has no answer.</summary>
+    internal static IReadOnlyList<HistoryEvent> EvidenceOf(Verdict verdict) =>
+        Headline.Deciding(verdict).FirstOrDefault(part => part.Evidence.Any(IsAnswer))?.Evidence ?? [];
 
     public static WrongAnswer Of(Violation violation) =>
         new(violation.Core.FirstOrDefault(violation.IsCulprit)?.Invocation ?? violation.FirstImpossible, violation.FirstImpossible);
@@ -32,21 +35,16 @@ public sealed record WrongAnswer(HistoryEvent Asked, HistoryEvent Answer, Histor
     }
 
     private static bool IsAnswer(HistoryEvent e) => e.Type != EventType.Invoke;
-
-    private static IEnumerable<Verdict> Invalid(Verdict verdict) =>
-        verdict.Validity == Validity.Invalid ? verdict.Parts.SelectMany(Invalid).Prepend(verdict) : [];
 }
 
 /// <summary>The moment of a violation, as the run recorded it: the node through which the answer came, its role, and the faults in force.</summary>
 public static class ViolationContext
 {
-    /// <summary>Who lost the leadership longer ago answers like any follower.</summary>
-    private const long RecentNs = 2_000_000_000;
-
-    private const string Follower = ", a follower";
-
-    /// <summary>Of the faults after a write that is missing, the last ones.</summary>
+    /// <summary>Of the faults after a write that is missing, the first ones.</summary>
     private const int MostSince = 3;
+
+    /// <summary>The violation that the summary of a verdict is about; null if the checker that decided it explains none.</summary>
+    public static Violation? InHeadline(Verdict verdict) => Headline.Deciding(verdict).LastOrDefault()?.Violation;
 
     /// <summary>For the first wrong answer; else for the first crash, a cluster that did not recover, or a logged failure.</summary>
     /// <returns>Null if there is none of these.</returns>
@@ -55,14 +53,14 @@ public static class ViolationContext
         var verdict = summary.Record.Verdict;
         if (!summary.HasRun && WrongAnswer.Of(verdict) is { Answer.Node: null })
             return "The history does not say which node answered, or which faults were active.";
-        if (verdict.Violations().FirstOrDefault() is { } first)
+        if (InHeadline(verdict) is { } first)
             return Of(summary, first);
         if (WrongAnswer.Of(verdict) is { } wrong)
-            return Sentences(Answer(summary, wrong.Answer), Other(wrong), Faults(summary, wrong.Asked.TimeNs, wrong.Answer.TimeNs, SinceStart(wrong)));
+            return OfEvidence(summary, wrong, WrongAnswer.EvidenceOf(verdict));
         if (ProcessesVerdict.FirstCrash(verdict) is var (node, atNs))
-            return Sentences(Ended(summary, node, atNs), Faults(summary, atNs, atNs));
+            return Sentences(Ended(summary, node, atNs), Faults(summary, Concerned(summary, node, atNs), atNs, atNs));
         return verdict.Parts.Any(part => part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid }) ? AfterHeal(summary)
-            : LogsVerdict.FirstMatch(verdict) is var (_, loggedNs) ? Sentences(Faults(summary, loggedNs, loggedNs))
+            : LogsVerdict.FirstMatch(verdict) is var (logger, loggedNs) ? Faults(summary, Concerned(summary, logger, loggedNs), loggedNs, loggedNs)
             : null;
     }
 
@@ -77,10 +75,24 @@ public static class ViolationContext
     public static string? Of(RunSummary summary, Violation violation)
     {
         var (wrong, missing) = (WrongAnswer.Of(violation), Missing(violation));
+        var answer = Answer(summary, "The answer", wrong.Answer);
         if (EarliestOf(violation, wrong) is { } earliest)
-            return Sentences(Answer(summary, wrong.Answer), Others(violation, wrong.Answer), Faults(summary, wrong.Asked.TimeNs, wrong.Answer.TimeNs, (earliest, "After the first of these transactions had begun")));
+        {
+            var since = (earliest, "After the first of these transactions had begun");
+            return Sentences(answer, Others(violation, wrong.Answer), Faults(summary, wrong, violation.Events(), since));
+        }
+
         var right = missing is null ? LastRight(summary, violation, wrong) : (missing.TimeNs, $"After the {missing.F} had been acknowledged");
-        return Sentences(Answer(summary, wrong.Answer), Acknowledged(summary, missing, wrong.Answer), Faults(summary, wrong.Asked.TimeNs, wrong.Answer.TimeNs, right));
+        var faults = Faults(summary, wrong, missing is null ? violation.Events() : [missing], right);
+        return Sentences(answer, Acknowledged(summary, missing, wrong.Answer), faults);
+    }
+
+    /// <summary>For a checker that only counts. Its summary names no single answer, so the words say which one is meant.</summary>
+    private static string? OfEvidence(RunSummary summary, WrongAnswer wrong, IReadOnlyList<HistoryEvent> evidence)
+    {
+        var subject = $"The last answer in the evidence, to the {wrong.Asked.F} by process {wrong.Asked.Process},";
+        var since = SinceStart(wrong) ?? (evidence.Min(e => e.TimeNs), "After the first operation in the evidence");
+        return Sentences(Answer(summary, subject, wrong.Answer), Other(wrong), Faults(summary, wrong, evidence, since));
     }
 
     /// <summary>The start of the first transaction, if several contradict each other. What broke them may have happened at any time since.</summary>
@@ -96,38 +108,16 @@ public static class ViolationContext
 
     private static string? Sentences(params string?[] sentences) => string.Join(' ', sentences.OfType<string>()) is { Length: > 0 } text ? text : null;
 
-    private static string? Answer(RunSummary summary, HistoryEvent answer)
-    {
-        if (answer.Node is not { } node)
-            return null;
-        var role = RoleOf(summary, node, answer.TimeNs);
-        if (role != Follower)
-            return $"The answer came through {node}{role}.";
-        var leader = LeadersUntil(summary, answer.TimeNs)[^1].Node;
-        return $"The answer came through {node}{role}; {(IsDown(summary, leader, answer.TimeNs) ? $"the last leader was {leader}" : $"{leader} was the leader")}.";
-    }
+    private static string? Answer(RunSummary summary, string subject, HistoryEvent answer) =>
+        answer.Node is { } node ? $"{subject} came through {new Leadership(summary, answer.TimeNs).Describe(node)}." : null;
 
     /// <summary>A follower only passes writes on, so nothing is said of its role.</summary>
     private static string? Acknowledged(RunSummary summary, HistoryEvent? missing, HistoryEvent answer)
     {
         if (missing?.Node is not { } node || node == answer.Node)
             return null;
-        var role = RoleOf(summary, node, missing.TimeNs);
-        return $"The {missing.F} that it lacks had been acknowledged through {node}{(role == Follower ? "" : role)}.";
-    }
-
-    /// <returns>Follows the name of the node; empty if no leader was seen.</returns>
-    private static string RoleOf(RunSummary summary, string node, long atNs)
-    {
-        var leaders = LeadersUntil(summary, atNs);
-        if (leaders.Length == 0)
-            return "";
-        if (leaders[^1].Node == node)
-            return ", the leader";
-        var lost = Array.FindLastIndex(leaders, earlier => earlier.Node == node);
-        return lost < 0 || atNs - leaders[lost + 1].TimeNs > RecentNs
-            ? Follower
-            : $", which had been the leader until {leaders[lost + 1].Node} was elected {Duration.Of(atNs - leaders[lost + 1].TimeNs)} earlier";
+        var role = new Leadership(summary, missing.TimeNs).Role(node);
+        return $"The {missing.F} that it lacks had been acknowledged through {node}{role}.";
     }
 
     private static string? Other(WrongAnswer wrong) => wrong.Other is { } other ? $"The earlier {other.F} was answered by {other.Node}." : null;
@@ -136,14 +126,12 @@ public static class ViolationContext
     private static (long Ns, string Words)? SinceStart(WrongAnswer wrong) => FinalReads.IsFinal(new Call(wrong.Asked, wrong.Answer, 0, 0)) ? (0, "During the run") : null;
 
     /// <summary>Who leads is asked now and then, so the role of a node that has just ended is not certain.</summary>
-    private static string Ended(RunSummary summary, string node, long atNs) => LeadersUntil(summary, atNs) switch
+    private static string Ended(RunSummary summary, string node, long atNs) => new Leadership(summary, atNs).Last switch
     {
-        [] => $"{node} ended at {Duration.Moment(atNs)}.",
-        [.., var last] when last.Node == node => $"{node}, the last known leader, ended at {Duration.Moment(atNs)}.",
-        [.., var last] => $"{node} ended at {Duration.Moment(atNs)}; the last known leader was {last.Node}.",
+        null => $"{node} ended at {Duration.Moment(atNs)}.",
+        var last when last == node => $"{node}, the last known leader, ended at {Duration.Moment(atNs)}.",
+        var last => $"{node} ended at {Duration.Moment(atNs)}; the last known leader was {last}.",
     };
-
-    private static LeaderSeen[] LeadersUntil(RunSummary summary, long atNs) => [.. summary.Record.Leaders.Where(leader => leader.TimeNs <= atNs)];
 
     /// <summary>The answer that acknowledged a write which is missing later. Its node may be the one that is wrong.</summary>
     private static HistoryEvent? Missing(Violation violation) =>
@@ -169,29 +157,48 @@ public static class ViolationContext
         return null;
     }
 
-    private static bool IsDown(RunSummary summary, string node, long atNs) => summary.Faults.Any(fault =>
-        fault.Kind is FaultKind.Kill or FaultKind.Power && fault.InForceNs <= atNs && fault.HealNs >= atNs && FaultWords.NodesOf(fault).Contains(node));
+    /// <summary>A node and who led at that time, because a follower passes requests on. All nodes if the node is not known.</summary>
+    private static string[] Concerned(RunSummary summary, string? node, long atNs) =>
+        node is null ? [.. summary.Record.Plan.Nodes] : [node, .. new Leadership(summary, atNs).Nodes];
 
+    /// <param name="others">The events that the wrong answer contradicts.</param>
+    private static string? Faults(RunSummary summary, WrongAnswer wrong, IEnumerable<HistoryEvent> others, (long Ns, string Words)? right)
+    {
+        var nodes = others.Where(e => e.Node is not null).Append(wrong.Answer).SelectMany(e => Concerned(summary, e.Node, e.TimeNs));
+        return Faults(summary, [.. nodes.Distinct()], wrong.Asked.TimeNs, wrong.Answer.TimeNs, right);
+    }
+
+    /// <param name="concerned">Only faults that involve these nodes are named.</param>
     /// <param name="right">When all was still right, and the words for the time after it: what happened then may have broken it.</param>
-    private static string? Faults(RunSummary summary, long startNs, long endNs, (long Ns, string Words)? right = null)
+    private static string? Faults(RunSummary summary, string[] concerned, long startNs, long endNs, (long Ns, string Words)? right = null)
     {
         if (!summary.HasRun)
             return null;
         var nodes = summary.Record.Plan.Nodes;
-        var inForce = summary.Faults.Where(fault => fault.StartNs <= endNs && fault.EndNs >= startNs).Select(fault => FaultWords.At(fault, endNs, nodes)).ToArray();
-        var since = summary.Faults.Where(fault => fault.EndNs < startNs && fault.EndNs > right?.Ns)
+        var begun = summary.Faults.Where(fault => fault.StartNs <= endNs).ToArray();
+        if (begun.Length == 0)
+            return "There had been no fault yet.";
+        var faults = Array.FindAll(begun, fault => fault.Involves(concerned, nodes));
+        var names = FaultWords.Listed([.. concerned.Distinct().Order(StringComparer.Ordinal)], "or");
+        var inForce = faults.Where(fault => fault.EndNs >= startNs).Select(fault => FaultWords.At(fault, endNs, nodes)).ToArray();
+        var when = startNs == endNs ? "At that moment" : "During the request,";
+        var none = begun.Any(fault => fault.EndNs >= startNs) ? $"involved {names}" : "was active";
+        var since = faults.Where(fault => fault.EndNs < startNs && fault.EndNs > right?.Ns)
             .Select(fault => $"{FaultWords.Of(fault, nodes)} ({Period(fault)})").ToArray();
         if (since.Length > 0)
         {
-            return $"{right!.Value.Words}, {(since.Length > MostSince ? "among other faults, " : "")}{FaultWords.Joined(since[^Math.Min(since.Length, MostSince)..])}. "
-                + $"When the answer came, {(inForce.Length > 0 ? FaultWords.Joined(inForce) : "no fault was active")}.";
+            return $"{right!.Value.Words}, {(since.Length > MostSince ? "among other faults, " : "")}{FaultWords.Joined([.. since.Take(MostSince)])}. "
+                + $"{when} {(inForce.Length > 0 ? FaultWords.Joined(inForce) : $"no fault {none}")}.";
         }
 
         if (inForce.Length > 0)
-            return $"At that moment {FaultWords.Joined(inForce)}.";
-        return summary.Faults.Where(fault => fault.EndNs < startNs).MaxBy(fault => fault.EndNs) is { } last
-            ? $"No fault was active; the last one had ended {Duration.Of(startNs - last.EndNs)} earlier: {FaultWords.Of(last, nodes)}."
-            : "There had been no fault yet.";
+            return $"{when} {FaultWords.Joined(inForce)}.";
+        if (faults.MaxBy(fault => fault.EndNs) is not { } last)
+            return $"No fault had involved {names} yet.";
+        var ended = $"had ended {Duration.Of(startNs - last.EndNs)} earlier: {FaultWords.Of(last, nodes)}.";
+        return last.EndNs == begun.Max(fault => fault.EndNs)
+            ? $"No fault was active; the last one {ended}"
+            : $"The last fault that involved {names} {ended}";
     }
 
     private static string Period(FaultPeriod fault) =>

@@ -20,7 +20,8 @@ public static class ViolationFacts
             yield return $"and {violation.Forced.Count - MostForced:#,0} more";
     }
 
-    public static IEnumerable<(string Name, string Value)> Of(Violation violation)
+    /// <param name="withOrder">Whether to give the length of the longest order. The page has it above the order itself.</param>
+    public static IEnumerable<(string Name, string Value)> Of(Violation violation, bool withOrder = true)
     {
         var core = $"{violation.CoreCount:#,0} operations";
         if (violation.Core.Count > CoreRow.MostShown)
@@ -31,10 +32,10 @@ public static class ViolationFacts
         if (violation.LeastK is { } k)
             yield return ("k-atomicity", $"at least {k}: at best, reads return one of the last {k} values");
         if (violation.StaleMs is > 0 and var staleMs)
-            yield return ("staleness", Duration.Of(staleMs * NsPerMs));
+            yield return ("staleness", $"{Duration.Of(staleMs * NsPerMs)} since the value was first replaced");
         if (violation.RulesOut is { } level)
             yield return ("rules out", $"{level} and all stronger levels");
-        else
+        else if (withOrder)
             yield return ("longest order", violation.LongestPrefix?.Positions.Count switch
             {
                 null => "not known: a limit was reached",

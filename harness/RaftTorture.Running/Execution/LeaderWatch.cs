@@ -76,7 +76,10 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
     {
         UpdateObservations(nodes, clock.NowNs);
         var leader = nodes.Where(node => node.IsLeader).MaxBy(node => node.Term);
-        _primaries = [.. nodes.Where(node => node.IsLeader).Select(node => node.Node).Order(StringComparer.Ordinal)];
+        string[] primaries = [.. nodes.Where(node => node.IsLeader).Select(node => node.Node).Order(StringComparer.Ordinal)];
+        if (!primaries.SequenceEqual(_primaries))
+            journal.Claimed(new LeaderClaims(clock.NowNs, [.. primaries]));
+        _primaries = primaries;
         _isLeaderless = leader is null || leader.Term < _last?.Term;
         if (leader is null || leader.Term < _last?.Term || (leader.Node == _last?.Node && leader.Term == _last.Term))
             return;

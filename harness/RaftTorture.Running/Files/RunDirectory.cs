@@ -36,6 +36,8 @@ public sealed class RunDirectory
 
     public string Leaders => In("leaders.jsonl");
 
+    internal string Claims => In("claims.jsonl");
+
     public string ResultsFile => In("results.json");
 
     public string Log => In("raft-torture.log");
@@ -126,7 +128,10 @@ public sealed class RunDirectory
             [.. JsonLines.Read<LeaderSeen>(directory.Leaders, notice)],
             resultsFile.Phases,
             resultsFile.Verdict,
-            resultsFile.Environment);
+            resultsFile.Environment)
+        {
+            Claims = [.. JsonLines.Read<LeaderClaims>(directory.Claims, notice)],
+        };
     }
 
     /// <summary>Files that could not be written, each with the reason, such as a full disk.</summary>
@@ -252,7 +257,7 @@ public sealed class RunDirectory
     }
 
     /// <summary>Symbolic links are optional: on Windows they need a privilege, and a run works without them.</summary>
-    private static void Link(string link, string target)
+    internal static void Link(string link, string target)
     {
         try
         {

@@ -14,6 +14,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     private readonly Lock _gate = new();
     private readonly JsonLineWriter<Receipt> _faults = new(directory.Faults);
     private readonly JsonLineWriter<LeaderSeen> _leaders = new(directory.Leaders);
+    private readonly JsonLineWriter<LeaderClaims> _claims = new(directory.Claims);
     private readonly StreamWriter _log = new(directory.Log) { AutoFlush = true };
     private readonly HashSet<string> _notices = [];
 
@@ -27,6 +28,8 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     public List<Receipt> Receipts { get; } = [];
 
     public List<LeaderSeen> Leaders { get; } = [];
+
+    public List<LeaderClaims> Claims { get; } = [];
 
     public void Enter(Phase phase)
     {
@@ -69,6 +72,12 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
         observer.LeaderChanged(leader);
     }
 
+    public void Claimed(LeaderClaims claims)
+    {
+        Claims.Add(claims);
+        _claims.Append(claims);
+    }
+
     public void Completed(HistoryEvent invocation, HistoryEvent completion) =>
         observer.OperationCompleted(completion.Type, completion.F, completion.TimeNs - invocation.TimeNs);
 
@@ -98,6 +107,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     {
         _faults.Dispose();
         _leaders.Dispose();
+        _claims.Dispose();
         _log.Dispose();
     }
 }

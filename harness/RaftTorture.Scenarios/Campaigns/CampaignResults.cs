@@ -38,6 +38,9 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>The number of operations that clients started.</summary>
     public long Operations { get; init; }
 
+    /// <summary>The number of faults of a real run that were seen to take effect; null for a simulated run.</summary>
+    public int? Faults { get; init; }
+
     /// <summary>The run's directory, relative to the campaign's; null if the seed alone repeats the run.</summary>
     public string? Directory { get; init; }
 }

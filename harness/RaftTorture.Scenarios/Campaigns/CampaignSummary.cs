@@ -26,8 +26,14 @@ public sealed record CampaignSummary(
             shard,
             [.. systems.Select(system => SystemCount.Of(system.Key.World, system.Key.System, plan.IsControl(system.Key.System), [.. system]))],
             [.. systems.SelectMany(system => FoundBug.Among([.. system], journal, plan.IsControl(system.Key.System)))],
-            missingShards);
+            missingShards)
+        {
+            Cases = all,
+        };
     }
+
+    /// <summary>All cases of the shard, in the campaign's order. The result is null if the case has not run.</summary>
+    public IReadOnlyList<(CampaignCase Case, CaseResult? Result)> Cases { get; private init; } = [];
 
     /// <summary>
     /// Invalid if a system that should be correct has an invalid run. Otherwise unknown if a run is unknown, a control was not found, a shard is

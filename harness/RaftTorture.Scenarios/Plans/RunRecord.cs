@@ -40,12 +40,18 @@ public sealed record RunRecord(
     public ImmutableArray<string> ProgramFlags =>
         [.. Environment.Where(entry => entry.Key is ['-', '-', ..]).SelectMany(entry => (string[])[entry.Key, entry.Value])];
 
+    /// <summary>Who claimed to lead, in order of time (<c>claims.jsonl</c>); empty in runs of earlier versions.</summary>
+    public ImmutableArray<LeaderClaims> Claims { get; init; } = [];
+
     /// <summary>The value of <see cref="ClockStart"/>; null if there is none.</summary>
     public long? ClockStartNs => long.TryParse(Environment.FirstOrDefault(entry => entry.Key == ClockStart).Value, out var ns) ? ns : null;
 }
 
 /// <summary>A change of leader.</summary>
 public sealed record LeaderSeen(long TimeNs, string Node, long Term);
+
+/// <summary>All nodes that said that they lead, from this poll until the next entry. A node that does not answer is not among them.</summary>
+public sealed record LeaderClaims(long TimeNs, ImmutableArray<string> Nodes);
 
 public sealed record PhaseStarted(Phase Phase, long TimeNs);
 

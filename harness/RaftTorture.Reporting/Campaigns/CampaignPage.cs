@@ -1,0 +1,68 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Page;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Campaigns;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary><c>report.html</c> of a campaign: the verdict, the findings, what was tested, and the trend. Its links are relative.</summary>
+public static class CampaignPage
+{
+    public const string FileName = "report.html";
+
+    /// <param name="outcome">The result.</param>
+    /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
+    /// <param name="isComplete">False while it runs, and if it was interrupted. It is not valid then.</param>
+    public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete = true)
+    {
+        var validity = isComplete || outcome.Validity == Validity.Invalid ? outcome.Validity : Validity.Unknown;
+        var lives = FindingLife.Of(trend);
+        var findings = FindingsSection.Render(outcome, lives);
+        (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];
+        return PageTemplate.Overview(
+            $"{VerdictWords.Symbol(validity)} {outcome.Plan.Name} · campaign",
+            links.Skip(findings == Html.Empty ? 1 : 0),
+            Html.Concat(
+            [
+                Header(outcome, validity, Changes(FindingsSection.Current(outcome, lives)), Reservations(outcome, isComplete), trend),
+                findings,
+                TestedSection.Render(outcome),
+                TrendSection.Render(trend, lives),
+            ]));
+    }
+
+    /// <summary>A link to the report of a run, or to its results if the campaign writes no reports; only the text if it has no files.</summary>
+    internal static Html RunLink(CampaignPlan plan, CaseResult result, string text)
+    {
+        var file = plan.RunFlags.Contains("--no-report") ? CampaignFiles.Results : FileName;
+        return result.Directory is { } run
+            ? Html.Of($"""<a href="{PageTemplate.Address($"{run}/{file}")}">{text}</a>""")
+            : Html.Of($"<span>{text}</span>");
+    }
+
+    private static Html Header(CampaignSummary outcome, Validity validity, string changes, string[] reservations, IReadOnlyList<TrendPoint> trend)
+    {
+        var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
+        var time = trend is [.., var last] ? $" · {last.Time}" : "";
+        return Html.Of(
+            $"""
+            <header class="verdict {VerdictWords.Word(validity)}">
+              <p class="eyebrow">{outcome.Plan.Name} · campaign{shard}{time}</p>
+              <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
+              <p class="sentence">{outcome.Summary}</p>
+              {(changes.Length == 0 ? Html.Empty : Html.Of($"<p class=\"moment\">Findings: {changes}.</p>"))}
+              {(reservations.Length == 0 ? Html.Empty : Html.Of($"<ul>{reservations.Select(line => Html.Of($"<li>{line}</li>"))}</ul>"))}
+            </header>
+
+            """);
+    }
+
+    /// <summary>Such as "1 new, 2 ongoing".</summary>
+    private static string Changes(IEnumerable<FindingLife> lives) =>
+        string.Join(", ", lives.CountBy(life => life.Status).Select(status => $"{status.Value} {status.Key}"));
+
+    private static string[] Reservations(CampaignSummary outcome, bool isComplete) => isComplete
+        ? [.. outcome.Reservations]
+        : ["the campaign is not complete: it is still running, or the same command resumes it", .. outcome.Reservations];
+}

@@ -1,0 +1,94 @@
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Page;
+using RaftTorture.Scenarios.Campaigns;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>The findings on the page of a campaign: new ones first, then those that are gone. Those of controls are expected, and folded.</summary>
+internal static class FindingsSection
+{
+    /// <returns>Empty if there is nothing to show.</returns>
+    public static Html Render(CampaignSummary outcome, IReadOnlyList<FindingLife> lives)
+    {
+        Html[] findings =
+        [
+            .. outcome.Mistakes.Where(bug => !bug.IsControl)
+                .Select(bug => (Bug: bug, Life: lives.FirstOrDefault(life => life.IsOf(bug))))
+                .OrderBy(finding => finding.Life?.Stage)
+                .Select(finding => Finding(outcome.Plan, finding.Bug, finding.Life)),
+            .. Current(outcome, lives).Where(life => life.Stage == FindingTrend.Gone).Select(Gone),
+        ];
+        Html[] controls = [.. outcome.Mistakes.Where(bug => bug.IsControl).Select(bug => Finding(outcome.Plan, bug, life: null))];
+        return findings.Length + controls.Length == 0 ? Html.Empty : Html.Of(
+            $"""
+            <section id="findings">
+              <h2>Findings</h2>
+              {findings}
+              {(controls.Length == 0 ? Html.Empty : Controls(controls))}
+            </section>
+
+            """);
+    }
+
+    /// <summary>What this campaign found, and what it was the first not to find any more.</summary>
+    public static IEnumerable<FindingLife> Current(CampaignSummary outcome, IReadOnlyList<FindingLife> lives) =>
+        lives.Where(life => life.IsNews && outcome.Systems.Any(system => system.Name == life.System && system.Played > 0));
+
+    public static Html Status(FindingLife life) => Html.Of($"""<span class="status {life.Status}">{life.Status}</span>""");
+
+    private static Html Controls(Html[] controls) => Html.Of(
+        $"""<details class="more"><summary>Bugs of controls <small>{controls.Length} found, as expected</small></summary>{controls}</details>""");
+
+    private static Html Finding(CampaignPlan plan, FoundBug bug, FindingLife? life) => Html.Of(
+        $"""
+        <article class="finding">
+          <h3>{(life is null ? Html.Empty : Status(life))} {FindingLife.TitleOf(bug.Signature)} <small>{bug.SystemName}</small></h3>
+          <p>{Sentence(bug)}</p>
+          <table class="pairs"><tbody>
+            {Facts(plan, bug, life).Select(fact => Html.Of($"<tr><th>{fact.Name}</th><td>{fact.Value}</td></tr>"))}
+          </tbody></table>
+          {(bug.Story is { } story ? PlanText(story) : Html.Empty)}
+          <p class="hint">To repeat it, in the directory of this page:</p>
+          <pre class="command" tabindex="0"><code>{FoundBugText.CommandOf(bug)}</code></pre>
+        </article>
+
+        """);
+
+    /// <summary>Without the signature, which the heading has.</summary>
+    private static string Sentence(FoundBug bug) => bug.Result.Sentence.Split(": ", 2) is [var name, var rest] && name == bug.Signature
+        ? rest
+        : bug.Result.Sentence;
+
+    private static IEnumerable<(string Name, Html Value)> Facts(CampaignPlan plan, FoundBug bug, FindingLife? life)
+    {
+        yield return ("rate", Html.Of($"{FoundBugText.Rate(bug)}"));
+        if (bug.Seen.Count > 1)
+            yield return ("also seen as", Html.Of($"{string.Join(", ", bug.Seen.Skip(1).Select(seen => FindingLife.TitleOf(seen.Signature)))}"));
+        if (life is { Campaigns: > 1 })
+            yield return ("first seen", Html.Of($"{life.FirstSeen:yyyy-MM-dd}; found by {life.Campaigns} campaigns"));
+        if (bug.Result.Directory is not null)
+            yield return ("report", CampaignPage.RunLink(plan, bug.Result, $"{bug.First.Workload}, {bug.First.Nemesis}, seed {bug.First.Seed}"));
+        yield return ("smallest plan", bug.Story is { } story ? Smallest(bug, story) : Html.Of($"not shrunk"));
+    }
+
+    private static Html Smallest(FoundBug bug, ShrunkFailure story) => Html.Of(
+        $"""
+        <a href="{PageTemplate.Address($"{CampaignFiles.Stories}/{bug.FileName}.yaml")}">{story.Size}</a>{FoundBugText.Remarks(story)}
+        <div class="steps{(story.Lines.Count > 1 ? " detail" : "")}">{story.Lines.Select(line => Html.Of($"{line}\n"))}</div>
+        """);
+
+    private static Html PlanText(ShrunkFailure story) => Html.Of(
+        $"""
+        <details class="order"><summary>The plan file</summary>
+        <pre class="command" tabindex="0">{story.Plan.TrimEnd().Split('\n').Select(line => Html.Of($"{line.TrimEnd()}\n"))}</pre></details>
+        """);
+
+    private static Html Gone(FindingLife life) => Html.Of(
+        $"""
+        <article class="finding">
+          <h3>{Status(life)} {FindingLife.TitleOf(life.Signature)} <small>{life.System}</small></h3>
+          <p>Last seen {life.LastSeen:yyyy-MM-dd}. No run of this campaign showed it, which does not prove that it is fixed.</p>
+        </article>
+
+        """);
+}

@@ -1,0 +1,81 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Campaigns;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>How much a campaign tested: totals, and a grid of systems by workloads and faults.</summary>
+internal static class TestedSection
+{
+    public static Html Render(CampaignSummary outcome)
+    {
+        Load[] loads = [.. outcome.Cases.Select(each => Load.Of(each.Case)).Distinct()];
+        var cells = outcome.Cases.ToLookup(each => (each.Case.World, each.Case.System, Load.Of(each.Case)), each => each.Result);
+        return Html.Of(
+            $"""
+            <section id="tested">
+              <h2>What was tested</h2>
+              <dl class="figures">{Figures(outcome).Select(figure => Html.Of($"<div><dt>{figure.Name}</dt><dd>{figure.Value}</dd></div>"))}</dl>
+              <div class="scroll" tabindex="0" role="region" aria-label="Runs by system, workload and faults"><table class="matrix">
+                <thead><tr><th></th>{loads.Select(load => Html.Of($"<th scope=\"col\"><b>{load.Workload}</b>{load.Faults}</th>"))}</tr></thead>
+                <tbody>{outcome.Systems.Select(Row)}</tbody>
+              </table></div>
+            </section>
+
+            """);
+
+        Html Row(SystemCount system)
+        {
+            var row = loads.Select(load => Cell(outcome.Plan, system, load, [.. cells[(system.World, system.System, load)]]));
+            return Html.Of($"<tr><th scope=\"row\">{system.Name}</th>{row}</tr>\n");
+        }
+    }
+
+    /// <summary>As in the summary of the campaign, the runs of controls are counted apart.</summary>
+    private static IEnumerable<(string Value, string Name)> Figures(CampaignSummary outcome)
+    {
+        var planned = outcome.Cases.Where(each => !outcome.Plan.IsControl(each.Case.System)).ToArray();
+        CaseResult[] results = [.. planned.Select(each => each.Result).OfType<CaseResult>()];
+        yield return ($"{results.Length:#,0}", results.Length == planned.Length ? "runs" : $"runs, of {planned.Length:#,0} planned");
+        yield return ($"{results.Sum(result => result.Operations):#,0}", "operations");
+        if (results.Any(result => result.Faults is not null))
+            yield return ($"{results.Sum(result => result.Faults):#,0}", "faults in real runs");
+        yield return (Time(results.Sum(result => result.Seconds)), "time of the runs together");
+        if (!outcome.Plan.Controls.IsEmpty)
+            yield return ($"{outcome.Systems.Where(system => system.IsControl).Sum(system => system.Played):#,0}", "runs of controls, besides");
+    }
+
+    private static string Time(double seconds) =>
+        seconds >= 3600 ? $"{(long)seconds / 3600} h {(long)seconds / 60 % 60} min" : seconds == 0 ? "0 s" : Duration.Of(seconds * 1e9);
+
+    /// <summary>Has the colour of its worst verdict, and a link to the first run of each. A control is meant to fail, and is grey.</summary>
+    /// <param name="planned">Null for a case that has not run.</param>
+    private static Html Cell(CampaignPlan plan, SystemCount system, Load load, CaseResult?[] planned)
+    {
+        if (planned.Length == 0)
+            return Html.Of($"<td></td>");
+        var verdicts = planned.OfType<CaseResult>().GroupBy(result => result.Validity).OrderByDescending(same => same.Key).ToArray();
+        var colour = system.IsControl || verdicts.Length == 0 ? "muted" : VerdictWords.Word(verdicts[0].Key);
+        var left = planned.Count(result => result is null);
+        return Html.Of(
+            $"""
+            <td class="{colour}" data-load="{load.Workload} · {load.Faults}">
+              {verdicts.Select(Count)}{(left == 0 ? Html.Empty : Html.Of($"<small>{left:#,0} not run</small>"))}
+            </td>
+            """);
+
+        Html Count(IGrouping<Validity, CaseResult> same)
+        {
+            var link = CampaignPage.RunLink(plan, same.First(), $"{VerdictWords.Symbol(same.Key)} {same.Count():#,0} {VerdictWords.Word(same.Key)}");
+            return same == verdicts[0] ? link : Html.Of($"<small>{link}</small>");
+        }
+    }
+
+    /// <summary>A column of the grid.</summary>
+    private sealed record Load(string Workload, string Faults)
+    {
+        public static Load Of(CampaignCase each) =>
+            new(each.Workload ?? "simulated", each.Nemesis?.Replace(",", ", ", StringComparison.Ordinal) ?? "load and faults from the seed");
+    }
+}

@@ -1,0 +1,96 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Transactions;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Violations;
+
+/// <summary>What a report says first: the size of the damage, the options of the system, and one violation.</summary>
+/// <param name="Lead">The totals, or the summary of a checker that has only that; then the options.</param>
+/// <param name="Example">One violation, and which one it is, such as "first violation"; null if the lead says it all.</param>
+/// <param name="LogTail">The last lines of the log of a node that crashed.</param>
+public sealed record Headline(string Lead, (string Which, string Sentence)? Example, IReadOnlyList<string> LogTail)
+{
+    private const string FirstViolation = "first violation";
+    private const string LogEnds = "; its log ends: ";
+    private const string NoKey = "the only key: ";
+    private const int MaxOptionsLength = 200;
+
+    /// <param name="plan">Null for a history without a run.</param>
+    public static Headline Create(Verdict verdict, Plan? plan)
+    {
+        // The arguments of a program for Maelstrom are usually its script, and no options.
+        var arguments = plan is null or { World: WorldCatalog.Maelstrom } ? [] : plan.NodeArguments;
+        var options = string.Join(' ', [.. plan?.SystemOptions ?? [], .. arguments]);
+        var with = options.Length == 0 ? "" : $" (with {VisibleText.Of(options, MaxOptionsLength)})";
+        var parts = verdict.Summary.Split(LogEnds, 2);
+        var (lead, example) = Split(parts[0], Deciding(verdict));
+        return new Headline(lead + with, example, parts is [_, var tail] ? tail.Split(" | ") : []);
+    }
+
+    /// <summary>The sentence of a verdict without the last lines of a log.</summary>
+    public static string WithoutLog(string summary) => summary.Split(LogEnds)[0];
+
+    /// <summary>Whether the summary of a verdict has that of its part, which then need not be repeated.</summary>
+    public static bool Repeats(Verdict part, Verdict whole) =>
+        part.Validity == whole.Validity && whole.Summary.Contains(part.Summary, StringComparison.Ordinal);
+
+    /// <summary>The same in one line.</summary>
+    public override string ToString() =>
+        Lead + (Example is var (which, sentence) ? $"; {which}: {sentence}" : "")
+        + (LogTail.Count == 0 ? "" : LogEnds + string.Join(" | ", LogTail));
+
+    /// <summary>An invalid verdict, its first invalid part, that of the part, and so on. The summary comes from the last one.</summary>
+    internal static Verdict[] Deciding(Verdict verdict) => verdict.Validity != Validity.Invalid
+        ? []
+        : [verdict, .. verdict.Parts.FirstOrDefault(IsInvalid) is { } part ? Deciding(part) : []];
+
+    private static bool IsInvalid(Verdict verdict) => verdict.Validity == Validity.Invalid;
+
+    private static (string Lead, (string, string)? Example) Split(string summary, Verdict[] deciding)
+    {
+        if (deciding is not [.., var last])
+            return (summary, null);
+        var keyed = deciding.FirstOrDefault(verdict => verdict.Parts.Any(part => part.Key is not null));
+        if (last.Violation is not { } shown)
+            return keyed?.Parts.Count(IsInvalid) > 1 ? (InvalidKeys(keyed), ("one of them", summary)) : (summary, null);
+
+        // The parts of the checker are the other keys, or the other anomalies of transactions.
+        var checker = keyed ?? deciding[Math.Max(0, deciding.Length - 2)];
+        if (shown.RulesOut is not null && keyed is null)
+            return (Anomalies(checker.Parts.Count == 0 ? [last] : checker.Parts), ("worst anomaly", summary));
+        var isFirst = checker.Violations().All(other => other.FirstImpossible.Index >= shown.FirstImpossible.Index);
+        var (totals, sentence) = summary.Split($"; {FirstViolation}: ", 2) is [var counted, var rest] ? (counted, rest) : (null, summary);
+        sentence = sentence.StartsWith(NoKey, StringComparison.Ordinal) ? sentence[NoKey.Length..] : sentence;
+        totals ??= keyed is not null && KeyCount(keyed) != 1 ? InvalidKeys(keyed) : null;
+        return totals is null ? ($"{FirstViolation}: {sentence}", null) : (totals, (isFirst ? FirstViolation : "one violation", sentence));
+    }
+
+    /// <summary>Such as "7 of 12 keys are invalid: stale read on 5, lost write on 2". Of each key only the first violation is known.</summary>
+    private static string InvalidKeys(Verdict checker)
+    {
+        var invalid = checker.Parts.Count(IsInvalid);
+        var atLeast = checker.Parts.Any(part => part.Validity == Validity.Unknown) ? "at least " : "";
+        var keys = KeyCount(checker) is { } all ? $" of {all:N0} keys" : invalid == 1 ? " key" : " keys";
+        var kinds = checker.Violations().CountBy(violation => violation.Class).OrderByDescending(kind => kind.Value)
+            .Select(kind => $"{ViolationWords.Name(kind.Key)} on {kind.Value:N0}").ToArray();
+        return $"{atLeast}{invalid:N0}{keys} {(invalid == 1 ? "is" : "are")} invalid{(kinds.Length > 1 ? $": {string.Join(", ", kinds)}" : "")}";
+    }
+
+    /// <summary>Null if it is not known: a checker may leave out the valid keys.</summary>
+    private static int? KeyCount(Verdict checker) =>
+        Number(checker, "keys") ?? (checker.Parts.Any(part => part.Validity == Validity.Valid) ? checker.Parts.Count : null);
+
+    /// <summary>The checker does not look for every cycle, so the numbers are lower bounds.</summary>
+    private static string Anomalies(IEnumerable<Verdict> parts)
+    {
+        var kinds = parts.Where(part => part.Violation is not null)
+            .Select(part => (Name: AnomalyClass.NameOf(part.Violation!.Class), Count: Number(part, "found") ?? 1)).ToArray();
+        var total = kinds.Sum(kind => kind.Count);
+        var list = kinds.Length == 1 ? "" : $": {string.Join(", ", kinds.Select(kind => $"{kind.Count:N0} × {kind.Name}"))}";
+        return $"the transactions have at least {total:N0} {(total == 1 ? "anomaly" : "anomalies")}{list}";
+    }
+
+    private static int? Number(Verdict verdict, string fact) =>
+        int.TryParse(verdict.Facts.FirstOrDefault(each => each.Key == fact).Value, out var number) ? number : null;
+}
