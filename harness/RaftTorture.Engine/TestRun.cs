@@ -110,8 +110,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         try
         {
             evidence = await Runner.RunAsync(Plan, cluster, workload, Faults, journal, interrupt);
-            var latePercent = lateness.PercentSince(Phase.Heal, journal.Phases);
-            evidence = evidence with { Witnessed = [.. evidence.Witnessed.Select(part => LatenessWatch.Excuse(part, latePercent))] };
+            var sinceHeal = lateness.Since(Phase.Heal, journal.Phases);
+            evidence = evidence with { Witnessed = [.. evidence.Witnessed.Select(sinceHeal.Excuse)] };
         }
         catch (ClusterException failure)
         {
@@ -125,7 +125,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         }
         finally
         {
-            environment = [.. environment, new(RunRecord.Lateness, $"{lateness.PercentSince(Phase.Quiet, journal.Phases)}")];
+            environment = [.. environment, new(RunRecord.Lateness, $"{lateness.Since(Phase.Quiet, journal.Phases).Percent}")];
             await teardown.DisposeAsync();
         }
 

@@ -49,22 +49,25 @@ public sealed class JobPoolTests
         Assert.That(_lines, Has.One.EqualTo("1 failed or was undecided while the machine was overloaded: running it again, alone"));
     }
 
-    [TestCase(Validity.Invalid, 9, Overload.None)]
-    [TestCase(Validity.Invalid, 10, Overload.MayHaveDecided)]
-    [TestCase(Validity.Unknown, 10, Overload.MayHaveDecided)]
-    [TestCase(Validity.Valid, 50, Overload.Harmless)]
-    public void A_late_harness_puts_a_verdict_without_a_violation_in_doubt(Validity validity, int latePercent, Overload overload)
+    [TestCase("liveness", Validity.Invalid, 9, Overload.None)]
+    [TestCase("liveness", Validity.Invalid, 10, Overload.MayHaveDecided)]
+    [TestCase("faults", Validity.Unknown, 10, Overload.MayHaveDecided)]
+    [TestCase("processes", Validity.Invalid, 50, Overload.Harmless)]
+    [TestCase("liveness", Validity.Valid, 50, Overload.Harmless)]
+    public void A_late_harness_puts_only_verdicts_about_time_in_doubt(string checker, Validity validity, int latePercent, Overload overload)
     {
-        var record = new RunRecord(new() { Seed = 1 }, [], [], [], [], new("run", validity, ""), [new(RunRecord.Lateness, $"{latePercent}")]);
+        var verdict = Verdict.Compose("run", [new(checker, validity, "")]);
+        var record = new RunRecord(new() { Seed = 1 }, [], [], [], [], verdict, [new(RunRecord.Lateness, $"{latePercent}")]);
 
         Assert.That(record.ToOverload(), Is.EqualTo(overload));
     }
 
-    [TestCase("liveness", 29, Validity.Invalid)]
-    [TestCase("liveness", 30, Validity.Unknown)]
-    [TestCase("linearizable", 100, Validity.Invalid)]
-    public void A_starved_cluster_is_not_blamed_for_being_slow(string checker, int latePercent, Validity validity) =>
-        Assert.That(LatenessWatch.Excuse(new(checker, Validity.Invalid, "n1 did not catch up"), latePercent).Validity, Is.EqualTo(validity));
+    [TestCase("liveness", 6, 29, Validity.Invalid)]
+    [TestCase("liveness", 1, 90, Validity.Invalid)]
+    [TestCase("liveness", 6, 30, Validity.Unknown)]
+    [TestCase("linearizable", 20, 100, Validity.Invalid)]
+    public void A_starved_cluster_is_not_blamed_for_being_slow(string checker, double seconds, int percent, Validity validity) =>
+        Assert.That(new Lateness(seconds, percent).Excuse(new(checker, Validity.Invalid, "too slow")).Validity, Is.EqualTo(validity));
 
     /// <summary>No job ends before the pool has started all that it wants to. They end in the order of their start.</summary>
     private async Task RunAsync(JobPool pool, int count, Func<string, Overload>? overloadOf = null)

@@ -125,8 +125,12 @@ public sealed class UntestedRunTests
     {
         using var output = new StringWriter();
         var sweep = PointSweep.InStore(_store.Root, _store.TestRunOf(Store.Quick, cluster), output);
-        var options = new PointSweepOptions(TimeSpan.FromHours(budgetHours), new JobPool(1, output.WriteLine), Program: []);
-        var validity = await sweep.PlayAsync(options with { OnlyLists = onlyLists, MinCoveragePercent = minCoverage }, CancellationToken.None);
+        var options = new PointSweepOptions(TimeSpan.FromHours(budgetHours), new JobPool(1, output.WriteLine), Program: [])
+        {
+            OnlyLists = onlyLists,
+            MinCoveragePercent = minCoverage,
+        };
+        var validity = await sweep.PlayAsync(options, CancellationToken.None);
         return (validity, output.ToString());
     }
 }

@@ -86,7 +86,8 @@ public static class RunCommand
     {
         using var interrupt = new Interrupt();
         var codes = new List<int>();
-        var seeds = Enumerable.Range(0, testCount).Select(n => new Seeded(first with { Plan = first.Plan with { Seed = first.Plan.Seed + n } }));
+        var seeds = Enumerable.Range(0, testCount)
+            .Select(n => new Seeded(first with { Plan = first.Plan with { Seed = first.Plan.Seed + n } }));
         await jobs.ForEachAsync(
             seeds.TakeWhile(_ => !interrupt.Token.IsCancellationRequested),
             async each =>

@@ -149,7 +149,8 @@ internal sealed class CampaignProgress(string world, int total, IReadOnlySet<int
     /// <param name="budget">The time left for this world.</param>
     /// <param name="atOnce">The number of cases that run in parallel.</param>
     public string Words(TimeSpan budget, int atOnce) =>
-        $"{world}: {_played} of {total} runs, {_invalid} invalid, {_unknown} unknown{(_harnessFailures > 0 ? $", {_harnessFailures} harness failures" : "")}; {End(budget, atOnce)}";
+        $"{world}: {_played} of {total} runs, {_invalid} invalid, {_unknown} unknown"
+        + $"{(_harnessFailures > 0 ? $", {_harnessFailures} harness failures" : "")}; {End(budget, atOnce)}";
 
     /// <summary>
     /// Two standard deviations around the expected sum of the remaining durations. The deviation includes the uncertainty of the mean itself.

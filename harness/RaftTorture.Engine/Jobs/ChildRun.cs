@@ -40,9 +40,12 @@ public sealed record ChildRun(int ExitCode, string Errors, double Seconds)
     /// <param name="arguments">The command line, with the program.</param>
     /// <param name="interrupt">Asks the process to heal the cluster and to end.</param>
     public static Task<ChildRun> OfAsync(IReadOnlyList<string> arguments, CancellationToken interrupt) =>
-        Task.Factory.StartNew(() => Run(StartOf(arguments), interrupt), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Task.Factory.StartNew(
+            () => Run(StartOf(arguments), interrupt), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>Has its own thread: on Linux the child gets a signal when this thread ends, so that it does not outlive a killed campaign.</summary>
+    /// <summary>
+    /// Has its own thread: on Linux the child gets a signal when this thread ends, so that it does not outlive a killed parent.
+    /// </summary>
     private static ChildRun Run(ProcessStartInfo start, CancellationToken interrupt)
     {
         var watch = Stopwatch.StartNew();

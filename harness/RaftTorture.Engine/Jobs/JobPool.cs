@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Engine.Jobs;
 
@@ -119,7 +121,7 @@ public sealed class JobPool(int? jobs, Action<string> report)
         }
     }
 
-    /// <summary>Goes down by a third at an overload, and up by one after some jobs without. A short burst must not slow a whole night.</summary>
+    /// <summary>Goes down by a third at an overload, and up again after some jobs without: a burst must not slow a whole night.</summary>
     private void Adjust<TJob>(Running<TJob> ended, Overload overload)
     {
         if (ended.UsedCores is { } used)
@@ -132,7 +134,7 @@ public sealed class JobPool(int? jobs, Action<string> report)
             (Limit, _reductions) = (Math.Max(1, Limit * 2 / 3), _reductions + 1);
             report($"the machine is overloaded, and the harness was late: {Words()} from now on");
         }
-        else if (_onTime >= 2 * Limit && Limit < _maxJobs)
+        else if (_onTime >= 2 * (Limit + 1) && Limit < _maxJobs)
         {
             (Limit, _onTime) = (Limit + 1, 0);
             report($"the harness is on time again: {Words()}");
@@ -171,10 +173,10 @@ public enum Overload
 {
     None,
 
-    /// <summary>It was, but the verdict stands: the run was valid, or its history is impossible however slow the machine was.</summary>
+    /// <summary>It was, but the verdict stands: the run was valid, or failed in a way that no slow machine excuses.</summary>
     Harmless,
 
-    /// <summary>It was, and the verdict is unknown, or rests on a time limit or on the end of a process.</summary>
+    /// <summary>It was, and the verdict is unknown, or says only that the cluster was too slow.</summary>
     MayHaveDecided,
 }
 
@@ -185,6 +187,9 @@ public static class OverloadExtensions
     /// <param name="record">Null if the run left no result.</param>
     public static Overload ToOverload(this RunRecord? record) =>
         record is not { LatePercent: >= OverloadedPercent } ? Overload.None
-        : record.Verdict.Validity == Validity.Valid || record.Verdict.Violations().Any() ? Overload.Harmless
+        : record.Verdict.Validity == Validity.Valid || record.Verdict.Parts.Any(IsCertainFailure) ? Overload.Harmless
         : Overload.MayHaveDecided;
+
+    private static bool IsCertainFailure(Verdict part) =>
+        part is { Validity: Validity.Invalid, Checker: not (LivenessVerdict.Name or PacedRun.ProgressName or AvailabilityVerdict.Name) };
 }

@@ -139,8 +139,8 @@ public sealed class PointSweep
         var covered = total == 0 ? 100 : 100 * results.Count / total;
         var isEnough = results.Count == total || (!isInterrupted && results.Count > 0 && covered >= options.MinCoveragePercent);
         var rest = isInterrupted ? "; interrupted, run the same command again to resume"
-            : results.Count < total ? $"; not all were run: {covered} % covered, {options.MinCoveragePercent} % required by --min-coverage; "
-                + "run the same command again for the rest"
+            : results.Count < total ? $"; not all were run: {covered} % covered, {options.MinCoveragePercent} % required "
+                + "by --min-coverage; run the same command again for the rest"
             : "";
         if (total > 0)
             _output.WriteLine($"\n{results.Count} of {total} strikes: {invalid} invalid, {unknown} unknown{rest}");

@@ -49,7 +49,8 @@ internal sealed class PointTrialRunner(TestRun template, string directory)
     /// <param name="trial">The strike.</param>
     /// <param name="program">Starts <c>raft-torture</c> for a run beside others; null to run it in this process, which is faster.</param>
     /// <param name="interrupt">Ends the run early.</param>
-    public async Task<(PointResult Result, Overload Overload)> PlayAsync(PointTestCase trial, string[]? program, CancellationToken interrupt)
+    public async Task<(PointResult Result, Overload Overload)> PlayAsync(
+        PointTestCase trial, string[]? program, CancellationToken interrupt)
     {
         var start = Stopwatch.GetTimestamp();
         var run = RunOf(template.Plan with { Triggers = [trial.Trigger] }, "strike");

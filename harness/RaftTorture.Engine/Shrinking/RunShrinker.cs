@@ -148,7 +148,9 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
     {
         var trial = new Trial(PlanOf(candidate), IsMeasurement: true);
         await trials.RunAsync(
-            running => HasTimeFor(1) ? NextRunOf(trial, MeasuredRuns, running) : null, _ => Report("measuring", candidate, trial), _interrupt);
+            running => HasTimeFor(1) ? NextRunOf(trial, MeasuredRuns, running) : null,
+            _ => Report("measuring", candidate, trial),
+            _interrupt);
         IsCutShort |= RateOf(trial).Runs < MeasuredRuns;
         return RateOf(trial);
     }

@@ -12,9 +12,6 @@ internal sealed class LatenessWatch : IAsyncDisposable
     /// <summary>A shorter delay is below the timeouts of any cluster, and may come from the garbage collector.</summary>
     private const long StallNs = 50_000_000;
 
-    /// <summary>A cluster that lacked the processor for this share of its time limit is not blamed for missing it.</summary>
-    private const int StarvedPercent = 30;
-
     private readonly RunClock _clock;
     private readonly List<(long FromNs, long UntilNs)> _stalls = [];
     private readonly CancellationTokenSource _stop = new();
@@ -26,25 +23,17 @@ internal sealed class LatenessWatch : IAsyncDisposable
         _watching = WatchAsync();
     }
 
-    /// <summary>The share of the time in which timers were overdue, in percent, from the start of a phase until now.</summary>
+    /// <summary>For how long timers were overdue, from the start of a phase until now.</summary>
     /// <param name="phases">Those of the run. If it never got to the phase, the whole run counts.</param>
-    public int PercentSince(Phase phase, IEnumerable<PhaseStarted> phases)
+    public Lateness Since(Phase phase, IEnumerable<PhaseStarted> phases)
     {
         var sinceNs = phases.FirstOrDefault(started => started.Phase == phase)?.TimeNs ?? 0;
         lock (_stalls)
         {
             var lateNs = _stalls.Sum(stall => Math.Max(0, stall.UntilNs - Math.Max(stall.FromNs, sinceNs)));
-            return (int)(100 * lateNs / Math.Max(1, _clock.NowNs - sinceNs));
+            return new(lateNs / 1e9, (int)(100 * lateNs / Math.Max(1, _clock.NowNs - sinceNs)));
         }
     }
-
-    /// <summary>Turns a failure to recover into an unknown verdict if the machine was overloaded meanwhile.</summary>
-    /// <param name="part">Any part of a run's verdict. Only an invalid one of liveness changes.</param>
-    /// <param name="latePercent">The lateness since the heal.</param>
-    public static Verdict Excuse(Verdict part, int latePercent) =>
-        part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid } && latePercent >= StarvedPercent
-            ? part with { Validity = Validity.Unknown, Summary = $"the machine was overloaded, and {part.Summary}" }
-            : part;
 
     public async ValueTask DisposeAsync()
     {
@@ -66,4 +55,17 @@ internal sealed class LatenessWatch : IAsyncDisposable
                 _stalls.Add((dueNs, nowNs));
         }
     }
+}
+
+/// <summary>The time in which timers were overdue, and its share of a period.</summary>
+internal sealed record Lateness(double Seconds, int Percent)
+{
+    /// <summary>Both must hold: a single stall is a large share of a short period.</summary>
+    private bool IsStarvation => this is { Seconds: >= 3, Percent: >= 30 };
+
+    /// <summary>Turns a failure to recover into an unknown verdict if the cluster may have lacked the processor in this period.</summary>
+    /// <param name="part">Any part of a run's verdict. Only an invalid one of liveness changes.</param>
+    public Verdict Excuse(Verdict part) => IsStarvation && part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid }
+        ? part with { Validity = Validity.Unknown, Summary = $"the machine was overloaded, and {part.Summary}" }
+        : part;
 }

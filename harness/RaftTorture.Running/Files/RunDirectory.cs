@@ -21,6 +21,9 @@ public sealed class RunDirectory
     /// <summary>The name of a trace file in a node's data directory.</summary>
     public const string TraceName = "trace.ndjson";
 
+    private static readonly Lock NextGate = new();
+    private static long _lastMs;
+
     private readonly ConcurrentQueue<string> _unwritten = new();
 
     private RunDirectory(string path) => Path = path;
@@ -60,7 +63,7 @@ public sealed class RunDirectory
     /// <exception cref="IOException">A run with this name and time exists already, or the store cannot be written.</exception>
     public static RunDirectory Create(string store, string name, DateTimeOffset now)
     {
-        var path = PathIn(store, name, now);
+        var path = System.IO.Path.GetFullPath(System.IO.Path.Combine(store, name, now.UtcDateTime.ToString(TimeFormat)));
         if (Directory.Exists(path))
             throw new IOException($"{path} already exists: start again");
         Make(path);
@@ -70,13 +73,17 @@ public sealed class RunDirectory
         return new RunDirectory(path);
     }
 
-    /// <summary>As <see cref="Create"/>, for runs that start together: a name that is taken moves on to the next millisecond.</summary>
+    /// <summary>
+    /// As <see cref="Create"/>, for runs that start together. Each gets another millisecond, because worlds name what they create on the
+    /// machine after it.
+    /// </summary>
     public static RunDirectory CreateNext(string store, string name)
     {
-        var now = DateTimeOffset.UtcNow;
-        while (Directory.Exists(PathIn(store, name, now)))
-            now = now.AddMilliseconds(1);
-        return Create(store, name, now);
+        lock (NextGate)
+        {
+            _lastMs = Math.Max(_lastMs + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            return Create(store, name, DateTimeOffset.FromUnixTimeMilliseconds(_lastMs));
+        }
     }
 
     /// <summary>Uses the given directory, without links. It is created if it is missing.</summary>
@@ -240,9 +247,6 @@ public sealed class RunDirectory
     }
 
     private string In(string file) => System.IO.Path.Combine(Path, file);
-
-    private static string PathIn(string store, string name, DateTimeOffset now) =>
-        System.IO.Path.GetFullPath(System.IO.Path.Combine(store, name, now.UtcDateTime.ToString(TimeFormat)));
 
     private static void Make(string path)
     {

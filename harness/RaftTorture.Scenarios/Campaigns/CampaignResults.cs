@@ -54,7 +54,8 @@ public sealed record CaseResult(int Case, Validity Validity)
 /// <param name="Symptoms">
 /// The signatures of all violations that the run shows when earlier ones are ignored. Failures with one of these signatures are the same bug.
 /// </param>
-public sealed record ShrunkFailure(int Case, string Size, bool IsSmallest, IReadOnlyList<string> Lines, string Plan, IReadOnlyList<string> Symptoms)
+public sealed record ShrunkFailure(
+    int Case, string Size, bool IsSmallest, IReadOnlyList<string> Lines, string Plan, IReadOnlyList<string> Symptoms)
 {
     /// <summary>How often the plan of a real run failed in the same way; null for a simulated run, which always does.</summary>
     public FailureRate? Rate { get; init; }

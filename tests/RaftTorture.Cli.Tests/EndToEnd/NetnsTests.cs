@@ -47,14 +47,17 @@ public class NetnsTests
 
     private static string[] SharedMemory() => Directory.GetFiles("/dev/shm", "*faketime*");
 
-    [Test]
-    public async Task One_run_after_the_other_finds_the_place_clean()
+    [TestCase("1", Description = "one after the other, in one process")]
+    [TestCase("2", Description = "side by side")]
+    public async Task Each_run_of_a_batch_finds_the_place_clean(string jobs)
     {
         using var run = TortureRun.Start(
-            "--world", "netns", "--nemesis", "none", "--time-limit", "2", "--node-count", "3", "--test-count", "2", "--seed", "1", "--no-report");
+            "--world", "netns", "--nemesis", "none", "--time-limit", "2", "--node-count", "3", "--test-count", "2", "--seed", "1",
+            "--no-report", "--jobs", jobs);
         var (exitCode, output, error) = await run.EndAsync();
         Assert.That(exitCode, Is.Zero, output + error);
         Assert.That(output, Does.Contain("seed 1,").And.Contain("seed 2,"));
+        Assert.That(output, Does.Contain("run --seed 1 ").And.Contain("run --seed 2 "), "each has its summary");
     }
 
     [Test]

@@ -91,7 +91,8 @@ public sealed class ScenarioTests
 
     [Test]
     public void A_scenario_repeats_until_the_time_limit_and_finishes_its_last_round() => Assert.That(
-        string.Join(' ', Run("kill n3", "wait 25s", "repeat").Select(each => each.Fault.F)), Is.EqualTo("kill start kill start kill start"));
+        string.Join(' ', Run("kill n3", "wait 25s", "repeat").Select(each => each.Fault.F)),
+        Is.EqualTo("kill start kill start kill start"));
 
     [Test]
     public void The_data_of_a_majority_are_never_damaged_and_the_run_is_then_unknown()

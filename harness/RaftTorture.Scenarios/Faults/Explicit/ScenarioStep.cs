@@ -139,7 +139,10 @@ public static class ScenarioSentence
         var sentence = string.Join(", ", steps.Select(step => step switch
         {
             ScenarioStep.Inject inject => Describe(inject.Fault, Name),
-            ScenarioStep.Heal { Name: { } name } => $"heal the {name}",
+            ScenarioStep.Heal { Name: "partition" } => "heal the partition",
+            ScenarioStep.Heal { Name: "kill" } => "restart",
+            ScenarioStep.Heal { Name: "pause" } => "resume",
+            ScenarioStep.Heal { Name: { } name } => $"heal the {name} fault",
             ScenarioStep.WaitForLeader => "wait for a new leader",
             ScenarioStep.Repeat => string.Create(CultureInfo.InvariantCulture, $"and repeat that for {plan.TimeLimitSeconds:0.#} s"),
             _ => step.Text,
@@ -160,19 +163,21 @@ public static class ScenarioSentence
     {
         var words = FaultText.NodeWords(fault);
         var names = FaultText.NodesOf(fault).ToDictionary(word => word, name);
+        var areNodes = !words.IsEmpty && words.All(names.ContainsKey);
         var nodes = words switch
         {
-            [var link] when link.Split('>') is [var from, var to] && names.ContainsKey(from) => $"from {names[from]} to {names[to]}",
+            [var link] when link.Split('>') is [var from, var to] && names.TryGetValue(from, out var sender) =>
+                $"from {sender} to {names[to]}",
             _ when !words.All(names.ContainsKey) => $"on the links {string.Join(' ', words)}",
             _ => Listed(words.Select(word => names[word])),
         };
         var fields = string.Join(' ', FaultText.FieldWords(fault));
         var what = fault switch
         {
-            Fault.Partition when words.All(names.ContainsKey) => $"cut off {nodes}",
+            Fault.Partition when areNodes => $"cut off {nodes}",
             Fault.Partition => $"drop all traffic {nodes}",
             Fault.Kill or Fault.Pause or Fault.Replace => $"{FaultText.NameOf(fault)} {nodes}",
-            _ => $"inject {FaultText.NameOf(fault)} {(words.IsEmpty || !words.All(names.ContainsKey) ? "" : "on ")}{nodes}".TrimEnd(),
+            _ => $"inject a {FaultText.NameOf(fault)} fault {(areNodes ? "on " : "")}{nodes}".TrimEnd(),
         };
         return fields.Length == 0 ? what : $"{what} ({fields})";
     }

@@ -17,7 +17,8 @@ public static class PointFaultGenerator
         WorldCatalog.Has(world, FaultKind.Power) ? Effects : Effects.Remove(PointFault.Word(PointFaultKind.Power));
 
     /// <summary>Whether a plan strikes writes or messages. Otherwise they are not watched, because there are many.</summary>
-    public static bool NeedsWrites(Plan plan) => StrikesOf(plan).Any(strike => strike.Point?.Action is SystemCallKind.Write or SystemCallKind.Send);
+    public static bool NeedsWrites(Plan plan) =>
+        StrikesOf(plan).Any(strike => strike.Point?.Action is SystemCallKind.Write or SystemCallKind.Send);
 
     /// <summary>Whether nodes lose power at points, so that each needs a disk of its own.</summary>
     public static bool NeedsDisks(Plan plan) =>
