@@ -1,59 +1,105 @@
-# A campaign of simulated seeds on Kubernetes (1.29 or newer), a shard a pod. Written by the API's reference: its pods' command was tried by hand, a cluster was not.
-#     kubectl create configmap campaign-plan --from-file=campaign.yaml=harness/campaigns/quick.yaml
-#     kubectl apply -f docker/campaign-k8s.yaml
-#     kubectl logs -f -l job-name=campaign
-# When all pods are through, `raft-torture merge` of the folders 0 to 3 of the claim joins them. A pod that is evicted is started again, and goes on from its journal.
+# A campaign in four shards on Kubernetes (1.29 or newer). docs/containers.md has the commands around it.
+# Each shard is a job with a claim of its own, so that no ReadWriteMany volume is needed. A pod that is deleted or evicted is replaced,
+# and resumes from the journal in its claim. The job campaign-merge waits until it is let go, and its result is the verdict.
 apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: campaign-results
-spec:
-  accessModes: [ReadWriteMany]
-  resources:
-    requests:
-      storage: 5Gi
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: campaign
-spec:
-  completionMode: Indexed
-  completions: 4
-  parallelism: 4
-  backoffLimitPerIndex: 3
-  # 1 and 2 are verdicts, invalid and unknown: playing again would not change them.
-  podFailurePolicy:
-    rules:
-      - action: Ignore # An eviction is nobody's failure.
-        onPodConditions:
-          - type: DisruptionTarget
-      - action: FailIndex
-        onExitCodes:
-          containerName: shard
-          operator: In
-          values: [1, 2, 254]
-  template:
+kind: List
+items:
+  - apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata: {name: campaign-1}
+    spec: &claim
+      accessModes: [ReadWriteOnce]
+      resources: {requests: {storage: 5Gi}}
+  - {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: campaign-2}, spec: *claim}
+  - {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: campaign-3}, spec: *claim}
+  - {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: campaign-4}, spec: *claim}
+
+  - apiVersion: batch/v1
+    kind: Job
+    metadata: {name: campaign-1, labels: {campaign: shard}}
     spec:
-      restartPolicy: Never
-      containers:
-        - name: shard
-          image: rafttorture/harness
-          # Kubernetes counts from 0, and 0/4 is the same shard as 4/4.
-          args: [campaign, /plan/campaign.yaml, --out, /results/$(JOB_COMPLETION_INDEX), --shard, $(JOB_COMPLETION_INDEX)/4]
-          resources:
-            requests:
-              cpu: "2"
-              memory: 1Gi
-          volumeMounts:
-            - name: plan
-              mountPath: /plan
-            - name: results
-              mountPath: /results
-      volumes:
-        - name: plan
-          configMap:
-            name: campaign-plan
-        - name: results
-          persistentVolumeClaim:
-            claimName: campaign-results
+      <<: &job
+        backoffLimit: 6
+        podReplacementPolicy: Failed # Not before the old pod has healed its cluster and let go of the journal.
+        podFailurePolicy:
+          rules:
+            - {action: Ignore, onPodConditions: [{type: DisruptionTarget, status: "True"}]}
+            - {action: FailJob, onExitCodes: {operator: In, values: [254]}} # A wrong plan stays wrong.
+      template:
+        spec:
+          <<: &pod
+            restartPolicy: Never
+            terminationGracePeriodSeconds: 120
+          containers:
+            - <<: &shard
+                name: shard
+                image: &image rafttorture/harness:1 # With latest, or without a tag, a node would pull although it has the image.
+                imagePullPolicy: IfNotPresent
+                workingDir: /plan # Target files of the config map are found here.
+                args: [campaign, campaign.yaml, --out, /results/shard, --defer-verdict]
+                resources: {requests: {cpu: "1", memory: 1Gi}, limits: {cpu: "2"}}
+                volumeMounts: [{name: plan, mountPath: /plan}, {name: results, mountPath: /results}]
+                # For the world netns, enable the next line.
+                # securityContext: {capabilities: {add: [SYS_ADMIN, NET_ADMIN, SYS_PTRACE]}, seccompProfile: {type: Unconfined}}
+              env: [{name: RAFTTORTURE_SHARD, value: 1/4}]
+          volumes:
+            - &plan {name: plan, configMap: {name: campaign-plan}}
+            - {name: results, persistentVolumeClaim: {claimName: campaign-1}}
+
+  - apiVersion: batch/v1
+    kind: Job
+    metadata: {name: campaign-2, labels: {campaign: shard}}
+    spec:
+      <<: *job
+      template:
+        spec:
+          <<: *pod
+          containers: [{<<: *shard, env: [{name: RAFTTORTURE_SHARD, value: 2/4}]}]
+          volumes: [*plan, {name: results, persistentVolumeClaim: {claimName: campaign-2}}]
+
+  - apiVersion: batch/v1
+    kind: Job
+    metadata: {name: campaign-3, labels: {campaign: shard}}
+    spec:
+      <<: *job
+      template:
+        spec:
+          <<: *pod
+          containers: [{<<: *shard, env: [{name: RAFTTORTURE_SHARD, value: 3/4}]}]
+          volumes: [*plan, {name: results, persistentVolumeClaim: {claimName: campaign-3}}]
+
+  - apiVersion: batch/v1
+    kind: Job
+    metadata: {name: campaign-4, labels: {campaign: shard}}
+    spec:
+      <<: *job
+      template:
+        spec:
+          <<: *pod
+          containers: [{<<: *shard, env: [{name: RAFTTORTURE_SHARD, value: 4/4}]}]
+          volumes: [*plan, {name: results, persistentVolumeClaim: {claimName: campaign-4}}]
+
+  - apiVersion: batch/v1
+    kind: Job
+    metadata: {name: campaign-merge}
+    spec:
+      suspend: true
+      backoffLimit: 0
+      template:
+        spec:
+          restartPolicy: Never
+          containers:
+            - name: merge
+              image: *image
+              imagePullPolicy: IfNotPresent
+              args: [merge, /1/shard, /2/shard, /3/shard, /4/shard, --out, /1/merged]
+              volumeMounts:
+                - {name: shard-1, mountPath: /1}
+                - {name: shard-2, mountPath: /2}
+                - {name: shard-3, mountPath: /3}
+                - {name: shard-4, mountPath: /4}
+          volumes:
+            - {name: shard-1, persistentVolumeClaim: {claimName: campaign-1}}
+            - {name: shard-2, persistentVolumeClaim: {claimName: campaign-2}}
+            - {name: shard-3, persistentVolumeClaim: {claimName: campaign-3}}
+            - {name: shard-4, persistentVolumeClaim: {claimName: campaign-4}}

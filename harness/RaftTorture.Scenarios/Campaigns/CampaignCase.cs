@@ -25,10 +25,14 @@ public sealed record CampaignCase(int Number, string World, string System, strin
         var cases =
             from world in plan.Worlds
             from seed in Enumerable.Range(0, plan.Seeds)
-            from system in plan.Systems.Concat(plan.Controls)
-            from load in world == CampaignPlan.SimulatedWorld ? [(null, null)] : Loads(plan)
-            select new CampaignCase(0, world, system, load.Workload, load.Nemesis, plan.FirstSeed + seed) { Turn = seed };
-        return [.. cases.Select((each, number) => each with { Number = number, Turn = each.Turn + number })];
+            let loads = world == CampaignPlan.SimulatedWorld ? [(null, null)] : Loads(plan)
+            from kind in plan.Systems.Concat(plan.Controls).SelectMany(system => loads.Select(load => (system, load))).Index()
+            let load = kind.Item.load
+            select new CampaignCase(0, world, kind.Item.system, load.Workload, load.Nemesis, plan.FirstSeed + seed)
+            {
+                Turn = seed + kind.Index,
+            };
+        return [.. cases.Select((each, number) => each with { Number = number })];
     }
 
     /// <summary>

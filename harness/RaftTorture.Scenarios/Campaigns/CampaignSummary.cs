@@ -17,8 +17,10 @@ public sealed record CampaignSummary(
     /// <param name="missingShards">Shards that are missing or incomplete.</param>
     public static CampaignSummary Of(CampaignPlan plan, Shard shard, CampaignResults journal, params IReadOnlyList<string> missingShards)
     {
-        var cases = CampaignCase.Of(plan).Where(shard.Has);
         var verdicts = journal.Verdicts();
+
+        // An earlier version may have given the shard other cases.
+        var cases = CampaignCase.Of(plan).Where(each => shard.Has(each) || verdicts.ContainsKey(each.Number));
         (CampaignCase Case, CaseResult? Result)[] all = [.. cases.Select(each => (each, verdicts.GetValueOrDefault(each.Number)))];
         var systems = all.GroupBy(each => (each.Case.World, each.Case.System)).ToArray();
         return new CampaignSummary(

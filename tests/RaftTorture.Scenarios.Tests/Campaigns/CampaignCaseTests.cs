@@ -27,6 +27,14 @@ public class CampaignCaseTests
         Assert.That(shards.Select(shard => cases.Where(shard.Has).Select(each => (each.World, each.System)).Distinct().Count()), Has.All.EqualTo(8));
     }
 
+    [Test]
+    public void Shards_are_equally_large_with_any_number_of_systems([Range(1, 5)] int systems)
+    {
+        var cases = CampaignCase.Of(new CampaignPlan { Seeds = 8, Systems = [.. Enumerable.Range(0, systems).Select(n => $"{n}")] });
+
+        Assert.That(Enumerable.Range(1, 4).Select(index => cases.Count(new Shard(index, 4).Has)), Has.All.EqualTo(2 * systems));
+    }
+
     [TestCase("5/4")]
     [TestCase("0/0")]
     [TestCase("1")]
