@@ -137,13 +137,16 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         };
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, WritesReport(verdict.Validity), withScript: Program is not null, Warn);
+        if (verdict.Validity == Validity.Valid)
+            NodeData.DeleteIfLarge(directory, Warn);
         return new TestRunResult(record, directory, startFailure);
 
         async Task<Verdict> DecideAsync()
         {
             journal.NoticeNew(cluster.Notices);
             journal.Enter(Phase.Check);
-            var decided = await Task.Run(() => RunVerdict.Decide(Plan, workload.Checker, evidence, directory, system?.Trace));
+            var decided = await Task.Run(() => RunVerdict.Decide(
+                Plan, workload.Checker, evidence, directory, system?.Trace, system?.Checkers(Plan, directory)));
             journal.Enter(Phase.Done);
             return decided;
         }
@@ -194,9 +197,12 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         PlanValidation.Demand(Plan);
         Programs.DemandFor(Plan);
         var system = System ?? SystemCatalog.Find(Plan);
+        var plan = SystemCatalog.WithCustomFaults(Plan, system);
+        foreach (var warning in system?.Warnings ?? [])
+            Warn(warning);
         var version = system is null || Plan.World == WorldCatalog.Ssh ? null : await system.VerifyInstalledAsync(Plan, interrupt);
         await using var world = World ?? await WorldSelector.OpenAsync(Plan, system, Programs, Container, interrupt);
-        var run = this with { Plan = PacedRun.WithFamilies(Plan, kind => world.WhyUnsupported(kind) is null), SystemVersion = version };
+        var run = this with { Plan = PacedRun.WithFamilies(plan, kind => world.WhyUnsupported(kind) is null), SystemVersion = version };
         if (requiresFaults)
             ValidateFaults(run.Plan, world.WhyUnsupported);
         var directory = CreateDirectory();

@@ -253,19 +253,22 @@ internal sealed class Runner : IDisposable
             return;
         _journal.Enter(Phase.FinalReads);
         await DelayAsync(workload.SettleSeconds, interrupt);
-        var keys = _recorder.Snapshot().Where(e => !e.Process.IsNemesis).SelectMany(workload.KeysOf).Distinct().ToList();
+        var history = _recorder.Snapshot();
         if (_paced is not { CanExamine: true } || Liveness().Validity != Validity.Valid)
         {
-            await _finalReads.PlayAsync(interpreter, workload, keys, _livenessLimit, interrupt);
+            await _finalReads.PlayAsync(interpreter, workload, history, _livenessLimit, interrupt);
             return;
         }
 
         // The final reads come after the restart, where they also show that every acknowledged write was durable.
-        _replicas = new ReplicaCheck(_cluster, workload, _paced, RunAsync, _livenessLimit);
-        await _replicas.ExamineAsync("at the end", keys, interrupt);
+        // Replicas are compared by their keys, which a queue or a log does not have.
+        var keys = FinalReadsCheck.KeysOf(workload, history);
+        _replicas = keys.Count == 0 ? null : new ReplicaCheck(_cluster, workload, _paced, RunAsync, _livenessLimit);
+        if (_replicas is not null)
+            await _replicas.ExamineAsync("at the end", keys, interrupt);
         await RunAsync(_paced.CrashAll());
-        await _finalReads.PlayAsync(interpreter, workload, keys, _livenessLimit, interrupt);
-        if (_paced.CanCrash && _finalReads.UnreadKeys().Count == 0)
+        await _finalReads.PlayAsync(interpreter, workload, _recorder.Snapshot(), _livenessLimit, interrupt);
+        if (_replicas is not null && _paced.CanCrash && _finalReads.UnreadKeys().Count == 0)
             await _replicas.ExamineAsync("after a restart of all nodes", keys, interrupt);
 
         Task RunAsync(IGenerator<Fault> faults) => WithLoadAsync(

@@ -87,6 +87,16 @@ public interface ISystem
     /// <exception cref="ClusterException">It does not succeed. The message has the reason.</exception>
     Task SetUpAsync(NodeEndpoint? node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) => Task.CompletedTask;
 
+    /// <summary>Prepares a node that was started again and has become ready, for example by unsealing it.</summary>
+    /// <exception cref="ClusterException">It does not succeed. The message has the reason.</exception>
+    Task AfterRestartAsync(NodeEndpoint node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) => Task.CompletedTask;
+
+    /// <summary>The faults that only this system has.</summary>
+    internal ImmutableArray<CustomFault> Faults => [];
+
+    /// <summary>Whether a compare-and-set can expect an absent key.</summary>
+    internal bool CasCreatesKeys => true;
+
     /// <summary>The command line of a node. It is the same at every start.</summary>
     /// <param name="endpoint">The node.</param>
     /// <param name="all">The initial members of the cluster, including this node.</param>

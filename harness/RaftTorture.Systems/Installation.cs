@@ -44,7 +44,8 @@ internal sealed record Installation(string System, ImmutableArray<string> Files,
         if (VersionCommand.IsEmpty)
             return Files is [.., var last] ? HashOf(Locate(last)!) : null;
         var command = VersionCommand.SetItem(0, ToStart(VersionCommand[0]));
-        var (whyFailed, output) = await OperatorCommands.RunAsync(command, Timeout, cancellationToken);
+        var (whyFailed, printed, errors) = await OperatorCommands.RunAsync(command, Timeout, cancellationToken);
+        var output = $"{printed}\n{errors}";
         if (whyFailed is not null)
             throw Unavailable(whyFailed);
         var line = output.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).FirstOrDefault() ?? "";

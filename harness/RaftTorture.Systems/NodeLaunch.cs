@@ -19,6 +19,9 @@ public sealed record NodeLaunch(ImmutableArray<string> Program, ImmutableArray<s
 
     public ImmutableSortedDictionary<string, string> Environment { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
+    /// <summary>A directory of the harness's machine that the node must see at the same path; null if it needs none.</summary>
+    internal string? SharedDirectory { get; init; }
+
     /// <summary>A copy with additional environment variables. They replace those of the same name.</summary>
     public NodeLaunch With(IEnumerable<KeyValuePair<string, string>> environment) => this with { Environment = Environment.SetItems(environment) };
 }

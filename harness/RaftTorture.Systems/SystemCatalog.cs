@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Described;
 using RaftTorture.Systems.Etcd;
 using RaftTorture.Systems.Redis;
@@ -59,6 +61,20 @@ public static class SystemCatalog
             return null; // Whoever starts the system reports that.
         }
     }
+
+    /// <summary>The plan with the custom faults that it means; see <see cref="SystemFactory.WithCustomFaults"/>.</summary>
+    /// <param name="system">Null for the reference system and for Maelstrom's programs, which have none.</param>
+    /// <exception cref="PlanException">The system lacks a fault that the plan names.</exception>
+    internal static Plan WithCustomFaults(Plan plan, SystemFactory? system) =>
+        system?.WithCustomFaults(plan) ?? (plan.Nemesis.Contains(NemesisCatalog.Custom)
+            ? throw new PlanException($"{plan.System} has no custom faults: leave out {NemesisCatalog.Custom}")
+            : plan);
+
+    /// <summary>The plan with the first workload that its system has, if that lacks the one of the plan.</summary>
+    internal static Plan WithSupportedWorkload(Plan plan, SystemFactory system) =>
+        system.Ask(plan, made => WorkloadCatalog.Supported(made.Operations).ToList()) is [var first, ..] all && !all.Contains(plan.Workload)
+            ? plan with { Workload = first }
+            : plan;
 
     /// <summary>The target file of a system, by its name or path; null for a built-in or unknown system.</summary>
     internal static string? TargetFileOf(string name) =>

@@ -1,4 +1,8 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
@@ -18,6 +22,21 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>What a run with a plan demands of the logs and resources of the nodes.</summary>
     public Func<Plan, NodeChecks> Checks { get; init; } = _ => new NodeChecks();
 
+    /// <summary>Faults besides those that the system has itself.</summary>
+    internal ImmutableArray<CustomFault> Faults { get; init; } = [];
+
+    /// <summary>Creates the checkers that a run has besides that of its workload, from its plan and its directory.</summary>
+    internal Func<Plan, RunDirectory, IEnumerable<IChecker>> Checkers { get; init; } = (_, _) => [];
+
+    /// <summary>The workloads for which its description has operations of their own, besides registers and transactions.</summary>
+    internal ImmutableArray<string> DescribedWorkloads { get; init; } = [];
+
+    /// <summary>Whether its description has faults or checkers of its own.</summary>
+    internal bool HasCustomCommands { get; init; }
+
+    /// <summary>Probable mistakes in its description, one line each.</summary>
+    internal ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>What a run with a plan needs on this machine; null if nothing is known, or if an image has it all.</summary>
     internal Func<Plan, Installation?> Installation { get; init; } = _ => null;
 
@@ -35,6 +54,45 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
         var system = Make(new SystemContext(plan));
         using (IsMadeAlready ? null : system as IDisposable)
             return await askAsync(system);
+    }
+
+    /// <inheritdoc cref="AskAsync"/>
+    internal T Ask<T>(Plan plan, Func<ISystem, T> ask)
+    {
+        var system = Make(new SystemContext(plan));
+        using (IsMadeAlready ? null : system as IDisposable)
+            return ask(system);
+    }
+
+    /// <summary>
+    /// The plan with the custom faults that it means, by name. A name in its nemesis that is one of the system's faults becomes
+    /// <c>custom</c> and that name.
+    /// </summary>
+    /// <exception cref="PlanException">The system lacks a fault that the plan names.</exception>
+    internal Plan WithCustomFaults(Plan plan)
+    {
+        if (plan.Nemesis.All(name => name != NemesisCatalog.Custom && NemesisCatalog.Knows(name)))
+            return plan;
+        var faults = Ask(plan, system => system.Faults).AddRange(Faults);
+        var known = faults.Select(fault => fault.Name).ToList();
+        if (known.CountBy(name => name).FirstOrDefault(each => each.Value > 1).Key is { } twice)
+            throw new PlanException($"two faults have the name {twice}: rename one");
+        if (known.Select(NemesisCatalog.WhyNoCustomName).OfType<string>().FirstOrDefault() is { } why)
+            throw new PlanException($"the name of a fault {why}");
+        var named = plan.Nemesis.Intersect(known).ToList();
+        var isAll = plan.Nemesis.Contains(NemesisCatalog.Custom) && plan.CustomFaults is null or [];
+        ImmutableArray<string> chosen = [.. isAll ? known : (plan.CustomFaults ?? []).Union(named)];
+        var unknown = plan.Nemesis.Where(name => !NemesisCatalog.Knows(name)).Concat(chosen).Except(known).FirstOrDefault();
+        if (unknown is not null && known.Count > 0)
+            throw new PlanException($"unknown nemesis '{unknown}': choose from {string.Join(", ", known.Concat(NemesisCatalog.Names))}");
+        if (known.Count == 0 && plan.Nemesis.Contains(NemesisCatalog.Custom))
+            throw new PlanException($"{Name} has no custom faults: describe 'faults' in a target file, or leave out {NemesisCatalog.Custom}");
+        return known.Count == 0 ? plan : plan with
+        {
+            Nemesis = [.. plan.Nemesis.Except(named).Union([NemesisCatalog.Custom])],
+            CustomFaults = chosen,
+            MomentaryFaults = [.. faults.Where(fault => fault.Heal is null).Select(fault => fault.Name)],
+        };
     }
 
     /// <summary>Checks that the system is installed, in both versions if it has two.</summary>
@@ -87,6 +145,9 @@ public sealed record SystemContext(Plan Plan)
 
     /// <summary>Identifies the run. Contains only characters that are valid in file names.</summary>
     public string RunId { get; init; } = "";
+
+    /// <summary>Values that the set-up has yielded. Both versions of a system in one cluster share them.</summary>
+    internal ConcurrentDictionary<string, string> Saved { get; } = new();
 
     /// <summary>What the plan's workload stores in a key.</summary>
     public ValueShape ValueShape => WorkloadValueShapes.Of(Plan.Workload);

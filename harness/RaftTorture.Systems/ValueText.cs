@@ -69,11 +69,10 @@ public static class WorkloadValueShapes
 {
     public static ValueShape Of(string workload) => workload switch
     {
-        MixedWorkload.Name or RegisterWorkload.Name or ReadsWorkload.Name or TransactionWorkload.Register => ValueShape.Scalar,
         CounterWorkload.Name => ValueShape.Number,
         LockWorkload.Name => ValueShape.Lock,
         BankWorkload.Name => ValueShape.Bank,
         AppendWorkload.Name or SetWorkload.Name or TransactionWorkload.Append => ValueShape.List,
-        _ => throw new ArgumentException($"the {workload} workload has no value shape: list it here"),
+        _ => ValueShape.Scalar,
     };
 }

@@ -20,7 +20,7 @@ internal static class NetnsProcess
     /// <exception cref="PlanException">The function cannot be called elsewhere, or the plan cannot run.</exception>
     /// <exception cref="ClusterException">There are no namespaces here, or a node does not start.</exception>
     public static async Task<RunRecord> PlayAsync(
-        Func<ISystem> makeSystem, Plan plan, Func<RunDirectory> createDirectory, CancellationToken interrupt)
+        Delegate makeSystem, Plan plan, Func<RunDirectory> createDirectory, CancellationToken interrupt)
     {
         var type = TypeOf(makeSystem);
         var (ability, arguments) = new NetnsAbility().Probe();
@@ -74,15 +74,16 @@ internal static class NetnsProcess
         }
     }
 
-    private static ISystem Make(Type type, string function)
+    private static TortureTest Make(Type type, string function)
     {
         const BindingFlags any = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static | BindingFlags.Instance;
         var method = type.GetMethod(function, any, [])!;
-        return (ISystem)method.Invoke(method.IsStatic ? null : Activator.CreateInstance(type, nonPublic: true), null)!;
+        var made = method.Invoke(method.IsStatic ? null : Activator.CreateInstance(type, nonPublic: true), null)!;
+        return made as TortureTest ?? new TortureTest((ISystem)made);
     }
 
     /// <summary>Where the function is. One that uses variables of the test would find them without a value elsewhere.</summary>
-    private static Type TypeOf(Func<ISystem> makeSystem)
+    private static Type TypeOf(Delegate makeSystem)
     {
         const BindingFlags own = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
         if (makeSystem.Target?.GetType().GetFields(own) is { Length: > 0 } used)

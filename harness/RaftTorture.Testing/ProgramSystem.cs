@@ -11,13 +11,21 @@ using RaftTorture.Systems.Http;
 namespace RaftTorture.Testing;
 
 /// <summary>The user's own Raft system in a test: a node program, and C# functions that read and write.</summary>
-/// <remarks>For anything more complex, implement <see cref="ISystem"/>.</remarks>
+/// <remarks>A <see cref="TargetFile"/> adds whatever else a target file can say.</remarks>
 /// <param name="command">The program and its arguments; with a <see cref="Container"/> only the arguments for the image's entry point. <c>{node}</c> is replaced
 /// by the node's name (n1), <c>{ip}</c> by its address, <c>{port.client}</c> and <c>{port.peer}</c> by its ports, <c>{data}</c> by a directory that survives
 /// restarts, <c>{peers}</c> by all nodes, <c>n1=ip:port,n2=ip:port</c>, and <c>{others}</c> by all other nodes.</param>
 public sealed class ProgramSystem(params ImmutableArray<string> command) : ISystem, IDisposable
 {
+    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(1);
+
     private DescribedSystem? _nodes;
+
+    /// <summary>
+    /// The path of a target file with further fields, such as <c>after-start</c>, <c>config-files</c>, <c>data-files</c>, <c>clock</c> or
+    /// <c>faults</c>; null for none. It may leave out the command, the ports and the operations that are given here.
+    /// </summary>
+    public string? TargetFile { get; init; }
 
     /// <summary>Runs each node in a container that this builder describes, such as <c>new ContainerBuilder("my-raft:dev")</c>. Null for plain processes.</summary>
     public ContainerBuilder? Container { get; init; }
@@ -40,35 +48,54 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
     public ImmutableSortedDictionary<string, string> Environment { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>Reads a key. Returns null if it is absent.</summary>
-    public required Func<NodePlace, string, CancellationToken, Task<string?>> Read { get; init; }
+    public Func<NodePlace, string, CancellationToken, Task<string?>> Read { get; init; } = NoRead;
 
     /// <summary>Writes a value to a key. If it throws, the outcome counts as unknown.</summary>
     /// <remarks>It must not retry by itself, because a write that happens twice looks like a violation.</remarks>
-    public required Func<NodePlace, string, string, CancellationToken, Task> Write { get; init; }
+    public Func<NodePlace, string, string, CancellationToken, Task> Write { get; init; } = NoWrite;
 
     /// <summary>
     /// Sets a key if it has the expected value, where null means absent, and returns whether it did. Null if the system has no such operation.
     /// </summary>
     public Func<NodePlace, string, string?, string, CancellationToken, Task<bool>>? Cas { get; init; }
 
-    public string Name => Container is not null || command.IsEmpty
-        ? "raft"
+    /// <summary>
+    /// Performs the operations that have no function of their own: those in <see cref="Operations"/>, and those of a workload of one's own.
+    /// If it throws, the outcome counts as unknown. It must not retry by itself.
+    /// </summary>
+    public Func<NodePlace, Operation, CancellationToken, Task<Completion>>? Perform { get; init; }
+
+    /// <summary>The operations of built-in workloads that <see cref="Perform"/> has, as named in <see cref="Functions"/>.</summary>
+    public ImmutableArray<string> Operations { get; init; } = [];
+
+    /// <summary>
+    /// Whether a node claims to lead. It lets faults aim at the leader, and the run read each replica. If it throws, or takes more than a
+    /// second, the node has not answered. Null if nodes do not tell.
+    /// </summary>
+    public Func<NodePlace, CancellationToken, Task<bool>>? IsLeader { get; init; }
+
+    public string Name => command.IsEmpty && TargetFile is not null ? Path.GetFileNameWithoutExtension(TargetFile)
+        : Container is not null || command.IsEmpty ? "raft"
         : Path.GetFileNameWithoutExtension(command.FirstOrDefault(word => word.EndsWith(".dll", StringComparison.Ordinal)) ?? command[0]);
 
-    ImmutableArray<int> ISystem.ServedPorts => ClientPort == PeerPort ? [ClientPort] : [ClientPort, PeerPort];
+    int ISystem.PeerPort => Nodes.PeerPort;
+
+    ImmutableArray<int> ISystem.ServedPorts => Nodes.ServedPorts;
 
     bool ISystem.CanShareAddress => true;
 
-    ImmutableArray<string> ISystem.Operations => Cas is null ? [Functions.Read, Functions.Write] : [Functions.Read, Functions.Write, Functions.Cas];
+    ImmutableArray<string> ISystem.Operations => Nodes.Operations;
 
-    bool ISystem.TellsStatus => false;
+    bool ISystem.TellsStatus => Nodes.TellsStatus;
 
-    bool ISystem.AnswersWhenReady => false;
+    bool ISystem.AnswersWhenReady => Nodes.AnswersWhenReady;
 
-    /// <summary>The plan's additional arguments for every node. Set before the run.</summary>
-    internal ImmutableArray<string> NodeArguments { get; set; } = [];
+    internal bool HasRead => Read != NoRead;
 
-    private DescribedSystem Nodes => _nodes ??= new DescribedSystem(Described(), NodeArguments);
+    internal bool HasWrite => Write != NoWrite;
+
+    /// <summary>Serves a test's own <see cref="ISystem"/> that delegates to this one. A run uses <see cref="ToFactory"/>.</summary>
+    private DescribedSystem Nodes => _nodes ??= Create(Described(null), new SystemContext(new Plan { Seed = 0 }));
 
     NodeLaunch ISystem.LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins) => Nodes.LaunchOf(endpoint, all, joins);
 
@@ -76,36 +103,103 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
 
     string ISystem.ReadyAddressOf(NodeEndpoint endpoint) => Nodes.ReadyAddressOf(endpoint);
 
-    IClient ISystem.OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all)
-    {
-        var addresses = all.ToDictionary(endpoint => endpoint.Node, endpoint => endpoint.ReachOf(ClientPort));
-        return new ProgramClient(this, new NodePlace(node, addresses[node], addresses));
-    }
+    Task<NodeStatus?> ISystem.ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
+        Nodes.ObserveAsync(endpoint, cancellation);
+
+    IClient ISystem.OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all) => Nodes.OpenClient(process, node, all);
 
     public void Dispose() => _nodes?.Dispose();
 
-    private TargetFile Described()
+    /// <summary>The system as a run takes it: like that of a target file, with the functions of this one.</summary>
+    /// <exception cref="PlanException">The target file or a placeholder is wrong, or the plan sets an option that the file lacks.</exception>
+    internal SystemFactory ToFactory(Plan plan)
     {
+        var target = Described(plan);
+        var factory = new SystemFactory(Name, context => Create(target, context))
+        {
+            Options = TargetFile is null ? [] : new TargetSource(TargetFile, null).ReadOptions(),
+            Trace = target.Trace,
+            Warnings = target.Warnings,
+            Checks = _ => target.Checks,
+            Checkers = (run, directory) => DescribedSystem.CheckersOf(target, run, directory),
+        };
+        if (TargetFile is not null)
+            factory.Demand(plan);
+        return factory;
+    }
+
+    private static Task<string?> NoRead(NodePlace node, string key, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("the system has no Read");
+
+    private static Task NoWrite(NodePlace node, string key, string value, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("the system has no Write");
+
+    private DescribedSystem Create(TargetFile target, SystemContext context)
+    {
+        string?[] functions = [HasRead ? Functions.Read : null, HasWrite ? Functions.Write : null, Cas is null ? null : Functions.Cas];
+        var hasClient = Perform is not null || functions.Any(f => f is not null);
+        var system = DescribedSystem.Create(hasClient ? target with { Client = [], Operations = target.Operations.Clear() } : target, context);
+        system.Hooks = new CodeHooks(
+            [.. functions.OfType<string>(), .. Operations],
+            hasClient ? (home, all) => new ProgramClient(this, PlaceOf(home, all)) : null,
+            IsLeader is null ? null : ObserveAsync);
+        return system;
+
+        NodePlace PlaceOf(NodeEndpoint home, IReadOnlyList<NodeEndpoint> all)
+        {
+            var port = target.Ports[Systems.Described.TargetFile.ClientPort];
+            return new NodePlace(home.Node, home.ReachOf(port), all.ToDictionary(each => each.Node, each => each.ReachOf(port)));
+        }
+
+        async Task<NodeStatus?> ObserveAsync(NodeEndpoint node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellationToken)
+        {
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(StatusTimeout);
+            try
+            {
+                var isLeader = await IsLeader(PlaceOf(node, all), timeout.Token).WaitAsync(timeout.Token);
+                return new NodeStatus(node.Node, Term: 0, isLeader, CommitIndex: 1, AppliedIndex: long.MaxValue);
+            }
+            catch (Exception) when (!cancellationToken.IsCancellationRequested) // A function of a user may throw anything.
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <param name="plan">Sets the options of the target file; null for their defaults.</param>
+    private TargetFile Described(Plan? plan)
+    {
+        var inCode = new TargetFile
+        {
+            Name = Name,
+            Here = System.Environment.CurrentDirectory,
+            Ports = ImmutableSortedDictionary<string, int>.Empty
+                .Add(Systems.Described.TargetFile.ClientPort, ClientPort)
+                .Add(Systems.Described.TargetFile.PeerPort, PeerPort),
+            Peer = Peer,
+            Ready = new ReadyForm(ClientPort, null, ReadyForm.UsualPatience),
+        };
+        var target = TargetFile is null ? inCode : new TargetSource(TargetFile, null).Read(plan, inCode);
         ImmutableArray<Argument> words =
         [
             .. command.Select(word => new Argument([word], IsForEachOther: false)),
             new Argument([.. ForEachOther.Select(word => new TextTemplate(word))], IsForEachOther: true),
         ];
-        var target = new TargetFile
+        var environment = Environment.ToImmutableSortedDictionary(each => each.Key, each => new TextTemplate(each.Value));
+        var templates = words.SelectMany(argument => argument.Words).Concat(environment.Values).ToList();
+        var known = TargetYaml.ExampleWords(target);
+        if (templates.Select(word => word.Unknown(known)).FirstOrDefault(word => word is not null) is { } unknown)
+            throw new PlanException($"{{{unknown}}} is unknown: there are {string.Join(' ', known.Keys.Order(StringComparer.Ordinal).Select(word => $"{{{word}}}"))}");
+        var keepsCommand = command.IsEmpty && TargetFile is not null;
+        return target with
         {
             Name = Name,
-            Here = System.Environment.CurrentDirectory,
-            Ports = ImmutableSortedDictionary<string, int>.Empty.Add(TargetFile.ClientPort, ClientPort).Add(TargetFile.PeerPort, PeerPort),
-            Peer = Peer,
-            Ready = new ReadyForm(ClientPort, null, ReadyForm.UsualPatience),
-            Environment = Environment.ToImmutableSortedDictionary(each => each.Key, each => new TextTemplate(each.Value)),
-            Command = Container is null ? words : [],
-            Arguments = Container is null ? [] : words,
+            Environment = target.Environment.SetItems(environment),
+            UsesSharedDirectory = target.UsesSharedDirectory || templates.Any(word => word.Uses("shared")),
+            Command = keepsCommand ? target.Command : Container is null ? words : [],
+            Arguments = keepsCommand ? target.Arguments : Container is null ? [] : words,
         };
-        var known = TargetYaml.ExampleWords(target);
-        if (words.SelectMany(argument => argument.Words).Concat(target.Environment.Values).Select(word => word.Unknown(known)).FirstOrDefault(word => word is not null) is { } unknown)
-            throw new PlanException($"{{{unknown}}} is unknown: there are {string.Join(' ', known.Keys.Order(StringComparer.Ordinal).Select(word => $"{{{word}}}"))}");
-        return target;
     }
 }
 
@@ -132,7 +226,7 @@ internal sealed class ProgramClient(ProgramSystem system, NodePlace place) : ICl
         }
         catch (Exception thrown)
         {
-            return operation.F == Functions.Read ? new Completion.Fail(thrown.Message) : new Completion.Unknown(thrown.Message);
+            return OperationSyntax.Unclear(operation, thrown.Message);
         }
     }
 
@@ -142,16 +236,18 @@ internal sealed class ProgramClient(ProgramSystem system, NodePlace place) : ICl
     {
         switch (operation)
         {
-            case { F: Functions.Read }:
+            case { F: Functions.Read } when system.HasRead && !system.Operations.Contains(Functions.Read):
                 return new Completion.Ok(ValueText.Read(await system.Read(place, operation.Key, deadline), ValueShape.Scalar));
-            case { F: Functions.Write }:
+            case { F: Functions.Write } when system.HasWrite:
                 await system.Write(place, operation.Key, ValueText.Scalar(operation.Value), deadline);
                 return new Completion.Ok(operation.Value);
             case { F: Functions.Cas, Value: Value.Items { Content: [var expected, var next] } } when system.Cas is { } cas:
                 var isDone = await cas(place, operation.Key, expected is Value.Nil ? null : ValueText.Scalar(expected), ValueText.Scalar(next), deadline);
                 return isDone ? new Completion.Ok(operation.Value) : new Completion.Fail(HistoryEvent.CasMiss);
             default:
-                throw new ArgumentException($"{system.Name} has no operation {operation}");
+                return system.Perform is { } perform
+                    ? await perform(place, operation, deadline)
+                    : throw new ArgumentException($"{system.Name} has no operation {operation}");
         }
     }
 }

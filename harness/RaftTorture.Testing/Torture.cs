@@ -1,10 +1,13 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.ExceptionServices;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Testing;
@@ -27,12 +30,21 @@ public static class Torture
 
     /// <inheritdoc cref="RunAsync(ISystem, Plan)"/>
     /// <param name="interrupt">Ends the run early. The history up to then is checked.</param>
-    public static async Task<Verdict> RunAsync(ISystem system, Plan plan, CancellationToken interrupt)
+    public static Task<Verdict> RunAsync(ISystem system, Plan plan, CancellationToken interrupt) =>
+        RunAsync(new TortureTest(system), plan, interrupt);
+
+    /// <inheritdoc cref="RunAsync(ISystem, Plan)"/>
+    /// <param name="test">The system, with a workload, checkers and faults of one's own.</param>
+    public static Task<Verdict> RunAsync(TortureTest test, Plan plan) => RunAsync(test, plan, CancellationToken.None);
+
+    /// <inheritdoc cref="RunAsync(TortureTest, Plan)"/>
+    /// <param name="interrupt">Ends the run early. The history up to then is checked.</param>
+    public static async Task<Verdict> RunAsync(TortureTest test, Plan plan, CancellationToken interrupt)
     {
         if (plan.World == WorldCatalog.Netns)
             throw new PlanException("a run in network namespaces needs a process of its own: give a function that makes the system, Torture.RunAsync(() => new ProgramSystem(...), plan)");
-        plan = Completed(plan, system);
-        return await JudgeAsync(plan, createDirectory => PlayAsync(plan, system, createDirectory, interrupt));
+        plan = Completed(plan, test);
+        return await JudgeAsync(plan, createDirectory => PlayAsync(plan, test, createDirectory, interrupt));
     }
 
     /// <inheritdoc cref="RunAsync(ISystem, Plan)"/>
@@ -41,29 +53,59 @@ public static class Torture
 
     /// <inheritdoc cref="RunAsync(Func{ISystem}, Plan)"/>
     /// <param name="interrupt">Ends the run early. The history up to then is checked.</param>
-    public static async Task<Verdict> RunAsync(Func<ISystem> makeSystem, Plan plan, CancellationToken interrupt)
-    {
-        var system = makeSystem();
-        if (plan.World != WorldCatalog.Netns)
-            return await RunAsync(system, plan, interrupt);
-        using (system as IDisposable)
-            plan = Completed(plan, system);
-        return await JudgeAsync(plan, createDirectory => NetnsProcess.PlayAsync(makeSystem, plan, createDirectory, interrupt));
-    }
+    public static async Task<Verdict> RunAsync(Func<ISystem> makeSystem, Plan plan, CancellationToken interrupt) =>
+        await RunInAnyWorldAsync(new TortureTest(makeSystem()), makeSystem, plan, interrupt);
+
+    /// <inheritdoc cref="RunAsync(ISystem, Plan)"/>
+    /// <param name="makeTest">In the <c>netns</c> world another process calls it, so it must use no variables of the test.</param>
+    public static Task<Verdict> RunAsync(Func<TortureTest> makeTest, Plan plan) => RunAsync(makeTest, plan, CancellationToken.None);
+
+    /// <inheritdoc cref="RunAsync(Func{TortureTest}, Plan)"/>
+    /// <param name="interrupt">Ends the run early. The history up to then is checked.</param>
+    public static async Task<Verdict> RunAsync(Func<TortureTest> makeTest, Plan plan, CancellationToken interrupt) =>
+        await RunInAnyWorldAsync(makeTest(), makeTest, plan, interrupt);
 
     /// <summary>The paths of <c>report.html</c> and <c>repro.sh</c>, to attach them to a test of xUnit or MSTest.</summary>
     /// <param name="verdict">The verdict of a run. A valid one has no files.</param>
     public static IReadOnlyList<string> Attachments(Verdict verdict) =>
         [.. verdict.Facts.Where(fact => fact.Key == FailedRun.AttachmentFact).Select(fact => fact.Value)];
 
-    /// <summary>A system with a container runs in the <c>docker</c> world, without being told to.</summary>
-    private static Plan Completed(Plan plan, ISystem system) => plan with
+    /// <param name="make">The function that has made the test or its system.</param>
+    private static async Task<Verdict> RunInAnyWorldAsync(TortureTest test, Delegate make, Plan plan, CancellationToken interrupt)
     {
-        Seed = SeedOfEnvironment() ?? plan.Seed,
-        System = Own,
-        Name = Plan.UsualName(system.Name, plan.Workload),
-        World = plan.World == WorldCatalog.Local && system is ProgramSystem { Container: not null } ? WorldCatalog.Docker : plan.World,
-    };
+        if (plan.World != WorldCatalog.Netns)
+            return await RunAsync(test, plan, interrupt);
+        using (test.System as IDisposable)
+            plan = Completed(plan, test);
+        return await JudgeAsync(plan, createDirectory => NetnsProcess.PlayAsync(make, plan, createDirectory, interrupt));
+    }
+
+    /// <summary>
+    /// A system with a container runs in the <c>docker</c> world, without being told to. The faults of the test are added to the nemesis,
+    /// unless that names some of them.
+    /// </summary>
+    private static Plan Completed(Plan plan, TortureTest test)
+    {
+        plan = WithWorkload(plan, test) with
+        {
+            Seed = SeedOfEnvironment() ?? plan.Seed,
+            System = Own,
+            Name = Plan.UsualName(test.System.Name, test.Workload?.Name ?? plan.Workload),
+            World = plan.World == WorldCatalog.Local && test.System is ProgramSystem { Container: not null } ? WorldCatalog.Docker : plan.World,
+        };
+        if (!test.Faults.IsEmpty && !test.Faults.Any(fault => plan.Nemesis.Contains(fault.Name)))
+            plan = plan with { Nemesis = [.. plan.Nemesis.Remove("none").Union([NemesisCatalog.Custom])] };
+        return FactoryOf(test, plan).WithCustomFaults(plan);
+    }
+
+    private static Plan WithWorkload(Plan plan, TortureTest test) =>
+        test.Workload is { } own ? plan with { Workload = own.Name, HasOwnWorkload = true } : plan;
+
+    private static SystemFactory FactoryOf(TortureTest test, Plan plan)
+    {
+        var factory = test.System is ProgramSystem program ? program.ToFactory(plan) : SystemFactory.Of(test.System);
+        return factory with { Faults = test.Faults, Checkers = (run, directory) => [.. factory.Checkers(run, directory), .. test.Checkers] };
+    }
 
     private static long? SeedOfEnvironment() => Environment.GetEnvironmentVariable(FailedRun.SeedVariable) switch
     {
@@ -77,16 +119,16 @@ public static class Torture
     /// The cluster does not start; or it cannot be taken down, and there is no violation to report.
     /// </exception>
     internal static async Task<RunRecord> PlayAsync(
-        Plan plan, ISystem system, Func<RunDirectory> createDirectory, CancellationToken interrupt)
+        Plan plan, TortureTest test, Func<RunDirectory> createDirectory, CancellationToken interrupt)
     {
-        var program = system as ProgramSystem;
-        if (plan.World == WorldCatalog.Docker && program is { Container: null })
+        var program = test.System as ProgramSystem;
+        if (plan.World == WorldCatalog.Docker && program is { Container: null, TargetFile: null })
             throw new PlanException("the docker world needs an image: set Container = new ContainerBuilder(\"my-raft:dev\")");
-        program?.NodeArguments = plan.NodeArguments;
         Exception? cleanupFailure = null;
-        var run = new TestRun(plan, createDirectory)
+        var run = new TestRun(WithWorkload(plan, test), createDirectory)
         {
-            System = SystemFactory.Of(system),
+            System = FactoryOf(test, plan),
+            Workload = test.Workload,
             Container = program?.Container,
             Warn = Console.WriteLine,
             CleanupFailed = failure => cleanupFailure = failure,
@@ -122,4 +164,18 @@ public static class Torture
         Directory.Delete(directory.Value.Path, recursive: true);
         return record.Verdict;
     }
+}
+
+/// <summary>A system under test, with what a test brings of its own.</summary>
+/// <param name="System">It is disposed with its cluster.</param>
+public sealed record TortureTest(ISystem System)
+{
+    /// <summary>The operations of the clients and their checker; null for the workload that the plan names.</summary>
+    public Workload? Workload { get; init; }
+
+    /// <summary>Further checkers of the history. Each is a part of the verdict.</summary>
+    public ImmutableArray<IChecker> Checkers { get; init; } = [];
+
+    /// <summary>Faults besides those of the plan. If <c>Plan.Nemesis</c> names some of them, only these are applied.</summary>
+    public ImmutableArray<CustomFault> Faults { get; init; } = [];
 }

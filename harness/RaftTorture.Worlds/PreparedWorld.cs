@@ -25,7 +25,11 @@ public sealed record PreparedWorld(string Node, Func<FaultKind, string?> WhyUnsu
         {
             var context = new SystemContext(plan) { RunDirectory = Path.GetFullPath(runDirectory), RunId = runId };
             var system = factory.Make(context);
-            var options = WorldClusterOptions.Of(plan, runDirectory, abilities) with { OtherVersion = factory.Other?.Make(context) };
+            var options = WorldClusterOptions.Of(plan, runDirectory, abilities) with
+            {
+                OtherVersion = factory.Other?.Make(context),
+                Faults = factory.Faults,
+            };
             return new WorldCluster(plan.Nodes, system, createWorld(system, runDirectory, runId), options);
         });
 }

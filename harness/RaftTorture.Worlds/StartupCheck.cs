@@ -56,11 +56,11 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
             : $"no leader after {timeout.TotalSeconds} s though all nodes are up{WhyNoStatus()}: {Logs}; {FirstLog}");
     }
 
-    /// <summary>Reads through one node after the other until one answers.</summary>
+    /// <summary>Reads through one node after the other until one answers. A system without reads is not asked.</summary>
     /// <param name="verifiesPause">Whether the plan pauses nodes.</param>
     public async Task AwaitServiceAsync(bool verifiesPause, CancellationToken cancellationToken)
     {
-        if (await WhyNoServiceAsync(verifiesPause, cancellationToken) is not { } why)
+        if (!system.Operations.Contains(Functions.Read) || await WhyNoServiceAsync(verifiesPause, cancellationToken) is not { } why)
             return;
         var late = $"within {timeout.TotalSeconds} s";
         throw new ClusterException(

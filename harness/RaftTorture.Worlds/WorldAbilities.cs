@@ -35,7 +35,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
     /// <exception cref="PlanException">The problems, one a line.</exception>
     public static void Demand(Plan plan, ISystem system)
     {
-        WorkloadCatalog.Demand(plan, system.Operations);
+        WorkloadCatalog.Demand(plan, DerivedOperations.Of(system));
         if (string.Join('\n', NemesisValidation.Unseen(plan, system.Name, system.TellsStatus, system.Shows)) is { Length: > 0 } problems)
             throw new PlanException(problems);
     }
@@ -73,6 +73,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
     /// <inheritdoc cref="Running.Clusters.ICluster.WhyUnsupported"/>
     public string? WhyUnsupported(FaultKind kind) => Of(kind) switch
     {
+        null when kind == FaultKind.Custom => null, // Nothing of the machine is needed.
         null => "this world does not support it: leave it out of --nemesis, or use another --world",
         { Works: true } => null,
         { Remedy: { } remedy } missing => $"{missing.Words}: {remedy}",

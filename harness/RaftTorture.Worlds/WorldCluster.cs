@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Diagnostics;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Linux;
@@ -31,13 +32,13 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         system.MayLeaveFiles && world.SharesFiles ? new StrayFiles(Environment.CurrentDirectory, Path.GetFullPath(options.RunDirectory)) : null;
 
     private Action<string, string>? _logged;
-    private volatile bool _isDisposed;
+    private volatile bool _isDisposed, _isSetUp;
 
     private TimeSpan Patience => options.ReadyPatience ?? system.ReadyPatience;
 
     public IReadOnlyList<string> Nodes => nodes;
 
-    public ImmutableArray<string> Operations => system.Operations;
+    public ImmutableArray<string> Operations => DerivedOperations.Of(system);
 
     public bool TellsStatus => system.TellsStatus;
 
@@ -84,6 +85,7 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
             else
                 await StartNodesAsync(cancellation);
             await system.SetUpAsync(null, world.Endpoints, cancellation);
+            _isSetUp = true;
             if (await network.WhyNoLatencyAsync(cancellation) is { } seen)
                 throw new ClusterException($"the links between nodes do not have the latency that was asked for: {seen}");
         }
@@ -108,7 +110,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
             await check.VerifyKillAsync(this, cancellation);
     }
 
-    public IClient OpenClient(ProcessId process, string node) => system.OpenClient(process, node, world.Endpoints);
+    public IClient OpenClient(ProcessId process, string node) =>
+        DerivedOperations.Wrap(system.OpenClient(process, node, world.Endpoints), system, options.Workload);
 
     /// <inheritdoc/>
     /// <exception cref="ArgumentException">The fault names a node that the cluster does not have.</exception>
@@ -121,7 +124,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
             : new FaultEffect(false, WhyUnsupported(fault.Kind) ?? "the cluster was not started");
     }
 
-    public IClient OpenLocalClient(string node) => system.OpenLocalClient(_nodes[node].Endpoint, world.Endpoints);
+    public IClient OpenLocalClient(string node) =>
+        DerivedOperations.Wrap(system.OpenLocalClient(_nodes[node].Endpoint, world.Endpoints), system, options.Workload);
 
     /// <remarks>Paused nodes are not asked, because the answers of the others would wait for their timeout.</remarks>
     public async Task<IReadOnlyList<NodeStatus>> ObserveAsync(CancellationToken cancellation)
@@ -167,14 +171,14 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         var own = _nodes[node.Id];
         try
         {
-            return await own.BecomeReadyAsync(Patience, cancellation);
+            return await AwaitReadyAsync(own, cancellation);
         }
         catch (ClusterException) when (own.Process is { IsAlive: false } ended && NodeExit.IsFromTerminal(ended.Ended.Result))
         {
             cancellation.ThrowIfCancellationRequested();
             await LaunchAsync(own, StartHow.Again, cancellation);
             (own.Process.HasServed, own.Process.IsEndExpected) = (ended.HasServed, ended.IsEndExpected);
-            return await own.BecomeReadyAsync(Patience, cancellation);
+            return await AwaitReadyAsync(own, cancellation);
         }
     }
 
@@ -198,6 +202,22 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         cleanup.Demand();
     }
 
+    /// <returns>The time since the call.</returns>
+    private async Task<TimeSpan> AwaitReadyAsync(WorldNode node, CancellationToken cancellation)
+    {
+        var start = Stopwatch.GetTimestamp();
+        await node.BecomeReadyAsync(Patience, cancellation);
+        if (_isSetUp)
+        {
+            // If the step fails, the heal is repeated, and must find a node that is still starting.
+            node.Process!.HasServed = false;
+            await system.AfterRestartAsync(node.Endpoint, world.Endpoints, cancellation);
+            node.Process.HasServed = true;
+        }
+
+        return Stopwatch.GetElapsedTime(start);
+    }
+
     private InjectorContext CreateNodes()
     {
         foreach (var endpoint in world.Endpoints)
@@ -217,6 +237,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         var context = new InjectorContext(world, system, named, this, new SeededRandom(options.Seed).Fork("injectors")) { Latency = options.Latency };
         foreach (var family in WorldInjectors.All.Where(family => options.Abilities.Of(family.Kind) is { Works: true }))
             _injectors[family.Kind] = world.InjectorOf(family.Kind) ?? family.Create(context);
+        _injectors[FaultKind.Custom] = new CustomInjector(
+            [.. system.Faults, .. options.Faults], id => new FaultedNode(_nodes[id].Endpoint, _nodes[id].Process?.Pid ?? 0, world.Endpoints));
         return context;
     }
 

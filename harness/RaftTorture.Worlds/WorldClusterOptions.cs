@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Plans;
@@ -15,6 +16,7 @@ internal sealed record WorldClusterOptions
             RunDirectory = runDirectory,
             Abilities = abilities,
             Seed = plan.Seed,
+            Workload = plan.Workload,
             DemandsService = plan.System != Plan.ReferenceSystem,
             VerifiesPause = NemesisCatalog.Kinds(plan).Contains(FaultKind.Pause),
             StartStrike = PointFaultGenerator.AtStart(plan),
@@ -41,6 +43,12 @@ internal sealed record WorldClusterOptions
 
     /// <summary>The latency of every link between nodes.</summary>
     public LinkLatency Latency { get; init; }
+
+    /// <summary>The workload, whose operations are built from others if the system lacks them; null to build none.</summary>
+    public string? Workload { get; init; }
+
+    /// <summary>Faults besides those that the system has itself.</summary>
+    public ImmutableArray<CustomFault> Faults { get; init; } = [];
 
     /// <summary>Seed for faults.</summary>
     public long Seed { get; init; }

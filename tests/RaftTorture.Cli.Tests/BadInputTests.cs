@@ -13,7 +13,7 @@ public class BadInputTests
 
     [TestCase("run --nemesis gremlins", "unknown nemesis 'gremlins': choose from paced, partition, kill, "
         + "pause, packet, clock, power, disk, corruption, cpu, memory, restart, transfer, snapshot, membership, "
-        + "point, pause-kill, partition-kill, none, all")]
+        + "point, pause-kill, partition-kill, custom, none, all")]
     [TestCase("run --partition-targets thirds", "unknown partition target 'thirds'")]
     [TestCase("run --db-node-targets some", "unknown node target 'some'")]
     [TestCase("run --nemesis pause --db-node-targets all", "a pause never hits all nodes")]
@@ -33,10 +33,10 @@ public class BadInputTests
     [TestCase("run --initial-quiet-period 1e8", "must be at most 86400")]
     [TestCase("run --nodes a,b,c", "the reference node cannot be called 'a'")]
     [TestCase("run --workload chess", "unknown workload 'chess': choose one of mixed, "
-        + "register, append, set, reads, counter, lock, bank, txn-append, txn-register")]
+        + "register, append, set, reads, counter, lock, bank, txn-append, txn-register, queue, log, watch")]
     [TestCase("run --world moon", "unknown world 'moon'")]
-    [TestCase("run --system consul", "unknown system 'consul': choose one of reference, etcd, redis, zookeeper, dotnext, dqlite, "
-        + "hashicorp-raft, kommander, nats, ovsdb, pysyncobj, tiny-raft, or name a target file (.yaml)")]
+    [TestCase("run --system chubby", "unknown system 'chubby': choose one of reference, etcd, redis, zookeeper, consul, dotnext, dqlite, "
+        + "hashicorp-raft, kommander, mongodb, nats, ovsdb, pysyncobj, rabbitmq, tiny-raft, vault, or name a target file (.yaml)")]
     [TestCase("run --system etcd --system-option reads=fast", "etcd does not know 'reads=fast': write reads=linearizable|serializable")]
     [TestCase("run --system etcd --system-option speed=high", "etcd has no option 'speed=high': there are reads=linearizable|serializable")]
     [TestCase("run --system etcd --world local --workload append", "the append workload needs append, which etcd does not support")]

@@ -75,7 +75,7 @@ public sealed partial class PackageTests
     public void Remove() => _folder?.Delete(recursive: true);
 
     [TestCase("net8.0", 8)]
-    [TestCase("net10.0", 9)]
+    [TestCase("net10.0", 10)]
     public async Task A_users_tests_and_the_samples_of_the_readmes_pass(string framework, int count)
     {
         const string runnable = "FullyQualifiedName!~MyRaftTests&FullyQualifiedName!~Failing"; // There is no MyRaft.dll.

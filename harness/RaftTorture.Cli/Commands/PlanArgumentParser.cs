@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using RaftTorture.Cli.Help;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -74,6 +75,12 @@ internal sealed class PlanArgumentParser
         var plan = Applied(parsed, start);
         if (SystemCatalog.ComposeNodesOf(plan) is { } services)
             plan = Applied(parsed, start with { Nodes = services, World = WorldCatalog.Docker });
+        if (FindSystem(plan) is { } system)
+        {
+            var namesWorkload = parsed.GetResult("--workload") is not null || file?.Children.ContainsKey("workload") == true;
+            plan = system.WithCustomFaults(namesWorkload ? plan : SystemCatalog.WithSupportedWorkload(plan, system));
+        }
+
         if (file is null)
         {
             plan = plan with
@@ -96,6 +103,19 @@ internal sealed class PlanArgumentParser
             NodeArguments = [.. plan.NodeArguments, .. afterDashes],
             Concurrency = plan.Concurrency == AsManyAsNodes ? PacedRun.DefaultConcurrency(plan) : plan.Concurrency,
         };
+    }
+
+    /// <returns>Null also if the system is wrong. That is reported after the other problems of the plan.</returns>
+    private static SystemFactory? FindSystem(Plan plan)
+    {
+        try
+        {
+            return SystemCatalog.Find(plan);
+        }
+        catch (PlanException) when (plan.Nemesis.All(NemesisCatalog.Knows))
+        {
+            return null;
+        }
     }
 
     /// <summary>Sets the fields that no option gives as Maelstrom does (its <c>core.clj</c>, <c>client.clj</c> and workloads).</summary>

@@ -125,6 +125,10 @@ internal static class PlanOptions
             $"What the system promises for transactions: {string.Join(", ", ConsistencyLevel.Names)}. Default: {Usual.Consistency}.",
             (plan, level) => plan with { Consistency = level });
         yield return Of<string>(
+            heading, ["--queue-guarantees"], "NAMES",
+            $"What a queue promises besides delivery at least once, with commas: {string.Join(", ", QueueWorkload.Guarantees)}.",
+            (plan, names) => plan with { QueueGuarantees = Named("--queue-guarantees", names) });
+        yield return Of<string>(
             heading, ["--concurrency"], "N",
             "The number of client processes. 2n means two for each node. Default: 8n with the nemesis paced, otherwise 1n.",
             (plan, text) => plan with { Concurrency = Concurrency(text, plan.Nodes.Length) });
@@ -150,9 +154,10 @@ internal static class PlanOptions
         yield return Of<string>(
             heading, ["--nemesis"], "NAMES",
             $"The faults, with commas: {string.Join(", ", NemesisCatalog.Names)}. `all` is every family that the world has. "
+            + "`custom` is every fault that the system or its target file defines; these can also be named one by one. "
             + "`paced` takes the cluster through the situations in which Raft breaks, at its own pace, with the families named with it, "
             + "or else with all that a Raft must survive. Default: paced; with an interval, targets or triggers partition,kill,pause.",
-            (plan, names) => plan with { Nemesis = names == "none" ? [] : Named("--nemesis", names) });
+            (plan, names) => plan with { Nemesis = names == "none" ? [] : Named("--nemesis", names), CustomFaults = null });
         yield return Of<double>(
             heading, ["--nemesis-interval"], "S",
             $"Seconds between two actions of a fault family, on average. Default: {Usual.NemesisIntervalSeconds}.",

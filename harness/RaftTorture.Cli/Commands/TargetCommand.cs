@@ -8,6 +8,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
@@ -151,15 +152,44 @@ public static class TargetCommand
         return command;
     }
 
+    /// <summary>A run without faults for each workload that the file describes, and one with its own faults and checkers.</summary>
+    private static IEnumerable<(string What, Plan Plan)> ShortRuns(Plan plan, SystemFactory system)
+    {
+        plan = plan with { Nemesis = [], Concurrency = 2 * plan.Nodes.Length, RateHz = 30, TimeLimitSeconds = 2, QuietSeconds = 1 };
+        foreach (var workload in system.DescribedWorkloads)
+            yield return ($"workload {workload}", plan with { Workload = workload });
+        if (!system.HasCustomCommands)
+            yield break;
+        var faults = system.Ask(plan, made => made.Faults.Length);
+        yield return faults == 0
+            ? ("own checkers", plan)
+            : ("own faults", plan with
+            {
+                Nemesis = [NemesisCatalog.Custom],
+                NodeTargets = ["one"],
+                NemesisIntervalSeconds = 1,
+                TimeLimitSeconds = 5 * faults,
+            });
+    }
+
     private static async Task<Validity> TestAsync(Plan plan, RunProblems problems, TextWriter output, CancellationToken interrupt)
     {
         var directory = new Lazy<RunDirectory>(() => RunDirectory.CreateTemporary("raft-torture-target-"));
         var (wrong, isRight) = (0, false);
+        string? lastRun = null;
         try
         {
-            await problems.TestRunOf(plan, () => directory.Value).WithClusterAsync(TestClusterAsync, interrupt);
-            if (SystemCatalog.Find(plan)?.Trace is { } file && TraceVerdictBuilder.Check(plan, directory.Value, file) is { } traces)
-                Print(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary));
+            var system = SystemCatalog.Find(plan);
+            var first = system is null ? plan : SystemCatalog.WithSupportedWorkload(plan, system);
+            if (first.Workload == plan.Workload)
+            {
+                await problems.TestRunOf(plan, () => directory.Value).WithClusterAsync(TestClusterAsync, interrupt);
+                if (system?.Trace is { } file && TraceVerdictBuilder.Check(plan, directory.Value, file) is { } traces)
+                    Print(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary));
+            }
+
+            foreach (var (what, trial) in system is null || wrong > 0 ? [] : ShortRuns(first, system))
+                Print(await RunAsync(what, trial));
             isRight = wrong == 0;
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.World == WorldCatalog.Ssh ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
@@ -173,7 +203,18 @@ public static class TargetCommand
             if (isRight)
                 Directory.Delete(directory.Value.Path, recursive: true);
             else if (directory.IsValueCreated)
-                output.WriteLine($"The logs of the nodes are in {Path.Combine(directory.Value.Path, "nodes")}.");
+                output.WriteLine($"The logs of the nodes are in {lastRun ?? Path.Combine(directory.Value.Path, "nodes")}.");
+        }
+
+        async Task<SmokeTestStep> RunAsync(string what, Plan trial)
+        {
+            var run = problems.TestRunOf(trial, () => RunDirectory.Create(directory.Value.Path, trial.Workload, DateTimeOffset.UtcNow));
+            var (record, files, _) = await run.RunAsync(interrupt);
+            var isValid = record.Verdict.Validity == Validity.Valid;
+            lastRun = isValid ? lastRun : Path.Combine(files.Path, "nodes");
+            var error = record.History.FirstOrDefault(e => !e.Process.IsNemesis && e.Error is not null);
+            var hint = isValid || error is null ? "" : $"; the first error, of a {error.F}: {error.Error}";
+            return new SmokeTestStep(isValid, what, record.Verdict.Summary + hint);
         }
 
         async Task TestClusterAsync(ICluster cluster)

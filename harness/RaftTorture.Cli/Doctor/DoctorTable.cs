@@ -21,7 +21,7 @@ public static class DoctorTable
         foreach (var world in worlds)
             table.AddColumn(world.World);
         table.AddRow([new Text(WithoutFaults), .. worlds.Select(world => Cell(world.Itself))]);
-        foreach (var kind in Enum.GetValues<FaultKind>())
+        foreach (var kind in FaultKindExtensions.BuiltIn)
             table.AddRow([new Text(kind.Word()), .. worlds.Select(world => Cell(world, kind))]);
         console.Write(table);
         foreach (var line in Remedies(worlds))

@@ -70,7 +70,7 @@ internal static class LocalCheck
         return new WorldHealth(
             WorldCatalog.Local,
             new Ability(true, "processes on loopback"),
-            Enum.GetValues<FaultKind>()
+            FaultKindExtensions.BuiltIn
                 .Where(kind => WorldCatalog.Has(WorldCatalog.Local, kind))
                 .ToImmutableSortedDictionary(kind => kind, kind => abilities.Of(kind)!));
     }
@@ -144,7 +144,7 @@ internal static class MaelstromCheck
     public static WorldHealth Of() => new(
         WorldCatalog.Maelstrom,
         new Ability(true, "programs that speak Maelstrom's protocol"),
-        Enum.GetValues<FaultKind>()
+        FaultKindExtensions.BuiltIn
             .Where(kind => WorldCatalog.Has(WorldCatalog.Maelstrom, kind))
             .ToImmutableSortedDictionary(kind => kind, OfKind));
 
@@ -159,7 +159,7 @@ internal static class FaultChecks
     public static async Task<ImmutableSortedDictionary<FaultKind, Ability>> TryAsync(string world, IKernel kernel, NodeAbilities node, CancellationToken cancellation)
     {
         using var system = new ReferenceSystem(new ReferenceSystemOptions { ClusterId = "", Abilities = node });
-        var kinds = Enum.GetValues<FaultKind>().Where(kind => WorldCatalog.Has(world, kind)).ToArray();
+        var kinds = FaultKindExtensions.BuiltIn.Where(kind => WorldCatalog.Has(world, kind)).ToArray();
         var abilities = await WorldAbilities.ProbeAsync(system, kernel, kinds, cancellation);
         if (abilities.Of(FaultKind.Point) is { Works: true } point && abilities.Of(FaultKind.Power) is { Works: false })
         {

@@ -49,6 +49,8 @@ internal sealed record NodeContainerFactory(
             builder = builder.WithEntrypoint([.. launch.Program]);
         if (launch.Directory is not null)
             builder = builder.WithWorkingDirectory(launch.Directory);
+        if (launch.SharedDirectory is { } shared)
+            builder = builder.WithBindMount(shared, shared);
         foreach (var (port, published) in endpoint.Published?.Ports ?? ImmutableSortedDictionary<int, int>.Empty)
             builder = builder.WithHostPort(published, port);
         return (Options.Faketime is { } library ? WithFaketime(builder, library) : builder).Build();

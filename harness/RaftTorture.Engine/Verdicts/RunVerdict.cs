@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Engine.Artifacts;
@@ -23,6 +24,7 @@ namespace RaftTorture.Engine.Verdicts;
 /// </summary>
 internal static class RunVerdict
 {
+    private const string CustomPrefix = "custom:";
     private const string Start = "start";
 
     private static readonly KeyValuePair<string, string> NodeEnded = new("a node ended", "yes");
@@ -30,7 +32,14 @@ internal static class RunVerdict
     /// <param name="workload">The checker of the workload.</param>
     /// <param name="directory">Has the traces of the nodes, which must have ended.</param>
     /// <param name="traceFile">The trace that each node must have written; null if only the plan can ask for one.</param>
-    public static Verdict Decide(Plan plan, IChecker workload, RunEvidence evidence, RunDirectory directory, string? traceFile = null)
+    /// <param name="custom">The user's further checkers of the history; null for none.</param>
+    public static Verdict Decide(
+        Plan plan,
+        IChecker workload,
+        RunEvidence evidence,
+        RunDirectory directory,
+        string? traceFile = null,
+        IEnumerable<IChecker>? custom = null)
     {
         var (history, limits, kinds) = (evidence.History, Limits(plan), NemesisCatalog.Kinds(plan));
         var seen = FailureRuleExplanation.Add(workload.Check(history, limits), plan, directory);
@@ -50,7 +59,8 @@ internal static class RunVerdict
             logHint?.Log,
             TraceVerdictBuilder.Check(plan, directory, traceFile),
         ];
-        var verdict = Verdict.Compose("run", [.. parts.OfType<Verdict>()]);
+        var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
+        var verdict = Verdict.Compose("run", [.. parts.OfType<Verdict>(), .. own]);
         if (verdict.Parts.FirstOrDefault(part => part.Checker == StreamingCheckers.VerdictName) is { } violation)
             return Stopped(verdict, violation, isContradicted: seen.Validity == Validity.Valid);
         if (lost is not null)
@@ -87,6 +97,10 @@ internal static class RunVerdict
     public static Verdict FirstInvalid(Verdict verdict) =>
         verdict.Parts.FirstOrDefault(part => part.Validity == Validity.Invalid) ?? verdict;
 
+    /// <summary>The prefix keeps a user's checker from being taken for a built-in one of the same name.</summary>
+    private static Verdict CheckCustom(IChecker checker, IReadOnlyList<HistoryEvent> history, CheckLimits limits) =>
+        checker.Check(history, limits).UnknownIfUntested() with { Checker = $"{CustomPrefix}{checker.Name}" };
+
     /// <summary>The verdicts on the nodes' own logs and on their resources.</summary>
     private static Verdict?[] CheckNodes(Plan plan, RunDirectory directory) => directory.ReadChecks() is not { } checks ? [] :
     [
@@ -119,7 +133,8 @@ internal static class RunVerdict
     public static IReadOnlyList<Verdict> Witnessed(Verdict earlier) =>
     [
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or PacedRun.ProgressName or LivenessVerdict.Name
-            or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts),
+            or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts
+            || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),
     ];
 
     private static CheckLimits Limits(Plan plan)

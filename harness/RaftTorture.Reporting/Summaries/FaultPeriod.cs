@@ -47,7 +47,7 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
         {
             if (receipt is { Kind: FaultKind.Partition, IsHeal: false }) // It replaces the one in force.
                 End(receipt with { EndNs = receipt.StartNs }, inForce, ended);
-            if (receipt.Kind.IsMomentary())
+            if (receipt.IsMomentary())
                 ended.Add(Period(receipt, receipt.EndNs));
             else if (!receipt.IsHeal)
                 inForce.Add(Period(receipt, endNs) with { InForceNs = receipt.EndNs });

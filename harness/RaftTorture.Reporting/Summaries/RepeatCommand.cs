@@ -1,4 +1,5 @@
 using System.Globalization;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 
@@ -52,7 +53,9 @@ public static class RepeatCommand
             .. Unless("--consistency", plan.Consistency, usual.Consistency),
             .. Unless("--availability", Text(plan.Availability), Text(usual.Availability)),
             .. Unless("--min-ok", plan.MinOk is { } percent ? Text(percent) : "", ""),
-            "--nemesis", plan.Nemesis.IsEmpty ? "none" : string.Join(',', plan.Nemesis),
+            .. Unless("--queue-guarantees", string.Join(',', plan.QueueGuarantees ?? []), ""),
+            "--nemesis", plan.Nemesis.IsEmpty ? "none" : string.Join(',', plan.Nemesis.SelectMany(
+                name => name == NemesisCatalog.Custom ? plan.CustomFaults ?? [name] : [name])),
             "--time-limit", Text(plan.TimeLimitSeconds),
             .. Unless("--partition-targets", string.Join(',', plan.PartitionTargets), ""),
             .. Unless("--db-node-targets", string.Join(',', plan.NodeTargets), ""),

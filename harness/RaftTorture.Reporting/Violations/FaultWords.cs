@@ -23,6 +23,7 @@ internal static class FaultWords
             FaultKind.Corruption => $"{who} {were} down, with damaged data",
             FaultKind.Membership => $"{who} {were} not a member",
             FaultKind.Snapshot => $"{who} {were} asked for a snapshot",
+            FaultKind.Custom => $"{who} had the fault {fault.Description.Split(", ")[^1]}",
             FaultKind.Transfer => $"the leader was asked to transfer its leadership {details}",
             FaultKind.Partition => Cut(details),
             FaultKind.Packet => $"packets were disturbed ({details})",

@@ -117,6 +117,9 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
     private Func<HistoryEvent, IEnumerable<string>> _keysOf = _ => [];
     private TimeSpan _timeLimit;
 
+    /// <summary>The results of the final reads so far; null before them, and if they read keys.</summary>
+    private HashSet<Value>? _answers;
+
     /// <summary>Keys without a successful read so far, sorted by name.</summary>
     public IReadOnlyList<string> UnreadKeys()
     {
@@ -124,13 +127,19 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
             return [.. _unread];
     }
 
-    /// <param name="timeLimit">The longest time without a newly read key.</param>
+    /// <summary>The keys that the clients of a history have used.</summary>
+    public static List<string> KeysOf(Workload workload, IReadOnlyList<HistoryEvent> history) =>
+        [.. history.Where(e => !e.Process.IsNemesis).SelectMany(workload.KeysOf).Distinct()];
+
+    /// <param name="timeLimit">The longest time without a newly read key, or without a new answer if the workload has no keys.</param>
     public async Task PlayAsync(
-        Interpreter interpreter, Workload workload, IReadOnlyList<string> keys, TimeSpan timeLimit, CancellationToken interrupt)
+        Interpreter interpreter, Workload workload, IReadOnlyList<HistoryEvent> history, TimeSpan timeLimit, CancellationToken interrupt)
     {
         _timeLimit = timeLimit;
+        var keys = KeysOf(workload, history);
         lock (_unread)
         {
+            _answers = keys.Count == 0 ? [] : null;
             _unread.UnionWith(keys);
             _keysOf = workload.KeysOf;
         }
@@ -138,7 +147,7 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
         // Clients of a damaged node may never be served.
         ImmutableArray<int> workers =
             [.. Enumerable.Range(0, plan.Concurrency).Where(worker => !cluster.DamagedNodes.Contains(Worker.NodeOf(worker, cluster)))];
-        var reads = new OnWorkers<Operation>(workers, workload.Final(keys, workers.Length));
+        var reads = new OnWorkers<Operation>(workers, workload.Drain?.Invoke(history) ?? workload.Final(keys, workers.Length));
         var paced = new Stagger<Operation>(MeanGapNs, new SeededRandom(plan.Seed).Fork("final reads"), reads);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, _noProgress.Token);
         _noProgress.CancelAfter(_timeLimit);
@@ -154,7 +163,7 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
         {
             var before = _unread.Count;
             _unread.ExceptWith(_keysOf(completedOperation.Completed));
-            if (_unread.Count < before)
+            if (_unread.Count < before || _answers?.Add(completedOperation.Completed.Value) == true)
                 _noProgress.CancelAfter(_timeLimit);
         }
     }

@@ -19,6 +19,9 @@ public enum FaultKind
     Point,
     Restart,
     Corruption,
+
+    /// <summary>Faults that the system under test defines.</summary>
+    Custom,
     Transfer,
     Snapshot,
     Membership,
@@ -27,6 +30,9 @@ public enum FaultKind
 /// <summary>Properties of the kinds of faults.</summary>
 public static class FaultKindExtensions
 {
+    /// <summary>The kinds that the harness itself implements.</summary>
+    public static IEnumerable<FaultKind> BuiltIn => Enum.GetValues<FaultKind>().Where(kind => kind != FaultKind.Custom);
+
     /// <summary>Whether the fault is a request to the cluster, which may refuse it, for example while it has no leader.</summary>
     public static bool IsAsked(this FaultKind kind) => kind is FaultKind.Transfer or FaultKind.Snapshot or FaultKind.Membership;
 

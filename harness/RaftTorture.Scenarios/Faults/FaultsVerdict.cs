@@ -39,7 +39,7 @@ public static class FaultsVerdict
         var verdict = unused.Length < available.Length ? Of(available.RemoveRange(unused), receipts) : Of(available, receipts);
         return unused.IsEmpty || verdict.Validity != Validity.Valid
             ? verdict
-            : verdict with { Summary = $"{verdict.Summary}; there was no {string.Join(", no ", unused.Select(kind => kind.Word()))}" };
+            : verdict with { Summary = $"{verdict.Summary}; there was no {string.Join(", no ", unused.Select(NounOf))}" };
     }
 
     private static Verdict Check(ImmutableArray<FaultKind> asked, IReadOnlyList<Receipt> receipts, ImmutableArray<RequiredReceipt> ends)
@@ -56,6 +56,8 @@ public static class FaultsVerdict
         return new Verdict(Name, Validity.Valid, Summary(receipts));
     }
 
+    private static string NounOf(FaultKind kind) => kind == FaultKind.Custom ? "custom fault" : kind.Word();
+
     private static Verdict Unknown(string why) => new(Name, Validity.Unknown, why);
 
     private static string? WhyNotConfirmed(FaultKind kind, IReadOnlyList<Receipt> receipts)
@@ -63,16 +65,17 @@ public static class FaultsVerdict
         var struck = Struck(kind, receipts).ToList();
         return struck.Any(receipt => receipt.Confirmed)
             ? null
-            : $"no {kind.Word()} was confirmed in {struck.Count} attempts; the last: {struck.LastOrDefault()?.Evidence}";
+            : $"no {NounOf(kind)} was confirmed in {struck.Count} attempts; the last: {struck.LastOrDefault()?.Evidence}";
     }
 
     private static string? WhyNotHealed(FaultKind kind, IReadOnlyList<Receipt> receipts)
     {
-        if (kind.IsMomentary() || receipts.Index().All(each => each.Item.Kind != kind || each.Item.IsHeal || IsHealed(each.Item, receipts.Skip(each.Index))))
+        var lasting = receipts.Index().Where(each => each.Item.Kind == kind && !each.Item.IsHeal && !each.Item.IsMomentary());
+        if (lasting.All(each => IsHealed(each.Item, receipts.Skip(each.Index))))
             return null;
         return receipts.LastOrDefault(receipt => receipt.Kind == kind && receipt.IsHeal) is { Confirmed: false } failed
-            ? $"a {kind.Word()} was not confirmed as healed: {failed.Evidence}"
-            : $"a {kind.Word()} was never healed: the run ended too early";
+            ? $"a {NounOf(kind)} was not confirmed as healed: {failed.Evidence}"
+            : $"a {NounOf(kind)} was never healed: the run ended too early";
     }
 
     /// <summary>
@@ -97,7 +100,7 @@ public static class FaultsVerdict
     /// </summary>
     private static bool IsLateHeal(Receipt receipt, IReadOnlyList<Receipt> receipts) =>
         receipt is { Confirmed: false, IsHeal: true }
-        && receipt.Kind is FaultKind.Kill or FaultKind.Power or FaultKind.Pause or FaultKind.Packet or FaultKind.Partition
+        && receipt.Kind is FaultKind.Kill or FaultKind.Power or FaultKind.Pause or FaultKind.Packet or FaultKind.Partition or FaultKind.Custom
         && receipts.Any(later =>
             later.Confirmed && later.StartNs > receipt.StartNs && later.F == receipt.F && later.Description == receipt.Description);
 
@@ -111,6 +114,7 @@ public static class FaultsVerdict
     private static bool MayBeRefused(Receipt receipt) =>
         receipt.Kind.IsAsked()
         || receipt is { Kind: FaultKind.Point, IsHeal: false }
+        || (receipt.Kind == FaultKind.Custom && receipt.IsMomentary())
         || (receipt.IsHeal && receipt.Kind.NeedsLeaderToHeal())
         || (receipt.Kind == FaultKind.Corruption && receipt.Evidence.Contains(Fault.Corrupt.NoData, StringComparison.Ordinal));
 }
@@ -121,8 +125,8 @@ public static class FaultsVerdict
 public sealed record RequiredReceipt(ImmutableArray<string> Causes, string WhyUnseen)
 {
     /// <summary>
-    /// All requirements of a plan: every fault sequence must reach its last stage, every trigger must fire, and every fault of its
-    /// scenario must take effect.
+    /// All requirements of a plan: every fault sequence must reach its last stage, every trigger must fire, and every custom
+    /// fault and every fault of its scenario must take effect.
     /// </summary>
     public static ImmutableArray<RequiredReceipt> Of(Plan plan) =>
     [
@@ -134,7 +138,12 @@ public sealed record RequiredReceipt(ImmutableArray<string> Causes, string WhyUn
             [ScenarioStep.CauseOf(step.Index)],
             $"{ScenarioStep.CauseOf(step.Index)} ({step.Item.Text}) never took effect: it was refused, no node was free for it, "
             + "or it would have damaged the data of a majority")),
+        .. NemesisCatalog.CustomFamilies(plan).Select(family => new RequiredReceipt(
+            [], $"no {family.Name} was confirmed, although the plan asks for it: increase the time limit") { F = family.Name }),
     ];
 
-    public bool IsSeenIn(Receipt receipt) => receipt.Confirmed && receipt.Cause is { } cause && Causes.Contains(cause);
+    /// <summary>The name of a fault whose confirmed receipt is enough, whatever its cause; null for none.</summary>
+    public string? F { get; init; }
+
+    public bool IsSeenIn(Receipt receipt) => receipt.Confirmed && (receipt.F == F || (receipt.Cause is { } cause && Causes.Contains(cause)));
 }

@@ -11,6 +11,9 @@ namespace RaftTorture.Scenarios.Faults;
 /// <summary>All fault families by their names in <c>--nemesis</c>. To add one, write its file and add a line here.</summary>
 public static class NemesisCatalog
 {
+    /// <summary>The nemesis that stands for the faults which the system under test defines.</summary>
+    public const string Custom = "custom";
+
     public static ImmutableArray<FaultFamily> Families { get; } =
     [
         new("partition", FaultKind.Partition, PartitionFaultGenerator.Shapes, (plan, shapes) => PartitionFaultGenerator.Among(WorldCatalog.IsOfPackets(plan.World), shapes)),
@@ -34,7 +37,7 @@ public static class NemesisCatalog
 
     /// <summary>The values of <c>--nemesis</c>: <c>paced</c>, the families, the fault sequences, <c>none</c> and <c>all</c>.</summary>
     public static ImmutableArray<string> Names { get; } =
-        [PacedRun.Name, .. Families.Select(each => each.Name), .. FaultSequenceCatalog.All.Select(each => each.Name), "none", "all"];
+        [PacedRun.Name, .. Families.Select(each => each.Name), .. FaultSequenceCatalog.All.Select(each => each.Name), Custom, "none", "all"];
 
     public static bool Knows(string name) => Names.Contains(name) || FaultSequenceCatalog.All.Any(sequence => sequence.OldName == name);
 
@@ -46,9 +49,18 @@ public static class NemesisCatalog
     [
         .. Families.Where(family => plan.Nemesis.Contains(family.Name)
             || (plan.Nemesis.Contains("all") && IsAmongAll(plan, family.Kind))
-            || (plan.Nemesis is [PacedRun.Name] && PacedRun.DefaultKinds.Contains(family.Kind)
+            || (PacedRun.NamesNoFamily(plan) && PacedRun.DefaultKinds.Contains(family.Kind)
                 && WorldCatalog.Has(plan.World, family.Kind))),
+        .. CustomFamilies(plan),
     ];
+
+    /// <summary>A family for each custom fault. Until the system is asked for their names, one family stands for all.</summary>
+    internal static IEnumerable<FaultFamily> CustomFamilies(Plan plan) =>
+        (plan.Nemesis.Contains(Custom) ? plan.CustomFaults ?? [Custom] : []).Select(name =>
+            new FaultFamily(name, FaultKind.Custom, NodeTargets.Choices, (_, targets) => (nodes, cluster, ref random) =>
+                NodeTargets.Draw(targets, nodes, cluster, ref random) is { IsEmpty: false } struck
+                    ? new Fault.Custom(name, struck, plan.MomentaryFaults.Contains(name))
+                    : null));
 
     /// <summary>
     /// For third-party systems, <c>all</c> excludes faults whose heal needs a leader, such as membership changes. It never includes strikes at points: a seed of
@@ -92,6 +104,13 @@ public static class NemesisCatalog
             [.. Asked(plan).Select(family => family.Kind), .. Sequences(plan).SelectMany(sequence => sequence.Kinds), .. Trigger.Of(plan).Select(trigger => trigger.Family.Kind)];
         return [.. kinds.Union(ScenarioStep.FaultsOf(plan).Select(fault => fault.Kind))];
     }
+
+    /// <summary>Why a custom fault cannot have a name, as the end of a sentence; null if it can.</summary>
+    internal static string? WhyNoCustomName(string name) =>
+        name == "" || !name.All(letter => letter is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '-')
+            ? $"must be lower-case letters, digits and dashes, not '{name}'"
+        : Knows(name) ? $"cannot be {name}, which is a built-in nemesis"
+        : null;
 
     internal static string WhyUnknown(string name) => $"unknown nemesis '{name}': choose from {string.Join(", ", Names)}";
 }

@@ -32,6 +32,9 @@ public sealed record Receipt(
 
     /// <summary>The fault as a step of a scenario, by which it can be applied again; null for a heal.</summary>
     public string? Step { get; init; }
+
+    /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
+    public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };
 }
 
 /// <summary>Why a fault was applied at this moment, if it was not simply due in its family's schedule.</summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Scenarios.Generators;
 
@@ -43,3 +44,31 @@ public sealed record LogLineObserved(string Node, string Text, long AtNs);
 
 /// <summary>A write that has been sent and not yet answered.</summary>
 public sealed record WriteObserved(string Key, string Node, long AtNs);
+
+/// <summary>The state of a cluster as seen from outside.</summary>
+/// <param name="Leader">The last known leader, or null.</param>
+/// <param name="InForce">Faults that were applied and not yet healed, oldest first.</param>
+public sealed record ClusterView(string? Leader, ImmutableArray<Fault> InForce)
+{
+    /// <summary>Whether no running node claims to lead now, so that the cluster cannot grant requests.</summary>
+    /// <remarks>A leader that was just stopped may still be the last known one.</remarks>
+    public bool IsLeaderless
+    {
+        get => field || (Leader is not null && InForce.Any(fault => fault is Fault.Kill or Fault.CutPower or Fault.StrikePoint or Fault.Pause && fault.Holds.Contains(Leader)));
+        init;
+    }
+
+    /// <summary>All nodes that claim to lead now, sorted by name.</summary>
+    public ImmutableArray<string> Primaries { get; init; } = [];
+
+    /// <summary>The kinds of faults that have been confirmed so far in the run.</summary>
+    public ImmutableArray<FaultKind> Effective { get; init; } = [];
+
+    /// <summary>Nodes whose data are damaged for the rest of the run. They may stop at any time, so only corruption strikes them.</summary>
+    public ImmutableArray<string> Damaged { get; init; } = [];
+
+    /// <summary>The observations that triggers can wait for.</summary>
+    public ClusterObservations Observations { get; init; } = ClusterObservations.Nothing;
+
+    public static readonly ClusterView Nothing = new(null, []);
+}

@@ -3,12 +3,6 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Generators;
 
-/// <summary>Emits the result of a function for ever, to the worker that has been idle longest.</summary>
-public sealed record Always<T>(Func<Context, T> Make) : IGenerator<T>
-{
-    public Step<T> Next(Context context) => new Step<T>.Emit(Make(context), context.Free[0], this);
-}
-
 /// <summary>Emits at most <paramref name="Count"/> items.</summary>
 public sealed record Limit<T>(long Count, IGenerator<T> Inner) : IGenerator<T>
 {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
@@ -16,6 +15,12 @@ public interface IGenerator<T>
     IGenerator<T> Observe(Outcome<T> outcome) => this;
 }
 
+/// <summary>Emits the result of a function for ever, to the worker that has been idle longest.</summary>
+public sealed record Always<T>(Func<Context, T> Make) : IGenerator<T>
+{
+    public Step<T> Next(Context context) => new Step<T>.Emit(Make(context), context.Free[0], this);
+}
+
 /// <summary>The answer of a generator.</summary>
 public abstract record Step<T>
 {
@@ -27,8 +32,10 @@ public abstract record Step<T>
     /// <param name="Worker">The worker that performs it: one of <see cref="Context.Free"/>.</param>
     public sealed record Emit(T Item, int Worker, IGenerator<T> Then) : Step<T>
     {
+#pragma warning disable RS0016 // Only for faults, and may change.
         /// <summary>Why it is emitted now, if it is not simply due.</summary>
         public FaultCause? Cause { get; init; }
+#pragma warning restore RS0016
     }
 
     /// <summary>There is nothing to do now.</summary>
@@ -58,36 +65,10 @@ public abstract record Step<T>
 /// <param name="Free">Workers that are idle, longest idle first; never empty.</param>
 public readonly record struct Context(long NowNs, long Serial, IReadOnlyList<int> Free)
 {
+#pragma warning disable RS0016 // Only for faults, and may change.
     /// <summary>The state of the cluster, for fault generators.</summary>
     public ClusterView Cluster { get; init; } = ClusterView.Nothing;
-}
-
-/// <summary>The state of a cluster as seen from outside.</summary>
-/// <param name="Leader">The last known leader, or null.</param>
-/// <param name="InForce">Faults that were applied and not yet healed, oldest first.</param>
-public sealed record ClusterView(string? Leader, ImmutableArray<Fault> InForce)
-{
-    /// <summary>Whether no running node claims to lead now, so that the cluster cannot grant requests.</summary>
-    /// <remarks>A leader that was just stopped may still be the last known one.</remarks>
-    public bool IsLeaderless
-    {
-        get => field || (Leader is not null && InForce.Any(fault => fault is Fault.Kill or Fault.CutPower or Fault.StrikePoint or Fault.Pause && fault.Holds.Contains(Leader)));
-        init;
-    }
-
-    /// <summary>All nodes that claim to lead now, sorted by name.</summary>
-    public ImmutableArray<string> Primaries { get; init; } = [];
-
-    /// <summary>The kinds of faults that have been confirmed so far in the run.</summary>
-    public ImmutableArray<FaultKind> Effective { get; init; } = [];
-
-    /// <summary>Nodes whose data are damaged for the rest of the run. They may stop at any time, so only corruption strikes them.</summary>
-    public ImmutableArray<string> Damaged { get; init; } = [];
-
-    /// <summary>The observations that triggers can wait for.</summary>
-    public ClusterObservations Observations { get; init; } = ClusterObservations.Nothing;
-
-    public static readonly ClusterView Nothing = new(null, []);
+#pragma warning restore RS0016
 }
 
 /// <summary>The outcome of an emitted item.</summary>

@@ -82,6 +82,9 @@ public sealed record Plan
     /// <summary>What the system promises for transactions (<see cref="ConsistencyLevel.Names"/>).</summary>
     public string Consistency { get; init; } = ConsistencyLevel.StrictSerializable.Name;
 
+    /// <summary>What a queue promises besides delivery at least once (<see cref="QueueWorkload.Guarantees"/>); null for nothing.</summary>
+    public ImmutableArray<string>? QueueGuarantees { get; init; }
+
     /// <summary>The part of all operations that must succeed, from 0 to 1.</summary>
     public double Availability { get; init; }
 
@@ -127,6 +130,9 @@ public sealed record Plan
 
     /// <summary>What happens at random points; empty for all that the world has (<see cref="Faults.Points.PointFaultGenerator.EffectsIn"/>).</summary>
     public ImmutableArray<string> PointEffects { get; init; } = [];
+
+    /// <summary>The system's own faults that the nemesis <c>custom</c> applies, by name; null for all.</summary>
+    public ImmutableArray<string>? CustomFaults { get; init; }
 
     /// <summary>Whether there is a second version of the node that restarts may switch to.</summary>
     public bool HasOtherVersion { get; init; }
@@ -212,6 +218,12 @@ public sealed record Plan
     /// Whether it was read from a file. Workload and nemesis then have defaults that never change, so its seed keeps its schedule.
     /// </summary>
     internal bool IsFromFile { get; init; }
+
+    /// <summary>Whether <see cref="Workload"/> names one that is handed to the run, and not one of the catalog.</summary>
+    internal bool HasOwnWorkload { get; init; }
+
+    /// <summary>Those of <see cref="CustomFaults"/> that end by themselves. Only the system knows them.</summary>
+    internal ImmutableArray<string> MomentaryFaults { get; init; } = [];
 
     internal bool SetsInterval => _nemesisIntervalSeconds is not null;
 

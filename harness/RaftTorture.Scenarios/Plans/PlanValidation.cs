@@ -35,9 +35,13 @@ public static class PlanValidation
             yield return $"the name '{plan.Name}' cannot be a folder: use letters, digits and dashes";
         if (!WorldCatalog.Names.Contains(plan.World))
             yield return $"unknown world '{plan.World}': choose one of {string.Join(", ", WorldCatalog.Names)}";
-        if (!WorkloadCatalog.Names.Concat(WorkloadCatalog.MaelstromNames).Contains(plan.Workload))
+        if (!plan.HasOwnWorkload && !WorkloadCatalog.Names.Concat(WorkloadCatalog.MaelstromNames).Contains(plan.Workload))
             yield return WorkloadCatalog.WhyUnknown(plan);
-        if (WorkloadCatalog.MaelstromNames.Contains(plan.Workload) && plan.World != WorldCatalog.Maelstrom)
+        foreach (var name in (plan.QueueGuarantees ?? []).Except(QueueWorkload.Guarantees))
+            yield return $"unknown queue guarantee '{name}': choose from {string.Join(", ", QueueWorkload.Guarantees)}";
+        if (plan.QueueGuarantees is [_, ..] && plan.Workload != QueueWorkload.Name)
+            yield return $"queue guarantees are for the workload {QueueWorkload.Name}, not for {plan.Workload}";
+        if (!plan.HasOwnWorkload && WorkloadCatalog.MaelstromNames.Contains(plan.Workload) && plan.World != WorldCatalog.Maelstrom)
             yield return $"the {plan.Workload} workload is for programs that speak Maelstrom's protocol: name one with --bin";
         if (ConsistencyLevel.Parse(plan.Consistency) is null)
             yield return $"unknown consistency level '{plan.Consistency}': choose one of {string.Join(", ", ConsistencyLevel.Names)}";

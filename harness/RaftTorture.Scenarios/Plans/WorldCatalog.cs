@@ -22,6 +22,7 @@ public static class WorldCatalog
     private static readonly ImmutableArray<FaultKind> LocalKinds =
     [
         FaultKind.Partition, FaultKind.Kill, FaultKind.Pause, FaultKind.Packet, FaultKind.Transfer, FaultKind.Snapshot, FaultKind.Membership, FaultKind.Point,
+        FaultKind.Custom,
     ];
 
     private static readonly ImmutableArray<(string Name, ImmutableArray<FaultKind> Kinds)> All =

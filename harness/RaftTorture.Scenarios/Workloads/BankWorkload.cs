@@ -20,6 +20,9 @@ public static class BankWorkload
 
     private const int MostAtOnce = 20;
 
+    /// <summary>What a read of a new bank returns.</summary>
+    public static Value InitialBalances { get; } = Value.Of(Enumerable.Repeat(Value.Of(InitialBalance), Accounts));
+
     public static Workload Create(Plan plan, ITestData data) =>
         new(Name, KeyedLoad.Over(plan, data, OnKey), new BankByBank()) { Model = BankModel.Name, HasFixedInitialValue = true };
 
@@ -40,7 +43,7 @@ public static class BankWorkload
 
     private sealed class BankByBank : IChecker
     {
-        private readonly ModelChecker<BankModel, ValueMap> _checker = new(Value.Of(Enumerable.Repeat(Value.Of(InitialBalance), Accounts)));
+        private readonly ModelChecker<BankModel, ValueMap> _checker = new(InitialBalances);
 
         public string Name => _checker.Name;
 

@@ -66,3 +66,26 @@ public static class FinalReads
         };
     }
 }
+
+/// <summary>Pauses after an operation that failed or returned nothing, so that final reads which wait for data do not spin.</summary>
+internal sealed record PauseWhenIdle(IGenerator<Operation> Inner) : IGenerator<Operation>
+{
+    private const long PauseNs = 50_000_000;
+
+    /// <summary>When the next operation is due; null right after an idle one, whose time is not known here.</summary>
+    private long? DueNs { get; init; } = 0;
+
+    public Step<Operation> Next(Context context)
+    {
+        var dueNs = DueNs ?? context.NowNs + PauseNs;
+        return context.NowNs < dueNs
+            ? new Step<Operation>.Pending(dueNs, this with { DueNs = dueNs })
+            : Inner.Next(context).Wrap(inner => this with { Inner = inner, DueNs = dueNs });
+    }
+
+    public IGenerator<Operation> Observe(Outcome<Operation> outcome) => this with
+    {
+        Inner = Inner.Observe(outcome),
+        DueNs = outcome.Completion is Completion.Ok { Value: not (Value.Nil or Value.Items { Content.IsEmpty: true }) } ? 0 : null,
+    };
+}

@@ -57,12 +57,18 @@ public static class LockWorkload
     private sealed record Possession(int Worker, Value Token);
 
     /// <summary>Ignores the final reads: they show that the lock can be reached, not who holds it.</summary>
+    /// <remarks>If no acquisition returns a token, the lock is checked as a plain mutex.</remarks>
     private sealed class WithoutReads : IChecker
     {
-        private readonly ModelChecker<FencedLockModel, FencedLockState> _checker = new();
+        public string Name => FencedLockModel.Name;
 
-        public string Name => _checker.Name;
-
-        public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits) => _checker.Check([.. history.Where(e => e.F != Functions.Read)], limits);
+        public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+        {
+            var tokens = history.Where(e => e is { F: Functions.Acquire, Type: EventType.Ok }).Select(e => e.Value).ToList();
+            IChecker checker = tokens.Count > 0 && tokens.All(token => token is Value.Nil)
+                ? new ModelChecker<MutexModel, int>()
+                : new ModelChecker<FencedLockModel, FencedLockState>();
+            return checker.Check([.. history.Where(e => e.F != Functions.Read)], limits);
+        }
     }
 }

@@ -30,6 +30,7 @@ public static class MixedWorkload
             Name = Name,
             Load = new Mix<Operation>(random, [registers.Load, once]),
             WriteOnce = WriteOnce,
+            Commits = Functions.Write,
             Final = (keys, workers) => FinalReads.Of(keys, workers, registers.Read, key => IsWrittenOnce(key) ? 1 : FinalReads.Readers),
         };
 

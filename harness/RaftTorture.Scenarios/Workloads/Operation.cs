@@ -57,11 +57,33 @@ public static class Functions
     /// <summary>Chooses the logs that the client polls (Maelstrom).</summary>
     public const string Assign = "assign";
 
-    /// <summary>Returns new messages of the assigned logs (Maelstrom).</summary>
+    /// <summary>Returns the messages of the key's log from an offset on, each as <c>[offset, message]</c>.</summary>
+    /// <remarks>For Maelstrom's programs it has no key and no offset, and returns new messages of the assigned logs.</remarks>
     public const string Poll = "poll";
 
-    /// <summary>Adds a message to the key's log (Maelstrom).</summary>
+    /// <summary>Adds a message to the key's log, and returns <c>[offset, message]</c>.</summary>
     public const string Send = "send";
+
+    /// <summary>Adds a message to the key's queue.</summary>
+    public const string Publish = "publish";
+
+    /// <summary>Returns a message of the key's queue; <see cref="Value.Nil"/> if there is none.</summary>
+    public const string Consume = "consume";
+
+    /// <summary>Confirms the message that the process has just consumed, so that it is not delivered again.</summary>
+    public const string Acknowledge = "acknowledge";
+
+    /// <summary>Writes a watched key, and returns <c>[revision, value]</c>.</summary>
+    public const string Put = "put";
+
+    /// <summary>Deletes a watched key, and returns <c>[revision, null]</c>; <see cref="Value.Nil"/> if the key was absent.</summary>
+    public const string Delete = "delete";
+
+    /// <summary>
+    /// Returns the changes of all watched keys from a revision on, each as <c>[revision, key, value]</c> with null for a deletion. If that
+    /// revision is compacted, it fails, and reports the oldest one that can be watched.
+    /// </summary>
+    public const string Watch = "watch";
 
     /// <summary>The operations of a key-value store.</summary>
     public static ImmutableArray<string> All { get; } = [Read, Write, Cas, Append, Add, Increment, Acquire, Release, Transfer, Txn];
@@ -79,17 +101,20 @@ public abstract record Completion
 
     /// <summary>The event that completes an invocation, with the position of that.</summary>
     /// <remarks>
-    /// A failed or unknown read has no value. Every other operation repeats its arguments if it returned nothing, as in Jepsen: for
-    /// Knossos, an ok write writes the value of its completion. An echo of null stays null, because it is a wrong answer.
+    /// A failed or unknown read has no value. An operation that has no result repeats its arguments, as in Jepsen: for Knossos, an ok
+    /// write writes the value of its completion. Of all others, those of a user's workload too, null is the result.
     /// </remarks>
     internal HistoryEvent EventOf(HistoryEvent invocation) => this switch
     {
-        Ok { Value: Value.Nil } when invocation.F is not (Functions.Read or Functions.Echo) => invocation with { Type = EventType.Ok },
+        Ok { Value: Value.Nil } when !HasResult(invocation.F) => invocation with { Type = EventType.Ok },
         Ok ok => invocation with { Type = EventType.Ok, Value = ok.Value },
         Fail fail => invocation with { Type = EventType.Fail, Error = fail.Error, Observed = fail.Observed },
         Unknown unknown => invocation with { Type = EventType.Info, Error = unknown.Error },
         _ => throw new UnreachableException(),
     };
+
+    private static bool HasResult(string f) => f == Functions.Read
+        || !(Functions.All.Contains(f) || f is Functions.Broadcast or Functions.Assign or Functions.Publish or Functions.Acknowledge);
 
     /// <summary>It took effect and returned this value.</summary>
     public sealed record Ok(Value Value) : Completion;

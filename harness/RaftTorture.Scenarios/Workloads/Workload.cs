@@ -11,6 +11,22 @@ namespace RaftTorture.Scenarios.Workloads;
 /// <param name="Load">Endless and without delays: the run decides the rate and the duration.</param>
 public sealed record Workload(string Name, IGenerator<Operation> Load, IChecker Checker)
 {
+    /// <summary>The keys that an event of the history is about. Each is read after the faults. Default: its key.</summary>
+    public Func<HistoryEvent, IEnumerable<string>> KeysOf { get; init; } = e => e.Key is null ? [] : [e.Key];
+
+    /// <summary>The operation that reads a key, without changing it. Default: <c>read</c>.</summary>
+    public Func<string, Operation> Read { get; init; } = key => new Operation(Functions.Read, key, Value.Absent);
+
+    /// <summary>
+    /// Creates the final reads, from the keys of the history and the number of workers. Default: three workers <see cref="Read"/> each key.
+    /// </summary>
+    public Func<IReadOnlyList<string>, int, IGenerator<Operation>> Final
+    {
+        get => field ?? ((keys, workers) => FinalReads.Of(keys, workers, Read));
+        init;
+    }
+
+#pragma warning disable RS0016 // The members below serve the built-in workloads, and may change.
     /// <summary>The model of its objects, one of <see cref="Checking.Models.ModelCatalog.Names"/>; null if none describes them.</summary>
     public string? Model { get; init; }
 
@@ -20,19 +36,16 @@ public sealed record Workload(string Name, IGenerator<Operation> Load, IChecker 
     /// <summary>Creates a checker that runs during the load; null if there is none for this workload.</summary>
     public Func<IStreamingChecker>? Streaming { get; init; }
 
-    /// <summary>The keys that an event of the history is about.</summary>
-    public Func<HistoryEvent, IEnumerable<string>> KeysOf { get; init; } = e => e.Key is null ? [] : [e.Key];
-
-    /// <summary>The operation that reads a key.</summary>
-    public Func<string, Operation> Read { get; init; } = key => new Operation(Functions.Read, key, Value.Absent);
-
     /// <summary>
     /// Creates a write to a new key that nothing else writes, from the number of the operation; null if it has no such keys.
     /// </summary>
     public Func<long, Operation>? WriteOnce { get; init; }
 
-    /// <summary>Creates the final reads, from the keys of the history and the number of workers.</summary>
-    public Func<IReadOnlyList<string>, int, IGenerator<Operation>> Final { get; init; } = FinalReads.Of;
+    /// <summary>Creates the final reads from the whole history, instead of <see cref="Final"/>; null if the keys are enough.</summary>
+    public Func<IReadOnlyList<HistoryEvent>, IGenerator<Operation>>? Drain { get; init; }
+
+    /// <summary>The operation whose success shows that the cluster commits; null if every one counts.</summary>
+    public string? Commits { get; init; }
 
     /// <summary>The time without load before the final reads, in which nodes may tell each other what is new, seconds.</summary>
     public double SettleSeconds { get; init; }

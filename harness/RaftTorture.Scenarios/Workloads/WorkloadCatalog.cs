@@ -19,6 +19,9 @@ public static class WorkloadCatalog
         new(BankWorkload.Name, [Functions.Read, Functions.Transfer], (plan, data, _) => BankWorkload.Create(plan, data)),
         new(TransactionWorkload.Append, [Functions.Txn], (plan, data, _) => TransactionWorkload.Create(TransactionWorkload.Append, plan, data)),
         new(TransactionWorkload.Register, [Functions.Txn], (plan, data, _) => TransactionWorkload.Create(TransactionWorkload.Register, plan, data)),
+        new(QueueWorkload.Name, [Functions.Publish, Functions.Consume], QueueWorkload.Create),
+        new(StreamWorkloads.Log, [Functions.Send, Functions.Poll], (plan, data, _) => StreamWorkloads.CreateLog(plan, data)),
+        new(StreamWorkloads.Watch, [Functions.Put, Functions.Watch], StreamWorkloads.CreateWatch),
         new(EchoWorkload.Name, [Functions.Echo], (_, data, _) => EchoWorkload.Create(data)) { IsOfMaelstrom = true },
         new(UniqueIdsWorkload.Name, [Functions.Generate], (_, _, _) => UniqueIdsWorkload.Create()) { IsOfMaelstrom = true },
         new(KafkaWorkload.Name, [Functions.Assign, Functions.Poll, Functions.Send], (plan, _, _) => KafkaWorkload.Create(plan)) { IsOfMaelstrom = true },
@@ -28,7 +31,7 @@ public static class WorkloadCatalog
         OfMaelstrom(CounterWorkloads.PositiveNegative, Functions.Add, plan => CounterWorkloads.Create(CounterWorkloads.PositiveNegative, plan)),
     ];
 
-    /// <summary>The workloads of key-value stores.</summary>
+    /// <summary>The workloads of all systems but Maelstrom's programs.</summary>
     public static ImmutableArray<string> Names { get; } = [.. All.Where(entry => !entry.IsOfMaelstrom).Select(entry => entry.Name)];
 
     /// <summary>The workloads that only programs have which speak Maelstrom's protocol.</summary>
@@ -59,13 +62,16 @@ public static class WorkloadCatalog
     /// <exception cref="PlanException">The missing operations, and the workloads that are possible.</exception>
     public static void Demand(Plan plan, ImmutableArray<string> operations)
     {
-        if (Of(plan).Needs.Except(operations).ToArray() is [_, ..] missing)
+        if (!plan.HasOwnWorkload && Of(plan).Needs.Except(operations).ToArray() is [_, ..] missing)
         {
-            var playable = All.Where(entry => !entry.IsOfMaelstrom && !entry.Needs.Except(operations).Any()).Select(entry => entry.Name);
             throw new PlanException($"the {plan.Workload} workload needs {string.Join(", ", missing)}, "
-                + $"which {plan.System} does not support: it supports {string.Join(", ", playable)}");
+                + $"which {plan.System} does not support: it supports {string.Join(", ", Supported(operations))}");
         }
     }
+
+    /// <summary>The workloads that are possible with these operations, the default first.</summary>
+    public static IEnumerable<string> Supported(ImmutableArray<string> operations) =>
+        All.Where(entry => !entry.IsOfMaelstrom && !entry.Needs.Except(operations).Any()).Select(entry => entry.Name);
 
     private static Entry Of(Plan plan) =>
         All.FirstOrDefault(entry => entry.Name == Aliases.GetValueOrDefault(plan.Workload, plan.Workload))

@@ -5,6 +5,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
+using static RaftTorture.Systems.Described.OperationSyntax;
 
 namespace RaftTorture.Systems.Described;
 
@@ -17,7 +18,7 @@ internal enum Meaning
     /// <summary>The operation happened. For a read, the answer contains the value.</summary>
     Ok,
 
-    /// <summary>A read found no value.</summary>
+    /// <summary>A read found no value, a consume no message, or a delete no key.</summary>
     Absent,
 
     /// <summary>A cas found another value than expected.</summary>
@@ -28,12 +29,19 @@ internal enum Meaning
 
     /// <summary>The operation did not happen; another node must be asked.</summary>
     Redirect,
+
+    /// <summary>The revision of a watch is compacted. The answer contains the oldest one that is left.</summary>
+    Compacted,
 }
 
 /// <summary>The meaning of one kind of answer. The first matching rule applies.</summary>
 /// <param name="Value">Where the answer has the value, or the node that a redirect names; null if nowhere.</param>
 /// <param name="Line">Its line in the target file, from 1.</param>
-internal sealed record AnswerRule(Condition When, Meaning Then, Extraction? Value, long Line);
+internal sealed record AnswerRule(Condition When, Meaning Then, Extraction? Value, long Line)
+{
+    /// <summary>Where the answer has what the next request must quote: the revision of a key, or the tag of a message.</summary>
+    public Extraction? Reference { get; init; }
+}
 
 /// <summary>Matches answers. Null properties are ignored.</summary>
 /// <param name="Statuses">Allowed HTTP status codes; empty for any.</param>
@@ -46,6 +54,12 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
         (Statuses.IsEmpty || Statuses.Contains(answer.Status))
         && (Json is null || (Json.In(answer.Body) is { } found && (Is is null ? found is not "false" : IsExpected(found))))
         && (Matches is null || Matches.IsMatch(answer.Body));
+
+    /// <summary>Whether it matches every answer that another one matches, as far as their texts show.</summary>
+    public bool Covers(Condition other) =>
+        (Statuses.IsEmpty || (!other.Statuses.IsEmpty && other.Statuses.All(Statuses.Contains)))
+        && (Json is null || (other.Json is not null && Json.Steps.SequenceEqual(other.Json.Steps) && Is == other.Is))
+        && (Matches is null || $"{Matches}" == $"{other.Matches}");
 
     /// <summary>JSON has one spelling of true and of false, and YAML has three.</summary>
     private bool IsExpected(string found) =>
@@ -60,6 +74,9 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
 {
     private const int MostWords = 200;
 
+    /// <summary>The revision or tag that the matching rule has found; null if there is none.</summary>
+    public string? Reference { get; private init; }
+
     /// <summary>Applies the first matching rule. If none matches, the outcome is unknown. For a read it is a failure, because reads have no effect.</summary>
     public static InterpretedAnswer Of(OperationForm form, Operation operation, HttpOutcome outcome)
     {
@@ -71,28 +88,42 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
         if (form.Answers.Index().FirstOrDefault(rule => rule.Item.When.Fits(answer)) is not (var index, { } rule))
             return new InterpretedAnswer(Unclear(operation, $"no rule for the answer {words}"));
         return rule.Then == Meaning.Redirect
-            ? new InterpretedAnswer(null, rule.Value?.From(answer.Body) ?? answer.Location?.OriginalString, index + 1)
-            : new InterpretedAnswer(CompletionOf(rule, operation, answer, words), null, index + 1);
+            ? new InterpretedAnswer(null, rule.Value?.From(answer) ?? answer.Location?.OriginalString, index + 1)
+            : new InterpretedAnswer(ResultOf(form.Syntax, rule, operation, answer, words), null, index + 1)
+            {
+                Reference = rule.Reference?.From(answer),
+            };
+    }
+
+    /// <param name="syntax">Null for the operations of registers and transactions.</param>
+    private static Completion ResultOf(
+        OperationSyntax? syntax, AnswerRule rule, Operation operation, HttpOutcome.Answered answer, string words)
+    {
+        if (syntax is null || rule.Then is not (Meaning.Ok or Meaning.Absent or Meaning.Compacted))
+            return CompletionOf(rule, operation, answer, words);
+        if (rule.Then == Meaning.Absent || (rule.Value is null && operation.F == Functions.Acquire))
+            return new Completion.Ok(syntax.Parse(operation, null)!);
+        var text = (rule.Value ?? new Extraction(null, null, false)).From(answer);
+        return (rule.Then == Meaning.Compacted ? Compacted(text)
+            : text is not null && syntax.Parse(operation, text) is { } result ? new Completion.Ok(result)
+            : null) ?? Unclear(operation, $"no result of a {operation.F} in the answer {words}");
     }
 
     private static Completion CompletionOf(AnswerRule rule, Operation operation, HttpOutcome.Answered answer, string words) => rule.Then switch
     {
-        Meaning.Ok when operation.F == Functions.Txn => (rule.Value ?? new Extraction(null, null, false)).From(answer.Body) is { } text && TransactionJson.Read(text, operation.Value) is { } result
+        Meaning.Ok when operation.F == Functions.Txn => (rule.Value ?? new Extraction(null, null, false)).From(answer) is { } text && TransactionJson.Read(text, operation.Value) is { } result
             ? new Completion.Ok(result)
             : Unclear(operation, $"no transaction in the answer {words}"),
         Meaning.Ok when operation.F != Functions.Read => new Completion.Ok(operation.Value),
-        Meaning.Ok => (rule.Value ?? new Extraction(null, null, false)).From(answer.Body) is { } value
+        Meaning.Ok => (rule.Value ?? new Extraction(null, null, false)).From(answer) is { } value
             ? new Completion.Ok(ValueText.Read(value, ValueShape.Scalar))
             : Unclear(operation, $"no value in the answer {words}"),
         Meaning.Absent => new Completion.Ok(Value.Absent),
-        Meaning.Miss => new Completion.Fail(HistoryEvent.CasMiss, rule.Value?.From(answer.Body) is { } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
+        Meaning.Miss => new Completion.Fail(HistoryEvent.CasMiss, rule.Value?.From(answer) is { } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
         Meaning.Fail => new Completion.Fail(words),
         Meaning.Info => Unclear(operation, words),
         _ => throw new UnreachableException($"{rule.Then}"),
     };
-
-    private static Completion Unclear(Operation operation, string words) =>
-        operation.F == Functions.Read ? new Completion.Fail(words) : new Completion.Unknown(words);
 
     private static string Shortened(string words)
     {

@@ -16,7 +16,7 @@ internal static class AppliedRuleFinder
     {
         try
         {
-            return source.Read().Operations.GetValueOrDefault(failed.F) is { } form && RuleOf(form, failed) is { } rule
+            return FormOf(source.Read(), failed.F) is { } form && RuleOf(form, failed) is { } rule
                 ? (rule.Line, File.ReadLines(source.File).ElementAt((int)rule.Line - 1).Trim(' ', '-'))
                 : null;
         }
@@ -25,6 +25,9 @@ internal static class AppliedRuleFinder
             return null;
         }
     }
+
+    private static OperationForm? FormOf(TargetFile target, string f) =>
+        target.Operations.GetValueOrDefault(f) ?? target.WorkloadOperations.FirstOrDefault(each => each.Syntax.F == f).Form;
 
     private static AnswerRule? RuleOf(OperationForm form, HistoryEvent failed)
     {

@@ -28,6 +28,14 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 
     public CasKeySupport CasKeys { get; init; }
 
+    /// <summary>The operations of the workload that the program has itself, by name. Others are those of registers.</summary>
+    public IReadOnlyDictionary<string, OperationSyntax> Syntaxes { get; init; } = ImmutableDictionary<string, OperationSyntax>.Empty;
+
+    /// <summary>The nodes that an answer may name as its source.</summary>
+    public IReadOnlyList<NodeEndpoint> Nodes { get; init; } = [];
+
+    public string? AnsweredBy { get; private set; }
+
     public string Command => string.Join(' ', command);
 
     public bool HasAnswered { get; private set; }
@@ -54,9 +62,14 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     {
         if (CasKeys.Excludes(operation))
             return new Completion.Fail(Completion.Unsupported);
-        var (answer, why, isSent) = await AskAsync(ClientProgramProtocol.Request(operation), deadline);
-        return answer is not null ? ClientProgramProtocol.Completion(operation, answer)
-            : isSent ? ClientProgramProtocol.Unclear(operation, why)
+        var syntax = Syntaxes.GetValueOrDefault(operation.F);
+        var request = syntax is null ? ClientProgramProtocol.Request(operation) : ClientProgramProtocol.Request(operation, syntax);
+        var (answer, why, isSent) = await AskAsync(request, deadline);
+        AnsweredBy = null;
+        if (answer?.Split(' ', 2) is [['@', .. var source], var rest])
+            (AnsweredBy, answer) = (RedirectResolver.NodeOf(source, Nodes)?.Node, rest);
+        return answer is not null ? ClientProgramProtocol.Completion(operation, answer, syntax)
+            : isSent ? OperationSyntax.Unclear(operation, why)
             : new Completion.Fail(why);
     }
 
@@ -158,6 +171,7 @@ internal sealed class ClientErrorOutput
 /// <c>T</c> has a transaction as <see cref="TransactionJson"/>, which <c>OK</c> repeats with what was read. Every request can also be answered by
 /// <c>FAIL why</c> if it certainly did not happen, or <c>INFO why</c> if the outcome is unknown. <c>L</c> asks for the role of the node, and is answered by
 /// <c>LEADER</c> or <c>FOLLOWER</c>, with the term and the applied index if they are known.
+/// <see cref="OperationSyntax"/> has the requests of the other workloads. An answer may begin with <c>@node</c>, the node that gave it.
 /// </summary>
 internal static class ClientProgramProtocol
 {
@@ -176,6 +190,10 @@ internal static class ClientProgramProtocol
         _ => throw new ArgumentException($"the line protocol has no operation {operation}"),
     };
 
+    public static string Request(Operation operation, OperationSyntax syntax) =>
+        string.Join(' ', syntax.ArgumentsOf(operation).Select(each => each.Text).Prepend(operation.Key).Prepend(syntax.Verb)
+            .Where(word => word != ""));
+
     /// <summary>Parses the answer to <see cref="Role"/>. Null if it is invalid.</summary>
     public static NodeStatus? Status(string node, string line)
     {
@@ -187,7 +205,16 @@ internal static class ClientProgramProtocol
     }
 
     /// <summary>Parses an answer. An invalid answer leaves the outcome unknown.</summary>
-    public static Completion Completion(Operation operation, string line) => (operation.F, line.Trim().Split(' ', 2)) switch
+    /// <param name="syntax">Null for the operations of registers and transactions.</param>
+    public static Completion Completion(Operation operation, string line, OperationSyntax? syntax = null) => line.Trim().Split(' ', 2) switch
+    {
+        ["FAIL", .. var why] => new Completion.Fail(why is [var words] ? words : "failed"),
+        ["INFO", .. var why] => OperationSyntax.Unclear(operation, why is [var words] ? words : "unknown"),
+        var words => (syntax is null ? RegisterResult(operation, words) : Result(operation, words, syntax))
+            ?? OperationSyntax.Unclear(operation, $"the client program answered '{line}', which is not valid in the protocol"),
+    };
+
+    private static Completion? RegisterResult(Operation operation, string[] words) => (operation.F, words) switch
     {
         (Functions.Read, ["OK", var value]) => new Completion.Ok(Read(value)),
         (Functions.Read, [Nothing]) => new Completion.Ok(Value.Absent),
@@ -195,14 +222,18 @@ internal static class ClientProgramProtocol
         (Functions.Cas, ["MISS", var value]) => new Completion.Fail(HistoryEvent.CasMiss, Read(value)),
         (Functions.Cas, ["MISS"]) => new Completion.Fail(HistoryEvent.CasMiss),
         (Functions.Txn, ["OK", var answer]) when TransactionJson.Read(answer, operation.Value) is { } result => new Completion.Ok(result),
-        (_, ["FAIL", .. var why]) => new Completion.Fail(why is [var words] ? words : "failed"),
-        (_, ["INFO", .. var why]) => Unclear(operation, why is [var words] ? words : "unknown"),
-        _ => Unclear(operation, $"the client program answered '{line}', which is not valid in the protocol"),
+        _ => null,
     };
 
-    /// <summary>The completion if the outcome is unknown. A read counts as failed, because it has no effect.</summary>
-    public static Completion Unclear(Operation operation, string why) =>
-        operation.F == Functions.Read ? new Completion.Fail(why) : new Completion.Unknown(why);
+    /// <summary>A bare <c>OK</c> must not pass for an empty result: a program that forgot the value would look like lost data.</summary>
+    private static Completion? Result(Operation operation, string[] words, OperationSyntax syntax) => words switch
+    {
+        ["OK", var text] when text != Nothing && syntax.Parse(operation, text) is { } result => new Completion.Ok(result),
+        ["OK"] when !syntax.MayBeAbsent && syntax.Parse(operation, null) is { } result => new Completion.Ok(result),
+        [Nothing] or ["OK", Nothing] when syntax.MayBeAbsent => new Completion.Ok(syntax.Parse(operation, null)!),
+        ["COMPACTED", var oldest] when operation.F == Functions.Watch => OperationSyntax.Compacted(oldest),
+        _ => null,
+    };
 
     private static Value Read(string text) => text == Nothing ? Value.Absent : ValueText.Read(text, ValueShape.Scalar);
 }

@@ -3,9 +3,11 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -32,8 +34,12 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public static SystemFactory KindOf(string name, TargetSource source)
     {
         var (target, options) = (source.Read(), source.ReadOptions());
-        return new SystemFactory(name, setting => new DescribedSystem(TargetOf(setting.Plan), setting.Plan.NodeArguments))
+        return new SystemFactory(name, setting => Create(TargetOf(setting.Plan), setting))
         {
+            Warnings = target.Warnings,
+            DescribedWorkloads = [.. target.WorkloadOperations.Select(each => each.Syntax.Workload).Distinct()],
+            HasCustomCommands = !target.Faults.IsEmpty || !target.Checkers.IsEmpty,
+            Checkers = (plan, directory) => CheckersOf(TargetOf(plan), plan, directory),
             Options = options,
             Trace = target.Trace,
             ComposeNodes = target.Containers.Compose?.Nodes,
@@ -44,28 +50,52 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         TargetFile TargetOf(Plan plan) => options.IsEmpty ? target : source.Read(plan);
     }
 
+    /// <summary>The system of a file for one run.</summary>
+    public static DescribedSystem Create(TargetFile target, SystemContext context) =>
+        new(target.For(RunOf(context)), context.Plan.NodeArguments);
+
+    public static IEnumerable<IChecker> CheckersOf(TargetFile target, Plan plan, RunDirectory directory) => ProgramChecker.AllOf(
+        target.For(RunOf(new SystemContext(plan) { RunDirectory = Path.GetFullPath(directory.Path) })),
+        plan,
+        Path.GetFullPath(directory.History));
+
+    /// <summary>Functions in C# that take the place of the file's fields; null for none.</summary>
+    public CodeHooks? Hooks { get; set; }
+
     public string Name => target.Name;
 
     public int PeerPort => target.Ports[TargetFile.PeerPort];
 
     public ImmutableArray<int> ServedPorts => [.. target.Ports.Values.Distinct()];
 
-    public ImmutableArray<string> Operations => target.Client.IsEmpty ? [.. target.Operations.Keys] :
+    /// <remarks>Every client program answers a read, because that is how the harness sees that it serves.</remarks>
+    public ImmutableArray<string> Operations =>
     [
-        Functions.Read, Functions.Write,
-        .. target.CasKeys == CasKeySupport.None ? [] : (string[])[Functions.Cas],
-        .. target.ClientHasTransactions ? (string[])[Functions.Txn] : [],
+        .. target.Operations.Keys
+            .Union(target.Client.IsEmpty ? [] : !target.ClientHasRegisters ? [Functions.Read] : [Functions.Read, Functions.Write])
+            .Union(target.Client.IsEmpty || !target.ClientHasRegisters || target.CasKeys == CasKeySupport.None ? [] : [Functions.Cas])
+            .Union(target.ClientHasTransactions ? [Functions.Txn] : [])
+            .Union(target.WorkloadOperations.Select(each => each.Syntax.F).Where(f => f != Functions.Read))
+            .Union(Hooks?.Operations ?? []),
     ];
+
+    public bool CasCreatesKeys => target.CasKeys == CasKeySupport.All;
+
+    public ImmutableArray<CustomFault> Faults => [.. target.Faults.Select(commands => commands.ToFault(target))];
+
+    public bool CanShareAddress => Hooks is not null;
 
     public SystemImage Image => new(target.Image) { Needs = target.Files, Settings = target.Containers, Here = target.Here };
 
-    public bool TellsStatus => target.Leader is not null || target.ClientTellsLeader;
+    public bool TellsStatus => target.Leader is not null || target.ClientTellsLeader || Hooks?.ObserveAsync is not null;
 
     public bool TellsClock => target.Clock is not null;
 
     public int? Voters => target.Voters;
 
-    public bool HasLocalReads => target.LocalRead is not null;
+    /// <remarks>A local read returns a register. It says nothing about a workload with operations of its own.</remarks>
+    public bool HasLocalReads =>
+        target.LocalRead is not null && target.WorkloadOperations.All(each => each.Syntax.Workload != target.Run.Workload);
 
     public bool HasOperator => true;
 
@@ -93,6 +123,11 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         string[] command = [.. NodeWords.Fill(target.Command, target, endpoint, all)];
         var words = NodeWords.Of(target, endpoint, all);
+        var shared = target.UsesSharedDirectory ? target.Run.SharedDirectory : null;
+        if (shared is not null)
+            Directory.CreateDirectory(target.ConfigFiles.IsEmpty ? shared : words["config"]);
+        foreach (var (name, content) in shared is null ? [] : target.ConfigFiles.AsEnumerable())
+            File.WriteAllText(Path.Combine(words["config"], name), content.Fill(words));
         return new NodeLaunch(
             [
                 .. command.Take(1)
@@ -110,6 +145,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             ])
         {
             Directory = target.Directory?.Fill(words),
+            SharedDirectory = shared,
             Environment = target.Environment.ToImmutableSortedDictionary(each => each.Key, each => each.Value.Fill(words)),
         };
     }
@@ -134,21 +170,26 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// <exception cref="ClusterException">A command of the user keeps failing. The message has its last line.</exception>
     public async Task SetUpAsync(NodeEndpoint? node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation)
     {
-        var step = node is null ? target.OnceStarted : target.ForEachStarted;
-        if (step.IsEmpty)
-            return;
-        ImmutableArray<string> command = [.. NodeWords.Fill(step, target, node ?? all[0], all)];
-        for (var start = Stopwatch.GetTimestamp(); await OperatorCommands.WhyFailedAsync(command, ReadyPatience, cancellation) is { } why;)
+        if (node is null)
         {
-            if (Stopwatch.GetElapsedTime(start) > ReadyPatience)
-                throw new ClusterException($"after-start{(node is null ? "" : $" of {node.Node}")} did not succeed within {ReadyPatience.TotalSeconds} s: {why}");
-            await Task.Delay(StepInterval, cancellation);
+            await RunStepAsync("after-start", target.OnceStarted, all[0], all, cancellation);
+            if (target.Saved.Keys.Except(target.Run.Saved.Keys).FirstOrDefault() is { } missing)
+                throw new ClusterException($"no command of after-start printed the value '{missing}': check its location in 'save'");
+            return;
         }
+
+        if (node == all[0])
+            await RunStepAsync("the first step of after-start", target.FirstStarted, node, all, cancellation);
+        await RunStepAsync($"after-start of {node.Node}", target.ForEachStarted, node, all, cancellation);
     }
 
+    public Task AfterRestartAsync(NodeEndpoint node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) =>
+        RunStepAsync($"the step after the restart of {node.Node}", target.Restarted, node, all, cancellation);
+
     /// <remarks>Where only the leader reports an applied index, followers do not count as behind.</remarks>
-    public async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) => target.ClientTellsLeader
-        ? await _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint)).AskAsync(cancellation)
+    public async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
+        Hooks?.ObserveAsync is { } observeAsync ? await observeAsync(endpoint, _all ?? [endpoint], cancellation)
+        : target.ClientTellsLeader ? await _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint)).AskAsync(cancellation)
         : (await AskStatusAsync(endpoint, cancellation))?.Status;
 
     public string? WhyNoStatus(NodeEndpoint endpoint) => _roles.GetValueOrDefault(endpoint.Node)?.WhyNone;
@@ -173,7 +214,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public async Task<StateDigest?> ReadDigestAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
         target.Digest is { } digest
         && await _longQuestions.GetAsync(endpoint, digest.Port, digest.Path.Fill(WordsOf(endpoint)), cancellation) is { Status: 200 } answer
-        && digest.Applied.From(answer.Body) is { } applied && digest.Value.From(answer.Body) is { } value
+        && digest.Applied.From(answer) is { } applied && digest.Value.From(answer) is { } value
             ? new StateDigest(endpoint.Node, applied, value)
             : null;
 
@@ -191,10 +232,14 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public IClient OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all)
     {
         var home = all.Single(endpoint => endpoint.Node == node);
-        return target.Client.IsEmpty
-            ? new HttpFormClient(target, home, all)
-            : new ClientProgram([.. NodeWords.Fill(target.Client, target, home, all)], _clientErrorOutput)
+        return Hooks?.OpenClient is { } open ? open(home, all)
+            : target.Client.IsEmpty ? new HttpFormClient(target, home, all) { Process = process }
+            : new ClientProgram([.. NodeWords.Fill(target.Client, target, home, all, ("process", $"{process}"))], _clientErrorOutput)
             {
+                Syntaxes = target.WorkloadOperations.Select(each => each.Syntax)
+                    .Where(syntax => syntax.Workload == target.Run.Workload)
+                    .ToDictionary(syntax => syntax.F),
+                Nodes = all,
                 StartTimeout = ReadyPatience,
                 CasKeys = target.CasKeys,
             };
@@ -206,6 +251,37 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         _longQuestions.Dispose();
         foreach (var client in _roles.Values)
             client.Dispose();
+    }
+
+    private static RunWords RunOf(SystemContext context) => new()
+    {
+        Workload = context.Plan.Workload,
+        SharedDirectory = context.RunDirectory is { } run ? Path.Combine(run, "shared") : null,
+        Saved = context.Saved,
+    };
+
+    /// <summary>Repeats a command until it succeeds, and saves the values in its output that are still missing.</summary>
+    /// <param name="what">For the message.</param>
+    private async Task RunStepAsync(
+        string what, ImmutableArray<Argument> step, NodeEndpoint node, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation)
+    {
+        if (step.IsEmpty)
+            return;
+        ImmutableArray<string> command = [.. NodeWords.Fill(step, target, node, all)];
+        var start = Stopwatch.GetTimestamp();
+        CommandResult result;
+        while ((result = await OperatorCommands.RunAsync(command, ReadyPatience, cancellation)).WhyFailed is { } why)
+        {
+            if (Stopwatch.GetElapsedTime(start) > ReadyPatience)
+                throw new ClusterException($"{what} did not succeed within {ReadyPatience.TotalSeconds} s: {why}");
+            await Task.Delay(StepInterval, cancellation);
+        }
+
+        foreach (var (name, location) in target.Saved)
+        {
+            if (location.From(result.Output) is { Length: > 0 } value)
+                target.Run.Saved.TryAdd(name, value);
+        }
     }
 
     /// <summary>The second word of the command belongs to the program if it is beside the target file, as a script is.</summary>
@@ -221,7 +297,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private static string Located(string program) => program.Contains('/') && File.Exists(program) ? Path.GetFullPath(program) : program;
 
     private RoleQuery RoleQueryOf(NodeEndpoint endpoint) =>
-        new([.. NodeWords.Fill(target.Client, target, endpoint, _all ?? [endpoint])], endpoint.Node, _clientErrorOutput)
+        new([.. NodeWords.Fill(target.Client, target, endpoint, _all ?? [endpoint], ("process", "status"))], endpoint.Node, _clientErrorOutput)
         {
             ProgramTimeout = ReadyPatience,
         };
@@ -229,8 +305,17 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private IReadOnlyDictionary<string, string> WordsOf(NodeEndpoint endpoint) => NodeWords.Of(target, endpoint, _all ?? [endpoint]);
 
     internal static long? NumberIn(Extraction? place, HttpOutcome.Answered answer) =>
-        long.TryParse(place?.From(answer.Body), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        long.TryParse(place?.From(answer), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }
+
+/// <summary>The parts of a system that a test has written in C#.</summary>
+/// <param name="Operations">The operations of its clients.</param>
+/// <param name="OpenClient">Gets the node of the client, and all nodes. Null to use the operations of the file.</param>
+/// <param name="ObserveAsync">Asks one of all nodes for its status. Null to ask as the file says.</param>
+internal sealed record CodeHooks(
+    ImmutableArray<string> Operations,
+    Func<NodeEndpoint, IReadOnlyList<NodeEndpoint>, IClient>? OpenClient,
+    Func<NodeEndpoint, IReadOnlyList<NodeEndpoint>, CancellationToken, Task<NodeStatus?>>? ObserveAsync);
 
 internal static class CasKeySupportExtensions
 {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 
@@ -15,6 +16,14 @@ internal sealed record Extraction(JsonPointer? Pointer, Regex? Match, bool IsBas
     public const string Body = "body";
 
     private const string Group = "value";
+
+    /// <summary>The name of the header that has the text; null if it is in the body.</summary>
+    public string? Header { get; init; }
+
+    /// <inheritdoc cref="From(string)"/>
+    public string? From(HttpOutcome.Answered answer) => Header is null ? From(answer.Body)
+        : answer.Headers?.TryGetValues(Header, out var values) == true ? From(values.First())
+        : null;
 
     /// <returns>Null if there is no such text, or it cannot be decoded.</returns>
     public string? From(string body) => Plain(body) is not { } text ? null : IsBase64 ? Decoded(text) : text;

@@ -12,6 +12,11 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
 
     private readonly SingleSendHttp _http = new();
 
+    /// <summary>The revision of the last read, or the tag of the last message.</summary>
+    private string? _reference;
+
+    public ProcessId Process { get; init; }
+
     public string? AnsweredBy { get; private set; }
 
     /// <exception cref="ArgumentException">The file does not define this operation, so the workload does not fit.</exception>
@@ -20,12 +25,45 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
         if (target.CasKeys.Excludes(operation))
             return new Completion.Fail(Completion.Unsupported);
         var form = target.Operations.GetValueOrDefault(operation.F) ?? throw new ArgumentException($"{target.Name} has no operation {operation}");
-        var (node, words) = (home, WordsOf(operation));
+        return operation is { F: Functions.Cas, Value: Value.Items { Content: [var expected, _] } } && form.Uses("revision")
+            ? await CasByRevisionAsync(form, operation, expected, deadline)
+            : await SendAsync(form, operation, deadline);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _http.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>
+    /// Reads the key, and writes it on condition that its revision is still the same. A changed revision is a plain failure and not a miss,
+    /// because no other value was seen.
+    /// </summary>
+    private async Task<Completion> CasByRevisionAsync(OperationForm form, Operation cas, Value expected, CancellationToken deadline)
+    {
+        var read = await SendAsync(target.Operations[Functions.Read], new Operation(Functions.Read, cas.Key, Value.Absent), deadline);
+        if (read is not Completion.Ok { Value: var found })
+            return read;
+        if (found != expected)
+            return new Completion.Fail(HistoryEvent.CasMiss, found);
+        if ((_reference ??= found is Value.Nil ? "0" : null) is null)
+            return new Completion.Fail("the answer to the read has no revision");
+        var written = await SendAsync(form, cas, deadline);
+        return written is Completion.Fail { Error: HistoryEvent.CasMiss } ? new Completion.Fail("the revision has changed") : written;
+    }
+
+    private async Task<Completion> SendAsync(OperationForm form, Operation operation, CancellationToken deadline)
+    {
+        var (node, words) = (home, WordsOf(operation, form.Syntax));
         for (var redirects = 0; ; redirects++)
         {
             AnsweredBy = node.Node;
             var outcome = await _http.SendAsync(form.RequestTo(node.ReachOf(form.Port), words), deadline);
             var meant = InterpretedAnswer.Of(form, operation, outcome);
+            if (outcome is HttpOutcome.Answered answer && RedirectResolver.NodeOf(form.AnsweredBy?.From(answer), all) is { } source)
+                AnsweredBy = source.Node;
+            _reference = meant.Reference;
             if (meant.Completion is { } completion)
                 return completion;
             if (redirects == MostRedirects)
@@ -36,19 +74,22 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
         }
     }
 
-    public ValueTask DisposeAsync()
+    private IReadOnlyDictionary<string, string> WordsOf(Operation operation, OperationSyntax? syntax)
     {
-        _http.Dispose();
-        return ValueTask.CompletedTask;
-    }
-
-    private IReadOnlyDictionary<string, string> WordsOf(Operation operation)
-    {
+        var words = new Dictionary<string, string>(NodeWords.Of(target, home, all))
+        {
+            ["key"] = operation.Key,
+            ["process"] = $"{Process}",
+            ["revision"] = _reference ?? "",
+            ["tag"] = _reference ?? "",
+        };
         if (operation.F == Functions.Txn)
-            return NodeWords.With(NodeWords.Of(target, home, all), "value", TransactionJson.Of(operation.Value));
-        var words = NodeWords.With(NodeWords.Of(target, home, all), "key", operation.Key);
+            return NodeWords.With(words, "value", TransactionJson.Of(operation.Value));
+        foreach (var (name, text) in syntax?.ArgumentsOf(operation) ?? [])
+            words[name] = text;
         return operation.Value switch
         {
+            _ when syntax is not null => words,
             Value.Items { Content: [Value.Nil, var next] } =>
                 NodeWords.With(NodeWords.With(NodeWords.With(words, "expected", ""), "expected.json", "null"), "value", ValueText.Scalar(next)),
             Value.Items { Content: [var expected, var next] } =>

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace RaftTorture.Systems.Described;
 
 /// <summary>The values of <c>{placeholders}</c> in target files.</summary>
@@ -13,15 +15,27 @@ internal static class NodeWords
         words["others"] = Joined(all.Where(other => other.Node != endpoint.Node));
         words["first.node"] = all[0].Node;
         words["first.ip"] = $"{all[0].Address}";
+        words["count"] = $"{all.Count}";
+        words["workload"] = target.Run.Workload;
+        words["shared"] = target.Run.SharedDirectory ?? "/shared";
+        words["config"] = $"{words["shared"]}/config/{endpoint.Node}";
+        foreach (var name in target.Saved.Keys)
+            words[$"saved.{name}"] = target.Run.Saved.GetValueOrDefault(name, "");
         return words;
 
         string Joined(IEnumerable<NodeEndpoint> members) => string.Join(',', members.Select(member => Written(endpoint, target, member, all)));
     }
 
     /// <summary>Fills in arguments. Those for every other node are repeated accordingly.</summary>
-    public static IEnumerable<string> Fill(IEnumerable<Argument> arguments, TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all)
+    /// <param name="more">The values of further placeholders.</param>
+    public static IEnumerable<string> Fill(
+        IEnumerable<Argument> arguments,
+        TargetFile target,
+        NodeEndpoint endpoint,
+        IReadOnlyList<NodeEndpoint> all,
+        params (string Name, string Value)[] more)
     {
-        var words = Of(target, endpoint, all);
+        var words = more.Aggregate(Of(target, endpoint, all), (known, each) => With(known, each.Name, each.Value));
         var others = all.Where(other => other.Node != endpoint.Node).Select(other => With(words, Peer, Written(endpoint, target, other, all))).ToArray();
         return arguments.SelectMany(argument => argument.IsForEachOther
             ? others.SelectMany(other => argument.Words.Select(word => word.Fill(other)))
@@ -65,4 +79,16 @@ internal static class NodeWords
             words[$"port.{name}"] = port == target.Ports[TargetFile.PeerPort] ? viewer.PeerAddressOf(endpoint, port).Split(':')[^1] : $"{endpoint.ListenPortOf(port)}";
         return words;
     }
+}
+
+/// <summary>The values of placeholders that belong to a run and not to a node.</summary>
+internal sealed record RunWords
+{
+    public string Workload { get; init; } = "";
+
+    /// <summary>The directory that all nodes and commands share; null if the system is only asked for its properties.</summary>
+    public string? SharedDirectory { get; init; }
+
+    /// <summary>What the commands after the start have yielded so far, by name.</summary>
+    public ConcurrentDictionary<string, string> Saved { get; init; } = new();
 }

@@ -13,20 +13,60 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
 
     /// <summary>The operations, with the placeholders that their texts may use.</summary>
     private static readonly ImmutableArray<(string F, string[] Words)> Known =
-        [(Functions.Read, ["key"]), (Functions.Write, ["key", "value"]), (Functions.Cas, ["key", "value", "expected"]), (Functions.Txn, ["value"])];
+        [(Functions.Read, ["key"]), (Functions.Write, ["key", "value"]), (Functions.Cas, ["key", "value", "expected", "revision"]), (Functions.Txn, ["value"])];
 
     private static readonly ImmutableSortedDictionary<string, Meaning> Meanings =
         Enum.GetValues<Meaning>().ToImmutableSortedDictionary(meaning => $"{meaning}".ToLowerInvariant(), meaning => meaning);
 
-    /// <summary>Meanings that are valid for one operation only. Elsewhere they would record events that never happened.</summary>
-    private static readonly ImmutableSortedDictionary<Meaning, string> OnlyOf =
-        ImmutableSortedDictionary<Meaning, string>.Empty.Add(Meaning.Absent, Functions.Read).Add(Meaning.Miss, Functions.Cas);
+    /// <summary>Probable mistakes in what was parsed so far, one line each.</summary>
+    public List<string> Warnings { get; } = [];
 
     /// <summary>Parses the operations that the file defines.</summary>
     /// <exception cref="PlanException">An operation is invalid.</exception>
     public ImmutableSortedDictionary<string, OperationForm> All(YamlFieldReader fields) => Known
         .Where(each => fields.Has(each.F) && !(each.F == Functions.Cas && fields.Has("client") && fields.Fields(each.F)!.Names.SequenceEqual(["keys"])) && !TargetYaml.IsOfClient(fields, each.F))
         .ToImmutableSortedDictionary(each => each.F, each => Operation(each.F, fields.Fields(each.F)!, each.Words));
+
+    /// <summary>
+    /// Parses <c>workloads</c>: for HTTP a mapping from each workload to its requests; for a client program a list of workloads, or a mapping
+    /// to lists of their operations.
+    /// </summary>
+    /// <exception cref="PlanException">A workload is unknown, or lacks an operation.</exception>
+    public IEnumerable<(OperationSyntax Syntax, OperationForm? Form)> Workloads(YamlFieldReader root)
+    {
+        var hasClient = root.Has("client");
+        var described = hasClient && root.Find("workloads") is not YamlMappingNode ? null : root.Fields("workloads");
+        string[] known = [.. OperationSyntax.Workloads, .. hasClient ? [RegisterWorkload.Name] : Array.Empty<string>()];
+        described?.Only(known);
+        foreach (var workload in WorkloadNames(root))
+        {
+            if (!known.Contains(workload))
+                throw root.Refusal("workloads", $"has an unknown '{workload}': choose from {string.Join(", ", known)}");
+            var all = OperationSyntax.All.Where(syntax => syntax.Workload == workload).ToList();
+            var requests = hasClient ? null : described!.Fields(workload)!.Only([.. all.Select(syntax => syntax.F)]);
+            var listed = requests?.Names ?? described?.Texts(workload) ?? all.Select(syntax => syntax.F);
+            if (all.Count > 0 && listed.Except(all.Select(syntax => syntax.F)).FirstOrDefault() is { } other)
+                throw described!.Refusal(workload, $"has no '{other}': there are {string.Join(", ", all.Select(syntax => syntax.F))}");
+            foreach (var syntax in all.Where(syntax => !syntax.IsOptional || listed.Contains(syntax.F)))
+            {
+                var request = requests?.Fields(syntax.F) ?? (syntax.F == Functions.Read ? root.Fields(Functions.Read) : null);
+                if (hasClient ? !listed.Contains(syntax.F) : request is null)
+                    throw described!.Refusal(workload, $"needs a '{syntax.F}'");
+                string[] own = ["key", .. syntax.Arguments, .. syntax.F == Functions.Acknowledge ? ["tag"] : Array.Empty<string>()];
+                yield return (syntax, hasClient ? null : Operation(syntax.F, request!, own, syntax));
+            }
+        }
+    }
+
+    public static IEnumerable<string> WorkloadNames(YamlFieldReader root) =>
+        root.Has("client") && root.Find("workloads") is not YamlMappingNode ? root.Texts("workloads") : root.Fields("workloads")?.Names ?? [];
+
+    /// <summary>Parses the locations of the values that commands yield, by name.</summary>
+    /// <exception cref="PlanException">A name cannot be part of a placeholder, or a location is invalid.</exception>
+    public static ImmutableSortedDictionary<string, Extraction> Saved(YamlFieldReader? fields) =>
+        (fields?.Names ?? []).ToImmutableSortedDictionary(name => name, name => new TextTemplate($"{{saved.{name}}}").Uses("saved")
+            ? Where(fields!, name)!
+            : throw fields!.Refusal(name, "cannot be part of a placeholder: use lower-case letters, digits and dashes"));
 
     /// <inheritdoc cref="All"/>
     public ReadyForm Ready(YamlFieldReader? fields) => fields is null
@@ -86,31 +126,84 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     /// <inheritdoc cref="All"/>
     public OperationForm? LocalRead(YamlFieldReader? fields) => fields is null ? null : Operation(Functions.Read, fields, ["key"]);
 
-    private OperationForm Operation(string f, YamlFieldReader fields, string[] own)
+    /// <param name="own">The placeholders of the operation.</param>
+    /// <param name="syntax">Null for the operations of registers and transactions.</param>
+    private OperationForm Operation(string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null)
     {
-        fields.Only(["request", "port", "headers", "body", "answers", .. f == Functions.Cas ? ["keys"] : Array.Empty<string>()]);
+        fields.Only(["request", "port", "headers", "body", "answers", "answered-by", .. f == Functions.Cas ? ["keys"] : Array.Empty<string>()]);
         var (method, path) = fields.Demand("request").Split(' ', 2) is [var verb, var rest] && rest.StartsWith('/')
             ? (verb, rest)
             : throw fields.Refusal("request", "is a method and a path, such as GET /keys/{key}");
-        var answers = fields.List("answers");
-        if (answers.IsEmpty)
+        var answers = fields.List("answers").Select(answer => fields.FieldsOf(answer, "an answer")).ToList();
+        if (answers.Count == 0)
             throw fields.Refusal("there are no 'answers': nothing would ever be ok");
-        return new OperationForm(
+        own = [.. own, "process"];
+        var form = new OperationForm(
             new HttpMethod(method.ToUpperInvariant()),
             Port(fields),
             words.Template(fields, "request", path, own),
             words.Templates(fields.Fields("headers"), own),
             words.Template(fields, "body", own),
-            [.. answers.Select(answer => Rule(f, fields.FieldsOf(answer, "an answer")))]);
+            [.. answers.Select(answer => Rule(f, answer, syntax))])
+        {
+            Syntax = syntax,
+            AnsweredBy = Where(fields, "answered-by"),
+        };
+        words.RejectMisspelled(fields, ["request", "body"], own);
+        ValidateRules(f, form, fields, answers);
+        return form;
     }
 
-    private static AnswerRule Rule(string f, YamlFieldReader fields)
+    /// <summary>Refuses rules by which nothing can succeed. Other mistakes are warnings, because the file works in spite of them.</summary>
+    private void ValidateRules(string f, OperationForm form, YamlFieldReader fields, List<YamlFieldReader> answers)
     {
-        fields.Only([.. OfCondition, "then", "value", "decode"]);
+        var canSucceed = false;
+        foreach (var (index, rule) in form.Answers.Index())
+        {
+            var why = form.Answers.Take(index).FirstOrDefault(earlier => earlier.When.Covers(rule.When)) is { } cover
+                ? $"the rule in line {cover.Line} matches all its answers first: swap them"
+                : rule.When.Statuses is [_, ..] statuses && statuses.All(status => status is < 100 or > 599) ? "there is no such HTTP status"
+                : null;
+            canSucceed |= why is null && rule.Then == Meaning.Ok;
+            if (why is not null)
+            {
+                var mistake = answers[index].Refusal($"this rule never applies, because {why}");
+                Warnings.Add(rule.Then == Meaning.Ok && form.Answers.Count(each => each.Then == Meaning.Ok) == 1 ? throw mistake : mistake.Message);
+            }
+        }
+
+        if (!canSucceed)
+            throw fields.Refusal("answers", $"has no rule with 'then: ok' that can apply, so no {f} would succeed");
+    }
+
+    private static AnswerRule Rule(string f, YamlFieldReader fields, OperationSyntax? syntax)
+    {
+        string[] reference = f == Functions.Read ? ["revision"] : f == Functions.Consume ? ["tag"] : [];
+        fields.Only([.. OfCondition, "then", "value", "decode", "revision", "tag"]);
+        if (Array.Find(["revision", "tag"], name => fields.Has(name) && !reference.Contains(name)) is { } misplaced)
+            throw fields.Refusal(misplaced, $"is only valid for a {(misplaced == "tag" ? Functions.Consume : Functions.Read)}");
         var then = fields.Choice("then", [.. Meanings.Keys]) ?? throw fields.Refusal($"an answer needs a 'then': one of {string.Join(", ", Meanings.Keys)}");
-        if (OnlyOf.GetValueOrDefault(Meanings[then], f) is var only && only != f)
+
+        // Elsewhere these meanings would record events that never happened.
+        var only = Meanings[then] switch
+        {
+            Meaning.Absent when syntax?.MayBeAbsent != true => Functions.Read,
+            Meaning.Miss => Functions.Cas,
+            Meaning.Compacted => Functions.Watch,
+            _ => f,
+        };
+        if (only != f)
             throw fields.Refusal("then", $"is {then}, which is only valid for a {only}");
-        return new AnswerRule(When(fields), Meanings[then], Where(fields, "value"), fields.Line);
+        foreach (var name in (string[])["json", "is", "matches", "value"])
+        {
+            if (Array.Find(["key", "value", "expected"], new TextTemplate(fields.Text(name) ?? "").Uses) is { } word)
+                throw fields.Refusal(name, $"has {{{word}}}, which is not replaced in a rule: it is the same for all operations");
+        }
+
+        return new AnswerRule(When(fields), Meanings[then], Where(fields, "value"), fields.Line)
+        {
+            Reference = reference is [var field] && fields.Has(field) ? Where(fields, field)! with { IsBase64 = false } : null,
+        };
     }
 
     private static Condition When(YamlFieldReader fields)
@@ -123,7 +216,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     }
 
     /// <summary>
-    /// Parses a JSON pointer, <c>body</c> for the whole body, or a regular expression. With only <c>decode</c> given, the whole body is decoded.
+    /// Parses a JSON pointer, <c>body</c> for the whole body, <c>header NAME</c>, or a regular expression. With only <c>decode</c> given,
+    /// the whole body is decoded.
     /// </summary>
     private static Extraction? Where(YamlFieldReader fields, string name)
     {
@@ -132,6 +226,7 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         {
             null when !isBase64 => null,
             null or Extraction.Body => new Extraction(null, null, isBase64),
+            var text when text.Split(' ') is ["header", var header] => new Extraction(null, null, isBase64) { Header = header },
             ['/', ..] => new Extraction(Pointer(fields, name), null, isBase64),
             _ => new Extraction(null, Pattern(fields, name), isBase64),
         };

@@ -60,9 +60,8 @@ internal static class OperatorCommands
     public static async Task<string?> WhyFailedAsync(ImmutableArray<string> command, TimeSpan patience, CancellationToken cancellation) =>
         (await RunAsync(command, patience, cancellation)).WhyFailed;
 
-    /// <summary>The same, with the command's output followed by its error output.</summary>
-    public static async Task<(string? WhyFailed, string Output)> RunAsync(
-        ImmutableArray<string> command, TimeSpan patience, CancellationToken cancellation)
+    /// <summary>The same, with what the command wrote.</summary>
+    public static async Task<CommandResult> RunAsync(ImmutableArray<string> command, TimeSpan patience, CancellationToken cancellation)
     {
         using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         soon.CancelAfter(patience);
@@ -81,20 +80,28 @@ internal static class OperatorCommands
                 await program.WaitForExitAsync(soon.Token);
                 var last = string.Concat(said).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault();
                 var why = $"{command[0]} ended with code {program.ExitCode}{(last is null ? "" : $": {last}")}";
-                return (program.ExitCode == 0 ? null : why, string.Join('\n', said));
+                return new(program.ExitCode == 0 ? null : why, said[0], said[1]) { ExitCode = program.ExitCode };
             }
             catch (OperationCanceledException)
             {
                 program.Kill(entireProcessTree: true);
                 cancellation.ThrowIfCancellationRequested();
-                return ($"{command[0]} did not end within {patience.TotalSeconds} s", "");
+                return new($"{command[0]} did not end within {patience.TotalSeconds} s");
             }
         }
         catch (Win32Exception missing)
         {
-            return ($"{command[0]} cannot be run: {missing.Message}", "");
+            return new($"{command[0]} cannot be run: {missing.Message}");
         }
     }
+}
+
+/// <summary>How a command of the user has ended.</summary>
+/// <param name="WhyFailed">Null if it exited with 0.</param>
+internal sealed record CommandResult(string? WhyFailed, string Output = "", string Errors = "")
+{
+    /// <summary>Null if it could not be started, or did not end in time.</summary>
+    public int? ExitCode { get; init; }
 }
 
 /// <summary>Asks a node by the commands of its target file.</summary>
@@ -133,8 +140,8 @@ internal sealed class DescribedNodeApi(DescribedSystem system, NodeEndpoint endp
         var snapshot = DescribedSystem.NumberIn(form.Snapshot, answer) ?? 0;
         return new NodeStatusDto(endpoint.Node, status.Term, status.IsLeader ? "leader" : "follower", status.CommitIndex, status.AppliedIndex, null, 0)
         {
-            Voters = Members(form.Voters?.From(answer.Body)),
-            Learners = Members(form.Learners?.From(answer.Body)),
+            Voters = Members(form.Voters?.From(answer)),
+            Learners = Members(form.Learners?.From(answer)),
             Snapshot = snapshot,
             FirstIndex = snapshot + 1,
         };

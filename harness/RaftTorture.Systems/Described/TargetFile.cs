@@ -62,6 +62,33 @@ internal sealed record TargetFile
     /// <summary>A command that must succeed once all nodes are ready; empty for none.</summary>
     public ImmutableArray<Argument> OnceStarted { get; init; } = [];
 
+    /// <summary>A command that must succeed once the first node is ready, before the others; empty for none.</summary>
+    public ImmutableArray<Argument> FirstStarted { get; init; } = [];
+
+    /// <summary>A command that must succeed whenever a node is ready after a restart; empty for none.</summary>
+    public ImmutableArray<Argument> Restarted { get; init; } = [];
+
+    /// <summary>Where the output of these commands has the values of <c>{saved.NAME}</c>, by name.</summary>
+    public ImmutableSortedDictionary<string, Extraction> Saved { get; init; } = ImmutableSortedDictionary<string, Extraction>.Empty;
+
+    /// <summary>The files that are written to <c>{config}</c> before each start of a node, by name.</summary>
+    public ImmutableSortedDictionary<string, TextTemplate> ConfigFiles { get; init; } = ImmutableSortedDictionary<string, TextTemplate>.Empty;
+
+    /// <summary>Whether some text needs <c>{shared}</c> or <c>{config}</c>.</summary>
+    public bool UsesSharedDirectory { get; init; }
+
+    /// <summary>The run that the placeholders are filled for.</summary>
+    public RunWords Run { get; init; } = new();
+
+    public ImmutableArray<FaultCommands> Faults { get; init; } = [];
+
+    /// <summary>Programs that check the history, by name.</summary>
+    public ImmutableSortedDictionary<string, ImmutableArray<Argument>> Checkers { get; init; } =
+        ImmutableSortedDictionary<string, ImmutableArray<Argument>>.Empty;
+
+    /// <summary>What is probably a mistake, but does not keep the file from working. One line each, with its place.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>Whether acknowledged writes survive the end of the processes.</summary>
     public bool IsDurable { get; init; } = true;
 
@@ -112,6 +139,21 @@ internal sealed record TargetFile
 
     /// <summary>By the names in <see cref="Scenarios.Workloads.Functions"/>.</summary>
     public ImmutableSortedDictionary<string, OperationForm> Operations { get; init; } = ImmutableSortedDictionary<string, OperationForm>.Empty;
+
+    /// <summary>The operations of further workloads, each with its request; that is null if the client program performs it.</summary>
+    public ImmutableArray<(OperationSyntax Syntax, OperationForm? Form)> WorkloadOperations { get; init; } = [];
+
+    /// <summary>Whether the client program has reads and writes of registers.</summary>
+    public bool ClientHasRegisters { get; init; } = true;
+
+    /// <summary>The file for one run. The requests of its workload replace those of registers.</summary>
+    public TargetFile For(RunWords run) => this with
+    {
+        Run = run,
+        Operations = Operations.SetItems(WorkloadOperations
+            .Where(each => each.Syntax.Workload == run.Workload && each.Form is not null)
+            .Select(each => KeyValuePair.Create(each.Syntax.F, each.Form!))),
+    };
 }
 
 /// <summary>The keys on which a system can do a compare-and-set.</summary>
@@ -170,7 +212,7 @@ internal sealed record ClockReadingForm(int Port, TextTemplate Path, Extraction?
     private const decimal MostSeconds = 1e11m;
 
     /// <summary>The time in an answer; null if there is none.</summary>
-    public DateTimeOffset? Read(HttpOutcome.Answered answer) => Time is null ? answer.Date : Time.From(answer.Body) is { } text ? Parse(text) : null;
+    public DateTimeOffset? Read(HttpOutcome.Answered answer) => Time is null ? answer.Date : Time.From(answer) is { } text ? Parse(text) : null;
 
     /// <summary>Parses ISO 8601, or a number of seconds, milliseconds, microseconds or nanoseconds since 1970. The magnitude tells which.</summary>
     internal static DateTimeOffset? Parse(string text)
@@ -194,6 +236,15 @@ internal sealed record OperationForm(
     HttpMethod Method, int Port, TextTemplate Path, ImmutableSortedDictionary<string, TextTemplate> Headers, TextTemplate? Body, ImmutableArray<AnswerRule> Answers)
 {
     private const string ContentType = "Content-Type";
+
+    /// <summary>Null for the operations of registers and transactions.</summary>
+    public OperationSyntax? Syntax { get; init; }
+
+    /// <summary>Where an answer names the node that really gave it; null if that is the one that was asked.</summary>
+    public Extraction? AnsweredBy { get; init; }
+
+    /// <summary>Whether the request has a placeholder, in any encoding.</summary>
+    public bool Uses(string word) => Headers.Values.Append(Path).Append(Body).Any(template => template?.Uses(word) == true);
 
     /// <param name="authority">The address of the node, <c>host:port</c>.</param>
     /// <param name="words">The values of the placeholders.</param>

@@ -14,11 +14,12 @@ namespace RaftTorture.Systems.Described;
 internal sealed partial record TargetSource(string File, string? Version)
 {
     /// <param name="plan">Sets the options of the file; null for their defaults.</param>
+    /// <param name="inCode">See <see cref="TargetYaml.Parse"/>.</param>
     /// <exception cref="PlanException">The file cannot be read, or is invalid. The message has the line and the problem.</exception>
-    public TargetFile Read(Plan? plan = null)
+    public TargetFile Read(Plan? plan = null, TargetFile? inCode = null)
     {
         var yaml = ReadText();
-        var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File);
+        var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File, inCode);
         return Version is null || Place().IsMatch(yaml) ? target : WithProgram(target, Version);
     }
 

@@ -17,30 +17,34 @@ internal static class TargetYaml
     [
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
-        "local-read", "install", "version-command",
+        "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers",
         "user", "data", "compose",
     ];
 
     /// <param name="yaml">The content of the file.</param>
     /// <param name="path">The path of the file.</param>
+    /// <param name="inCode">What C# code has described, whose ports, command and operations the file may then leave out; else null.</param>
     /// <exception cref="PlanException">The file is invalid. The message has the line and the problem.</exception>
-    public static TargetFile Parse(string yaml, string path)
+    public static TargetFile Parse(string yaml, string path, TargetFile? inCode = null)
     {
         var stream = YamlFile.Load(yaml, path);
         return stream.Documents is [var document, ..]
-            ? TargetOf(new YamlFieldReader(path, "a target file", document.RootNode).Only(Known), path, document.RootNode)
+            ? TargetOf(new YamlFieldReader(path, "a target file", document.RootNode).Only(Known), path, document.RootNode, inCode)
             : throw new PlanException($"{path} is empty: `raft-torture target new` writes one to begin with");
     }
 
-    private static TargetFile TargetOf(YamlFieldReader fields, string path, YamlNode root)
+    private static TargetFile TargetOf(YamlFieldReader fields, string path, YamlNode root, TargetFile? inCode)
     {
-        var ports = PortsOf(fields);
+        var ports = inCode is null || fields.Has("ports") ? PortsOf(fields) : inCode.Ports;
+        var steps = fields.Fields("after-start")?.Only("first", "each", "once", "restart", "save");
         var target = new TargetFile
         {
             Name = fields.Text("name") ?? Path.GetFileNameWithoutExtension(path),
             Here = Path.GetDirectoryName(Path.GetFullPath(path))!,
             Ports = ports,
-            Peer = fields.Text("peer") ?? "{ip}:{port.peer}",
+            Peer = fields.Text("peer") ?? inCode?.Peer ?? "{ip}:{port.peer}",
+            Saved = OperationFormParser.Saved(steps?.Fields("save")),
+            UsesSharedDirectory = fields.Has("config-files") || root.AllNodes.OfType<YamlScalarNode>().Any(text => Uses(text, "shared")),
             Image = fields.Text("image"),
             Files = fields.Texts("files"),
             StartsInOrder = fields.Choice("start", "together", "in-order") == "in-order",
@@ -58,10 +62,15 @@ internal static class TargetYaml
             VersionCommand = words.Arguments("version-command"),
             Join = words.Arguments("join"),
             Directory = words.Template(fields, "directory"),
-            Client = words.Arguments("client"),
+            Client = words.Arguments(fields, "client", "process"),
             Environment = words.Templates(fields.Fields("environment")),
-            ForEachStarted = words.Arguments(fields.Fields("after-start")?.Only("each", "once"), "each"),
-            OnceStarted = words.Arguments(fields.Fields("after-start"), "once"),
+            FirstStarted = words.Arguments(steps, "first"),
+            ForEachStarted = words.Arguments(steps, "each"),
+            OnceStarted = words.Arguments(steps, "once"),
+            Restarted = words.Arguments(steps, "restart"),
+            ConfigFiles = ConfigFilesOf(fields.Fields("config-files"), words),
+            Faults = FaultCommands.Parse(fields.Fields("faults"), words),
+            Checkers = CheckersOf(fields.Fields("checkers"), words),
             Operator = OperatorCommands.Read(fields.Fields("operator"), words),
             RemovedMembersRun = OperatorCommands.RemovedMembersRun(fields.Fields("operator")),
             Ready = forms.Ready(fields.Fields("ready")),
@@ -78,10 +87,45 @@ internal static class TargetYaml
             DataFiles = [.. fields.Texts("data-files").Select(glob => InDataDirectory(fields, glob))],
             Checks = ChecksOf(fields),
             Operations = forms.All(fields),
+            WorkloadOperations = [.. forms.Workloads(fields)],
+            ClientHasRegisters = !fields.Has("workloads") || OperationFormParser.WorkloadNames(fields).Contains(RegisterWorkload.Name),
         };
-        Demand(fields, target);
+        if (inCode is null)
+            Demand(fields, target);
+        ValidateReferences(fields, target, root);
         words.DemandFilled(path, root);
-        return target;
+        return target with { Warnings = [.. forms.Warnings.Distinct()] };
+    }
+
+    private static bool Uses(YamlScalarNode text, string word) => new TextTemplate(text.Value ?? "").Uses(word);
+
+    private static ImmutableSortedDictionary<string, TextTemplate> ConfigFilesOf(YamlFieldReader? files, TemplateParser words) =>
+        files?.Names.FirstOrDefault(name => !PlanValidation.CanBeFolder(name)) is { } path
+            ? throw files.Refusal(path, "must be the name of a file, without a directory: it is written to {config}")
+            : words.Templates(files);
+
+    private static ImmutableSortedDictionary<string, ImmutableArray<Argument>> CheckersOf(YamlFieldReader? fields, TemplateParser words) =>
+        (fields?.Names ?? []).ToImmutableSortedDictionary(name => name, name => words.Arguments(fields, name) is [_, ..] command
+            ? command
+            : throw fields!.Refusal(name, "needs a program"));
+
+    /// <summary>Refuses a placeholder whose value nothing in the file provides.</summary>
+    private static void ValidateReferences(YamlFieldReader fields, TargetFile target, YamlNode root)
+    {
+        var consume = target.WorkloadOperations.FirstOrDefault(each => each.Syntax.F == Functions.Consume).Form;
+        var read = target.Operations.GetValueOrDefault(Functions.Read);
+        if (target.Operations.GetValueOrDefault(Functions.Cas)?.Uses("revision") == true && !HasReference(read))
+            throw fields.Refusal(Functions.Cas, "has {revision}: add 'revision' to each rule of 'read' that has 'then: ok'");
+        if (target.WorkloadOperations.Any(each => each.Form?.Uses("tag") == true) && !HasReference(consume))
+            throw fields.Refusal("workloads", "has {tag}: add 'tag' to each rule of 'consume' that has 'then: ok'");
+        if (target.ConfigFiles.IsEmpty && root.AllNodes.OfType<YamlScalarNode>().Any(text => Uses(text, "config")))
+            throw fields.Refusal("{config} is the directory of 'config-files', but there are none");
+        if (!target.Saved.IsEmpty && target.FirstStarted.IsEmpty && target.ForEachStarted.IsEmpty && target.OnceStarted.IsEmpty)
+            throw fields.Refusal("after-start", "has 'save', but no 'first', 'each' or 'once' whose output could have the values");
+        if (OperatorCommands.WhyIncomplete(target) is { } missing)
+            throw fields.Refusal("operator", missing);
+
+        static bool HasReference(OperationForm? form) => form?.Answers.All(rule => rule.Then != Meaning.Ok || rule.Reference is not null) == true;
     }
 
     /// <summary>A system that serves clients and peers on the same port names it only once.</summary>
@@ -162,14 +206,13 @@ internal static class TargetYaml
             throw fields.Refusal("a target file needs a 'command' that starts a node, or an 'image'");
         if (!target.Arguments.IsEmpty && (target.Image is null || !target.Command.IsEmpty))
             throw fields.Refusal("arguments", "are for the entry point of an image: name an 'image', and no 'command'");
-        if (target.Client.IsEmpty && !(target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write)))
+        if (target.Client.IsEmpty && target.WorkloadOperations.IsEmpty
+            && !(target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write)))
             throw fields.Refusal("a target file needs a 'read' and a 'write', or a 'client' program that does them");
         if (!target.Client.IsEmpty && !target.Operations.IsEmpty)
             throw fields.Refusal("client", "does all operations: leave out 'read', 'write' and the request of 'cas'");
         if (target.Client.IsEmpty && target.CasKeys == CasKeySupport.None)
             throw fields.Refusal(Functions.Cas, "has keys: none, which is for a 'client' program: leave out 'cas'");
-        if (OperatorCommands.WhyIncomplete(target) is { } missing)
-            throw fields.Refusal("operator", missing);
     }
 
     /// <summary>Values of an example node, used to find out which placeholders exist.</summary>

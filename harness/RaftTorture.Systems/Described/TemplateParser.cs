@@ -45,6 +45,20 @@ internal sealed class TemplateParser(YamlFieldReader fields, TargetFile target)
         throw where.Refusal(name, $"has an unknown {{{unknown}}}: there are {all}");
     }
 
+    /// <summary>Rejects a text such as <c>{Key}</c> in these fields. It would be sent as it is.</summary>
+    /// <exception cref="PlanException">There is one. The message has its line.</exception>
+    public void RejectMisspelled(YamlFieldReader where, string[] names, string[] more)
+    {
+        var known = more.Aggregate(_known, (words, word) => NodeWords.With(words, word, ""));
+        foreach (var name in names)
+        {
+            // In a body, braces with spaces may belong to a query language such as GraphQL.
+            var text = where.Text(name) ?? "";
+            if (new TextTemplate(text).Misspelled(known) is { } wrong && (name == "request" || !wrong.Contains(' ')))
+                throw where.Refusal(name, $"has {wrong}, which is not replaced: write {wrong.Replace(" ", "").ToLowerInvariant()}");
+        }
+    }
+
     private TextTemplate Word(YamlFieldReader where, string name, YamlNode word, string[] more)
     {
         _filled.Add(word);

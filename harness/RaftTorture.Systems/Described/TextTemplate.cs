@@ -25,6 +25,17 @@ internal sealed partial record TextTemplate(string Text)
     public string? Unknown(IReadOnlyDictionary<string, string> words) =>
         Placeholder().Matches(Text).Select(match => match.Groups["word"].Value).FirstOrDefault(word => Find(word, words) is null);
 
+    /// <summary>Whether it has a placeholder, in any encoding.</summary>
+    public bool Uses(string word) => Placeholder().Matches(Text).Any(match => match.Groups["word"].Value.Split('.')[0] == word);
+
+    /// <summary>The first text in braces that would be a placeholder in lower case and without spaces; null if there is none.</summary>
+    public string? Misspelled(IReadOnlyDictionary<string, string> words) => Braces().Matches(Text)
+        .FirstOrDefault(match => !Placeholder().IsMatch(match.Value) && Find(match.Value[1..^1].Trim().ToLowerInvariant(), words) is not null)
+        ?.Value;
+
+    [GeneratedRegex(@"\{ *[\w.-]+ *\}")]
+    private static partial Regex Braces();
+
     private static string? Find(string word, IReadOnlyDictionary<string, string> words)
     {
         if (words.TryGetValue(word, out var plain))

@@ -32,6 +32,9 @@ ports: {client: 8000, peer: 8001}
 # after-start:                                # commands that must succeed before the load starts; repeated until they exit with 0
 #   each: [my-raft-ctl, join, "{ip}"]         # for each node, once it is ready
 #   once: [my-raft-ctl, create-bucket]        # once all nodes are ready
+#   restart: [my-raft-ctl, unseal, "{ip}"]    # for a node that was started again
+#   save: {token: /token}                     # a value in their output, for {saved.token}
+# config-files: {raft.conf: "id = {node}"}    # written to {config}/raft.conf before each start
 # durable: false                              # acknowledged writes are lost when processes end, so raft-torture kills none
 # install: apt-get install my-raft            # shown if the program is missing
 # version-command: [my-raft, --version]       # its first line is recorded as the version that ran
@@ -58,6 +61,8 @@ ports: {client: 8000, peer: 8001}
 # operator: {transfer: [my-raft-ctl, --at, "{ip}:{port.client}", lead, "{member}"]}
 # The files in which --nemesis corruption flips bits, or which it truncates, on a minority of nodes. ** matches across directories.
 # data-files: ["{data}/wal/*.log", "{data}/**/*.snapshot"]
+# A fault of your own, for --nemesis seal. The probe exits with 0 while its effect can be seen.
+# faults: {seal: {inject: [my-raft-ctl, seal, "{ip}"], heal: [my-raft-ctl, unseal, "{ip}"], probe: [my-raft-ctl, is-sealed, "{ip}"]}}
 # If only some nodes vote and the others stand by: how many. A majority of them must serve clients while the rest is down.
 # voters: 3
 
@@ -122,6 +127,9 @@ write:
 #   body: "{value}"
 #   answers:
 #     - {status: 200, then: ok, value: body}
+
+# With read and cas the system also has the workloads set, append, counter, lock and bank. For its own operations of these, and for
+# queue, log and watch, see `workloads` in docs/target-files.md.
 
 # --- Without HTTP: your own client program -------------------------------------------------------------------------
 # A program in any language replaces read, write and cas. It reads one line per operation and answers with one line:

@@ -35,6 +35,20 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
         return ValueTask.CompletedTask;
     }
 
+    /// <summary>Sends a request that changes something.</summary>
+    /// <param name="resultOf">Interprets an answer of etcd's store.</param>
+    internal async Task<Completion> ChangeAsync(
+        string path, JsonObject request, Func<JsonObject, Completion> resultOf, CancellationToken deadline)
+    {
+        var outcome = await SendAsync(path, request, deadline);
+        return outcome is HttpOutcome.NotSent notSent ? new Completion.Fail(notSent.Why)
+            : BodyOf(outcome) is { } body ? resultOf(body)
+            : Unclear(isReadOnly: false, WordsOf(outcome));
+    }
+
+    /// <summary>The revision of the store after the request that this is the answer to.</summary>
+    internal static Value RevisionOf(JsonObject body) => ValueText.Read($"{body["header"]?["revision"]}", ValueShape.Scalar);
+
     private async Task<Completion> InvokeAsync(EtcdTransaction transaction, CancellationToken deadline)
     {
         if (transaction.FirstRequest() is { } first)
@@ -111,7 +125,7 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
         ? new JsonObject { ["key"] = Encoded(key), ["target"] = "VERSION", ["result"] = "EQUAL", ["version"] = "0" }
         : new JsonObject { ["key"] = Encoded(key), ["target"] = "VALUE", ["result"] = "EQUAL", ["value"] = Encoded(ValueText.Scalar(expected)) };
 
-    private static JsonObject Put(string key, Value value) => new() { ["key"] = Encoded(key), ["value"] = Encoded(ValueText.Scalar(value)) };
+    internal static JsonObject Put(string key, Value value) => new() { ["key"] = Encoded(key), ["value"] = Encoded(ValueText.Scalar(value)) };
 
     internal static string Encoded(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
 using RaftTorture.Checking.Histories;
@@ -17,13 +18,22 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
 
     private static readonly SystemOption Reads = new("reads", "linearizable", Serializable);
 
+    /// <summary>The lease of a lock, seconds. The first outlasts a run; the second is etcd's minimum.</summary>
+    private static readonly SystemOption Lease = new("lease", "86400", "2");
+
     private readonly NodeQuestions _questions = new();
+
+    /// <summary>By node: how many defragmentations it had counted before the last request for one.</summary>
+    private readonly ConcurrentDictionary<string, string> _defragmentations = new();
 
     /// <summary>Administrative requests must be committed before etcd answers.</summary>
     private readonly NodeQuestions _requests = new(TimeSpan.FromSeconds(2));
 
     public static BuiltInSystem Kind { get; } =
-        new("etcd", "etcd", "apt-get install etcd-server", (setting, program) => new EtcdSystem(setting, program)) { Options = [Reads] };
+        new("etcd", "etcd", "apt-get install etcd-server", (setting, program) => new EtcdSystem(setting, program))
+        {
+            Options = [Reads, Lease],
+        };
 
     public string Name => "etcd";
 
@@ -31,7 +41,13 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
 
     public ImmutableArray<int> ServedPorts => [ClientPort, PeerPort];
 
-    public ImmutableArray<string> Operations => [Functions.Read, Functions.Write, Functions.Cas, Functions.Txn];
+    public ImmutableArray<string> Operations =>
+    [
+        Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, Functions.Acquire, Functions.Release,
+        Functions.Put, Functions.Delete, Functions.Watch,
+    ];
+
+    public ImmutableArray<CustomFault> Faults => [new("defragment", DefragmentAsync, WasDefragmentedAsync)];
 
     public bool TellsClock => true;
 
@@ -84,7 +100,14 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
     public IClient OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all)
     {
         var home = all.Single(endpoint => endpoint.Node == node);
-        return new EtcdClient(new Uri($"http://{home.ReachOf(ClientPort)}"), setting.ValueShape, Reads.In(setting.Plan) == Serializable);
+        var gateway = new Uri($"http://{home.ReachOf(ClientPort)}");
+        var plain = new EtcdClient(gateway, setting.ValueShape, Reads.In(setting.Plan) == Serializable);
+        return setting.Plan.Workload switch
+        {
+            StreamWorkloads.Watch => new EtcdWatchClient(gateway, plain),
+            LockWorkload.Name => new EtcdLockClient(plain, int.Parse(Lease.In(setting.Plan), CultureInfo.InvariantCulture)),
+            _ => plain,
+        };
     }
 
     public IClient OpenLocalClient(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
@@ -108,6 +131,21 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
         _questions.Dispose();
         _requests.Dispose();
     }
+
+    /// <remarks>The answer is not needed: the node's metrics show whether it has rewritten its database.</remarks>
+    private async Task DefragmentAsync(FaultedNode node, CancellationToken cancellationToken)
+    {
+        _defragmentations[node.Endpoint.Node] = await CountDefragmentationsAsync(node, cancellationToken)
+            ?? throw new ClusterException("it does not report its metrics");
+        await _requests.PostAsync(node.Endpoint, ClientPort, "/v3/maintenance/defragment", "{}", cancellationToken);
+    }
+
+    private async Task<bool> WasDefragmentedAsync(FaultedNode node, CancellationToken cancellationToken) =>
+        await CountDefragmentationsAsync(node, cancellationToken) is { } count && count != _defragmentations[node.Endpoint.Node];
+
+    private async Task<string?> CountDefragmentationsAsync(FaultedNode node, CancellationToken cancellationToken) =>
+        (await _requests.GetAsync(node.Endpoint, ClientPort, "/metrics", cancellationToken))?.Body.Split('\n')
+            .FirstOrDefault(line => line.StartsWith("etcd_disk_backend_defrag_duration_seconds_count", StringComparison.Ordinal));
 
     /// <summary>Identifies a member, whatever its name.</summary>
     internal static string PeerUrl(NodeEndpoint endpoint) => $"http://{endpoint.Address}:2380";

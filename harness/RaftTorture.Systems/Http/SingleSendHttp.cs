@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Http.Headers;
 using System.Net.Sockets;
 
 namespace RaftTorture.Systems.Http;
@@ -98,13 +99,16 @@ internal abstract record HttpOutcome
     /// <param name="Date">The Date header, whole seconds; null if there is none.</param>
     public sealed record Answered(int Status, string Body, Uri? Location, DateTimeOffset? Date) : HttpOutcome
     {
+        /// <summary>Null if they are not known.</summary>
+        public HttpResponseHeaders? Headers { get; init; }
+
         /// <summary>Reads the whole answer and disposes it.</summary>
         public static async Task<Answered> ReadAsync(HttpResponseMessage answer, CancellationToken cancellation)
         {
             using (answer)
             {
                 var body = AnswerText.Of(await answer.Content.ReadAsByteArrayAsync(cancellation), answer.Content.Headers.ContentType?.CharSet);
-                return new Answered((int)answer.StatusCode, body, answer.Headers.Location, answer.Headers.Date);
+                return new Answered((int)answer.StatusCode, body, answer.Headers.Location, answer.Headers.Date) { Headers = answer.Headers };
             }
         }
     }

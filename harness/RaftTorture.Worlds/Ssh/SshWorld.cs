@@ -79,6 +79,8 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
     public async Task<IWorldProcess> LaunchAsync(
         NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
+        if (launch.SharedDirectory is not null)
+            throw new ClusterException("hosts share no directory: use --world netns or docker, or leave out config-files and {shared}");
         var host = cluster.HostOf(node.Node);
         try
         {

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Reads and writes a key-value bucket of NATS JetStream: a line on standard input is an operation, a line on standard output its result."""
+"""A key-value bucket or a log in NATS JetStream: a line on standard input is an operation, a line on standard output its result."""
 import base64
 import itertools
 import json
@@ -10,6 +10,8 @@ import time
 
 BUCKET = "test"
 STREAM = "KV_" + BUCKET
+LOG = "log"
+MAX_POLLED = 50
 NO_MESSAGE_FOUND = 10037
 # "wrong last sequence: 7", and the same without a number if another write to the key is under way.
 WRONG_LAST_SEQUENCE = (10071, 10164)
@@ -108,7 +110,30 @@ def read(connection, key, reads):
     return "NIL" if found is None else "OK " + found
 
 
+def send(connection: Connection, message: str) -> str:
+    answer = connection.request(LOG, message.encode())
+    return "INFO " + json.dumps(answer["error"]) if "error" in answer else f"OK {answer['seq']}"
+
+
+def poll(connection: Connection, first: int) -> str:
+    """The messages from a sequence number on, as the stream's leader has them. Numbers without a message are skipped."""
+    messages: list[tuple[int, str]] = []
+    while len(messages) < MAX_POLLED:
+        request = {"seq": messages[-1][0] + 1 if messages else max(first, 1), "next_by_subj": LOG}
+        answer = connection.request(f"$JS.API.STREAM.MSG.GET.{STREAM}", json.dumps(request).encode())
+        if answer.get("error", {}).get("err_code") == NO_MESSAGE_FOUND:
+            break
+        if "error" in answer:
+            raise Refused(f"poll: {answer['error']}")
+        messages.append((answer["message"]["seq"], base64.b64decode(answer["message"].get("data", "")).decode()))
+    return "OK " + json.dumps(messages)
+
+
 def perform(connection, words, reads):
+    if words[0] == "SEND":
+        return send(connection, words[2])
+    if words[0] == "POLL":
+        return poll(connection, int(words[2]))
     if words[0] == "W":
         return publish(connection, words[1], words[2])
     # A read changes nothing, so one without an answer did not happen.
@@ -136,11 +161,13 @@ def serve(host, port, reads):
         print(result, flush=True)
 
 
-def create(host, port, replicas):
-    """Creates the bucket as NATS's own clients do, but with reads that only the leader answers."""
+def create(host, port, replicas, workload, storage):
+    """Creates the bucket as NATS's own clients do, but with reads that only the leader answers. A log keeps every message."""
     settings = {
-        "name": STREAM, "subjects": [f"$KV.{BUCKET}.>"], "retention": "limits", "max_consumers": -1, "max_msgs": -1, "max_bytes": -1, "max_age": 0,
-        "max_msgs_per_subject": 1, "max_msg_size": -1, "storage": "file", "discard": "new", "num_replicas": int(replicas),
+        "name": STREAM, "subjects": [f"$KV.{BUCKET}.>", LOG],
+        "retention": "limits", "max_consumers": -1, "max_msgs": -1, "max_bytes": -1, "max_age": 0,
+        "max_msgs_per_subject": -1 if workload == "log" else 1, "max_msg_size": -1, "storage": storage, "discard": "new",
+        "num_replicas": int(replicas),
         "duplicate_window": 120_000_000_000, "deny_delete": True, "allow_rollup_hdrs": True, "allow_direct": False}
     answer = Connection(host, port).request(f"$JS.API.STREAM.CREATE.{STREAM}", json.dumps(settings).encode())
     if "error" in answer:

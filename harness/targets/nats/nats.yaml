@@ -1,4 +1,4 @@
-# A key-value bucket with three replicas in NATS JetStream.
+# A key-value bucket, or for the workload log a stream of messages, with three replicas in NATS JetStream.
 # For another version name its program: --system nats@/opt/nats/nats-server
 name: nats
 install: apt-get install nats-server python3
@@ -16,7 +16,8 @@ ports: {client: 4222, peer: 6222, monitor: 8222}
 # The cluster sometimes needs more than the usual 20 s to find room for the stream.
 ready: {port: client, within: 60}
 after-start:
-  once: [/usr/bin/python3, "{here}/bucket.py", create, "{first.ip}", "{port.client}", "3"]
+  once: [/usr/bin/python3, "{here}/bucket.py", create, "{first.ip}", "{port.client}", "3", "{workload}", "{option:storage=file|memory}"]
 client: [/usr/bin/python3, "{here}/bucket.py", "{ip}", "{port.client}", "{option:reads=leader|confirmed}"]
+workloads: [register, log]
 # Who leads the bucket's stream. The cluster's own leader may be another node.
 leader: {port: monitor, path: "/jsz?accounts=true&streams=true", when: {json: /account_details/0/stream_detail/0/cluster/leader, is: "{node}"}}

@@ -11,7 +11,10 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 public sealed class ShippedFilesTests
 {
     private static readonly string[] Shipped =
-        ["dotnext", "dqlite", "hashicorp-raft", "kommander", "nats", "ovsdb", "pysyncobj", "tiny-raft"];
+    [
+        "consul", "dotnext", "dqlite", "hashicorp-raft", "kommander", "mongodb", "nats", "ovsdb", "pysyncobj", "rabbitmq", "tiny-raft",
+        "vault",
+    ];
 
     private DirectoryInfo _folder = null!;
 

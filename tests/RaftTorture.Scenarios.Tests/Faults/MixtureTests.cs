@@ -54,7 +54,7 @@ public sealed class MixtureTests
         for (var seed = 0; seed < 20; seed++)
         {
             var kinds = Play(Everything with { Seed = seed }).Where(struck => !struck.Fault.IsHeal).Select(struck => struck.Fault.Kind).Distinct();
-            Assert.That(kinds, Is.EquivalentTo(Enum.GetValues<FaultKind>().Except([FaultKind.Point])), $"seed {seed}");
+            Assert.That(kinds, Is.EquivalentTo(FaultKindExtensions.BuiltIn.Except([FaultKind.Point])), $"seed {seed}");
         }
     }
 

@@ -245,7 +245,7 @@ public sealed class NemesisTests
     [TestCase("netns")]
     [TestCase("docker")]
     public void All_are_all_that_the_world_has_but_points(string world) =>
-        Assert.That(NemesisCatalog.Kinds(Plan with { World = world }), Is.EquivalentTo(Enum.GetValues<FaultKind>().Except([FaultKind.Point])));
+        Assert.That(NemesisCatalog.Kinds(Plan with { World = world }), Is.EquivalentTo(FaultKindExtensions.BuiltIn.Except([FaultKind.Point])));
 
     [Test]
     public void An_unknown_name_is_refused_with_those_there_are()
@@ -254,7 +254,7 @@ public sealed class NemesisTests
 
         Assert.That(refusal.Message, Is.EqualTo("unknown nemesis 'meteor': choose from paced, partition, kill, "
             + "pause, packet, clock, power, disk, corruption, cpu, memory, restart, transfer, snapshot, membership, "
-            + "point, pause-kill, partition-kill, none, all"));
+            + "point, pause-kill, partition-kill, custom, none, all"));
     }
 
     private static List<string> Play(Plan plan) =>

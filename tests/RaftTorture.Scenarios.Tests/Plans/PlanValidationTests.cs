@@ -46,10 +46,11 @@ public sealed class PlanValidationTests
         {
             "the name '../elsewhere' cannot be a folder: use letters, digits and dashes",
             "unknown world 'mars': choose one of local, netns, docker, ssh, maelstrom",
-            "unknown workload 'chess': choose one of mixed, register, append, set, reads, counter, lock, bank, txn-append, txn-register",
+            "unknown workload 'chess': choose one of mixed, register, append, set, reads, counter, lock, bank, txn-append, "
+                + "txn-register, queue, log, watch",
             "unknown nemesis 'meteor': choose from paced, partition, kill, "
                 + "pause, packet, clock, power, disk, corruption, cpu, memory, restart, transfer, snapshot, membership, "
-                + "point, pause-kill, partition-kill, none, all",
+                + "point, pause-kill, partition-kill, custom, none, all",
             "node 'n1' is named 2 times: name each once",
             "the concurrency is 0: it must be at least 1",
             "the rate (operations a second) is NaN: it must be more than 0",

@@ -100,7 +100,7 @@ public sealed class WorkloadTests
         var refusal = Assert.Throws<PlanException>(() => WorkloadCatalog.Create(Plan with { Workload = "chess" }, new PlainData()));
 
         Assert.That(refusal.Message, Is.EqualTo("unknown workload 'chess': choose one of mixed, "
-            + "register, append, set, reads, counter, lock, bank, txn-append, txn-register, "
+            + "register, append, set, reads, counter, lock, bank, txn-append, txn-register, queue, log, watch, "
             + "lin-kv, txn-list-append, txn-rw-register, echo, unique-ids, kafka, broadcast, g-set, g-counter, pn-counter"));
     }
 

@@ -84,7 +84,7 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
             _writes.Add((outcome.Item.Key, sentNs, outcome.Completion));
 
         // Where the workload allows it, only writes count as service: a cluster that still answers reads may commit nothing.
-        if (workload.WriteOnce is null || outcome.Item.F == Functions.Write)
+        if (workload.Commits is null || outcome.Item.F == workload.Commits)
             node.Saw(outcome.Completion, sentNs);
         _load = _load.Observe(outcome);
         return this;

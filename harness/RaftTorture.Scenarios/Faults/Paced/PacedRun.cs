@@ -78,9 +78,12 @@ public sealed class PacedRun
     /// </summary>
     /// <param name="isAvailable">Whether the world, the machine and the system have a family.</param>
     /// <returns>The same plan if it names families, or if none is available.</returns>
-    public static Plan WithFamilies(Plan plan, Func<FaultKind, bool> isAvailable) => plan.Nemesis is [Name]
+    public static Plan WithFamilies(Plan plan, Func<FaultKind, bool> isAvailable) => NamesNoFamily(plan)
         ? plan with { Nemesis = [Name, .. NemesisCatalog.Kinds(plan).Where(isAvailable).Select(kind => kind.Word())] }
         : plan;
+
+    /// <summary>Whether a plan says only <c>paced</c>, perhaps with custom faults.</summary>
+    internal static bool NamesNoFamily(Plan plan) => plan.Nemesis.Remove(NemesisCatalog.Custom) is [Name];
 
     /// <summary>The faults of the fault phase. They end at its time limit, or at an outage, and may leave faults in force.</summary>
     public IGenerator<Fault> Faults() => HasScenario
@@ -156,7 +159,7 @@ public sealed class PacedRun
         var random = _random.Fork("order");
         while (true)
         {
-            foreach (var situation in Situations.All.OrderBy(situation => random.Fraction() * (situation.IsEarly ? 1 : 3)))
+            foreach (var situation in Situations.For(_scene.Plan).OrderBy(situation => random.Fraction() * (situation.IsEarly ? 1 : 3)))
                 yield return situation;
             yield return null;
         }

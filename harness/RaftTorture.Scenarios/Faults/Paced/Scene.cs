@@ -133,10 +133,12 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
     /// <summary>A fault of a family; null if none is possible now.</summary>
     /// <param name="targets">Its targets or shapes, as far as the family has them.</param>
-    public Fault? Draw(FaultKind kind, params ImmutableArray<string> targets)
-    {
-        var family = NemesisCatalog.Families.First(family => family.Kind == kind);
+    public Fault? Draw(FaultKind kind, params ImmutableArray<string> targets) =>
+        Draw(NemesisCatalog.Families.First(family => family.Kind == kind), targets);
 
+    /// <inheritdoc cref="Draw(FaultKind, ImmutableArray{string})"/>
+    public Fault? Draw(FaultFamily family, params ImmutableArray<string> targets)
+    {
         // A slow link would take many elections to deliver what has queued up, so it needs to be asked for.
         var behaviors = plan.PacketBehaviors.IsEmpty ? PacketFaultGenerator.BehaviorsIn(plan.World).Remove("rate") : plan.PacketBehaviors;
         return family.Among(plan with { PacketBehaviors = behaviors }, AllowedChoices.Of(targets, family.Targets))(

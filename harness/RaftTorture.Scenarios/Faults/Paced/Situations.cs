@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Scenarios.Faults.FaultKind;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
@@ -42,8 +43,12 @@ internal static class Situations
         new("partial partition", scene => scene.Has(Partition), PartitionPartly),
         new("transfers", scene => scene.Has(Transfer), TransferTwice),
         new("clock jump", scene => scene.Has(Clock), JumpClock),
-        .. Enum.GetValues<FaultKind>().Except(Scripted).Select(kind => new Situation(kind.Word(), s => s.Has(kind), s => Single(s, kind))),
+        .. FaultKindExtensions.BuiltIn.Except(Scripted).Select(kind => new Situation(kind.Word(), s => s.Has(kind), s => Single(s, kind))),
     ];
+
+    /// <summary>All situations, and one for each custom fault of a plan.</summary>
+    public static IEnumerable<Situation> For(Plan plan) => All.Concat(NemesisCatalog.CustomFamilies(plan).Select(family =>
+        new Situation(family.Name, _ => true, scene => ApplyCustom(scene, family)) { IsEarly = true }));
 
     /// <summary>How long a node stays away in a long absence: a sixth of the run, in which the others compact their logs.</summary>
     public static long AbsenceNs(Scene scene) => (long)(scene.Plan.TimeLimitSeconds * 1e9 / 6);
@@ -369,5 +374,13 @@ internal static class Situations
         if (scene.CanCrash && scene.Up.Contains(node))
             yield return scene.Crash(node);
         yield return scene.Inspect(node);
+    }
+
+    private static IEnumerable<Move> ApplyCustom(Scene scene, FaultFamily family)
+    {
+        if (scene.Draw(family, "one", "primary") is not { } fault)
+            yield break;
+        yield return fault;
+        yield return scene.Rest(3);
     }
 }

@@ -6,9 +6,11 @@ namespace RaftTorture.Scenarios.Workloads.Maelstrom;
 /// <summary>Checks that each log has one order, which consumers see without gaps, and that all acknowledged messages are polled.</summary>
 /// <remarks>
 /// Maelstrom records a send as <c>[[:send key message]]</c> and <c>[[:send key [offset message]]]</c>, and a poll as <c>[[:poll]]</c> and
-/// <c>[[:poll {key [[offset message] ...]}]]</c>. Its <c>crash</c> only replaces a client.
+/// <c>[[:poll {key [[offset message] ...]}]]</c>. Its <c>crash</c> only replaces a client. In the workload <c>log</c> a poll names
+/// one log and its first offset, and returns <c>[[offset message] ...]</c>.
 /// </remarks>
-internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Functions.Send, Functions.Poll, Functions.Assign, "crash")
+internal sealed class KafkaChecker(string name = KafkaWorkload.Name)
+    : MaelstromChecker(name, Functions.Send, Functions.Poll, Functions.Assign, "crash")
 {
     protected override bool HasKeys => true;
 
@@ -23,15 +25,19 @@ internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Func
                 return Unknown($"{send.Argument} was sent to log {send.Key} twice, but this check needs unique messages");
         }
 
+        (string Why, Call[] Calls)? misplaced = null;
+        var offsets = new HashSet<(string Key, long Offset)>();
         foreach (var (call, messages) in answers)
         {
             foreach (var (key, offset, message) in messages)
             {
-                if (LogOf(key).Place(offset, message, call) is { } wrong)
-                    return Invalid(wrong.Why, wrong.Calls);
+                if (LogOf(key).Place(offset, message, call) is { } wrong && offsets.Add((key, offset)))
+                    misplaced ??= wrong;
             }
         }
 
+        if (misplaced is var (why, evidence))
+            return Invalid(offsets.Count == 1 ? why : $"{offsets.Count:N0} offsets have wrong messages; the first: {why}", evidence);
         return Lost(logs) ?? Skipped(answers, logs) ?? Unseen(calls, answers, logs)
             ?? Valid($"all {logs.Values.Sum(log => log.Polled.Count):N0} messages were polled in the order of their logs");
 
@@ -50,6 +56,8 @@ internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Func
                     : call.Completion,
             }
             : throw Unreadable(call.Invocation, "a key and a message"),
+        { F: Functions.Poll, IsOk: true, Key: { } key, Argument: Value.Number } =>
+            call with { Completion = call.Completion! with { Value = Value.Of([Value.Of([Value.Of(key), call.Result])]) } },
         { F: Functions.Poll, IsOk: true } when ArgumentsOf(call.Completion!) is [var logs] && ArgumentsOf(call.Invocation) is not null =>
             call with { Completion = call.Completion! with { Value = logs } },
         _ => call,
@@ -91,7 +99,9 @@ internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Func
             var (lastOffset, later) = log.Polled.MaxBy(polled => polled.Key);
             if (log.Unseen().FirstOrDefault() is (var offset, { } send) && offset < lastOffset)
             {
-                var lost = $"log {key} lost {send.Argument}: process {send.Process} sent it to offset {offset}";
+                var count = log.Unseen().Count(each => each.Offset < lastOffset);
+                var total = count == 1 ? "" : $"{count:N0} acknowledged messages, first ";
+                var lost = $"log {key} lost {total}{send.Argument}: process {send.Process} sent it to offset {offset}";
                 return Invalid($"{lost}, and nobody polled it, although process {later.Process} polled later messages", send, later);
             }
         }
@@ -108,6 +118,8 @@ internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Func
         {
             if (call.F == Functions.Assign)
                 assignedAt[call.Process] = call.InvokedAt;
+            if (call is { F: Functions.Poll, Key: { } polled, Argument: Value.Number from })
+                last[(call.Process, call.F, polled)] = (from.Content - 1, call);
             var since = call.F == Functions.Poll ? assignedAt.GetValueOrDefault(call.Process, -1) : -1;
             foreach (var (key, offset, _) in messages)
             {
@@ -142,7 +154,7 @@ internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Func
         {
             var count = $"{unseen.Length:N0} of {answers.Count(answer => answer.Call.F == Functions.Send):N0}";
             var summary = $"{count} acknowledged messages were never polled; the first is {first.Argument} in log {first.Key}";
-            if (EmptyFinalPoll(answers, first.Key!, calls.Last(call => call.F == Functions.Send)) is { } poll)
+            if (EmptyFinalPoll(answers, first, calls.Last(call => call.F == Functions.Send)) is { } poll)
                 return Invalid(summary, first, poll);
             if (!isNothingPolled)
                 return Unknown($"{summary}, and no final poll shows whether it is lost");
@@ -151,8 +163,9 @@ internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Func
         return isNothingPolled ? Unknown("no message was polled, so nothing is known about the logs") : null;
     }
 
-    private static Call? EmptyFinalPoll(List<Answer> answers, string key, Call lastSend)
+    private static Call? EmptyFinalPoll(List<Answer> answers, Call send, Call lastSend)
     {
+        var (key, offset) = (send.Key!, MessagesOf(send).Single().Offset);
         var isAssigned = new Dictionary<ProcessId, bool>();
         foreach (var (call, messages) in answers.Where(answer => IsAfterPause(answer.Call, lastSend)))
         {
@@ -161,7 +174,9 @@ internal sealed class KafkaChecker() : MaelstromChecker(KafkaWorkload.Name, Func
                 isAssigned[call.Process] = call.Argument == KafkaWorkload.FromTheBeginning
                     || (call.Argument is Value.Items keys && keys.Content.Any(each => $"{each}" == key));
             }
-            else if (call.F == Functions.Poll && messages.Length == 0 && isAssigned.GetValueOrDefault(call.Process))
+            else if (call.F == Functions.Poll && messages.Length == 0 && (call.Argument is Value.Number from
+                ? call.Key == key && from.Content <= offset
+                : isAssigned.GetValueOrDefault(call.Process)))
             {
                 return call;
             }

@@ -8,27 +8,65 @@ environment: {LOG_LEVEL: debug, THREADS: 2}
 join: [--join, "{first.ip}"]
 start: in-order
 ready: {port: admin, path: /health, within: 60}
-after-start: {each: [ctl, join, "{ip}"], once: [ctl, create-bucket]}
+after-start:
+  first: [ctl, init]
+  save: {token: /token}
+  each: [ctl, join, "{ip}"]
+  once: [ctl, create-bucket]
+  restart: [ctl, unseal, "{saved.token}"]
+config-files: {raft.conf: "id = {node}"}
+faults: {drain: {inject: [ctl, drain], heal: [ctl, undrain], probe: [ctl, is-drained]}}
+checkers: {own: [check]}
 files: [/usr/lib/my-raft]
 read:
   request: GET /keys/{key}
   answers:
-    - {status: [200, 203], then: ok, value: /value, decode: base64}
+    - {status: [200, 203], then: ok, value: /value, decode: base64, revision: /index}
     - {json: /error, is: not-found, then: absent}
 write:
   request: PUT /keys/{key}
   port: admin
+  answered-by: /node
   headers: {Content-Type: text/plain}
   body: "{value}"
   answers: [{status: 200, then: ok}, {matches: no leader, then: fail}]
 cas:
   keys: existing
+  answered-by: header X-Node
   request: POST /keys/{key}
   port: admin
   headers: {If-Match: "{expected}"}
   body: "{value}"
   answers: {status: 200, then: ok}
 txn: {request: POST /txn, body: "{value}", answers: [{status: 200, then: ok}]}
+workloads:
+  set:
+    add: {request: POST /add, answers: {status: 200, then: ok}}
+    read: {request: POST /read, answers: {status: 200, then: ok}}
+  append:
+    append: {request: POST /append, answers: {status: 200, then: ok}}
+    read: {request: POST /read, answers: {status: 200, then: ok}}
+  counter:
+    increment: {request: POST /increment, answers: {status: 200, then: ok}}
+    read: {request: POST /read, answers: {status: 200, then: ok}}
+  lock:
+    acquire: {request: POST /acquire, answers: {status: 200, then: ok}}
+    release: {request: POST /release, answers: {status: 200, then: ok}}
+    read: {request: POST /read, answers: {status: 200, then: ok}}
+  bank:
+    transfer: {request: POST /transfer, answers: {status: 200, then: ok}}
+    read: {request: POST /read, answers: {status: 200, then: ok}}
+  queue:
+    publish: {request: POST /publish, answers: {status: 200, then: ok}}
+    consume: {request: POST /consume, answers: {status: 200, then: ok, tag: /tag}}
+    acknowledge: {request: POST /acknowledge, answers: {status: 200, then: ok}}
+  log:
+    send: {request: POST /send, answers: {status: 200, then: ok}}
+    poll: {request: POST /poll, answers: {status: 200, then: ok}}
+  watch:
+    put: {request: POST /put, answers: {status: 200, then: ok}}
+    delete: {request: POST /delete, answers: {status: 200, then: ok}}
+    watch: {request: POST /watch, answers: {status: 200, then: ok}}
 leader:
   port: admin
   path: /status

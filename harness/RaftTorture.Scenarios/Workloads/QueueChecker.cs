@@ -1,0 +1,149 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Workloads.Maelstrom;
+
+namespace RaftTorture.Scenarios.Workloads;
+
+/// <summary>
+/// Checks that every confirmed message of a queue is delivered at least once, and no other; on request also in order, or exactly once.
+/// </summary>
+/// <param name="guarantees">Some of <see cref="QueueWorkload.Guarantees"/>.</param>
+/// <param name="emptySeconds">How long the queue must have been empty at the end before a missing message counts as lost.</param>
+internal sealed class QueueChecker(ImmutableArray<string> guarantees, double emptySeconds)
+    : MaelstromChecker(QueueWorkload.Name, Functions.Publish, Functions.Consume, Functions.Acknowledge)
+{
+    protected override Verdict Check(IReadOnlyList<Call> calls, CheckLimits limits)
+    {
+        var queue = new Messages(calls);
+        if (queue.Publishes.FirstOrDefault(same => same.Skip(1).Any()) is { } twice)
+            return Unknown($"{twice.Key} was published twice, but this check needs unique messages");
+
+        Call[] confirmed = [.. calls.Where(call => call is { F: Functions.Publish, IsOk: true })];
+        Call[] missing = [.. confirmed.Where(publish => !queue.Deliveries.Contains(publish.Argument))];
+        var empty = EmptyAtTheEnd(queue);
+
+        // Without acknowledgements, a consume whose answer was lost takes its message with it.
+        var isExcused = !queue.HasAcknowledgements && missing.Length <= queue.UnknownConsumes.Length;
+        Finding[] lost = isExcused || empty is null ? [] : [.. missing.Select(publish => Lost(publish, empty))];
+        Finding[] unexpected = [.. Unexpected(queue)];
+        Finding[] repeated = guarantees.Contains(QueueWorkload.ExactlyOnce) ? [.. Repeated(queue)] : [];
+        Finding[] overtaken = guarantees.Contains(QueueWorkload.Order) ? [.. Overtaken(queue, confirmed)] : [];
+        (string Name, int Count, bool IsShown)[] counts =
+        [
+            ("lost", lost.Length, true),
+            ("unexpected", unexpected.Length, true),
+            ("duplicated", queue.Deliveries.Count(same => same.Skip(1).Any()), true),
+            ("delivered after their acknowledgement", repeated.Length, guarantees.Contains(QueueWorkload.ExactlyOnce)),
+            ("out of order", overtaken.Length, guarantees.Contains(QueueWorkload.Order)),
+            ("not delivered", missing.Length, missing.Length > lost.Length),
+        ];
+        counts = Array.FindAll(counts, count => count.IsShown);
+        var totals = $"of {confirmed.Length:N0} confirmed messages: "
+            + string.Join(", ", counts.Select(count => $"{count.Count:N0} {count.Name}"));
+        var verdict = lost.Concat(unexpected).Concat(repeated).Concat(overtaken).FirstOrDefault() switch
+        {
+            { } first => Invalid($"{totals}; {first.Sentence}", first.Calls),
+            _ when missing.Length > 0 && !isExcused =>
+                Unknown($"{totals}; the queue was not seen empty for {emptySeconds} s at the end, so they may still be in it"),
+            _ when queue.Deliveries.Count == 0 => Unknown("no message was consumed, so nothing is known about the queue"),
+            _ => Valid(missing.Length == 0 ? totals : $"{totals}, which consumes with an unknown outcome may have taken"),
+        };
+        return verdict with
+        {
+            Facts = [new("confirmed", $"{confirmed.Length}"), .. counts.Select(count => KeyValuePair.Create(count.Name, $"{count.Count}"))],
+        };
+    }
+
+    private static Finding Lost(Call publish, Call empty) =>
+        new($"the first lost one is {publish.Argument}, which process {publish.Process} published through {ClientOf(publish)}",
+            [publish, empty]);
+
+    /// <summary>The last answer that the queue is empty, if it was so for long enough, while nobody can have held a message.</summary>
+    private Call? EmptyAtTheEnd(Messages queue)
+    {
+        var changes = queue.Publishes.SelectMany(same => same).Concat(queue.Deliveries.Select(same => same.First()));
+        var sinceNs = changes.Concat(queue.UnknownConsumes).Max(call => (long?)(call.Completion ?? call.Invocation).TimeNs) ?? 0;
+        return queue.EmptyConsumes.Where(call => call.Invocation.TimeNs > sinceNs).ToList() is [var first, .., var last]
+            && last.Invocation.TimeNs - first.Completion!.TimeNs >= emptySeconds * 1e9
+                ? last
+                : null;
+    }
+
+    private static IEnumerable<Finding> Unexpected(Messages queue)
+    {
+        foreach (var consume in queue.Deliveries.Select(same => same.First()))
+        {
+            var consumed = $"process {consume.Process} consumed {consume.Result}";
+            if (queue.Publishes[consume.Result].FirstOrDefault() is not { } publish || publish.InvokedAt > consume.CompletedAt)
+                yield return new($"{consumed}, which nobody had published", [consume]);
+            else if (publish.Outcome == EventType.Fail)
+                yield return new($"{consumed}, although process {publish.Process} had failed to publish it", [publish, consume]);
+        }
+    }
+
+    /// <summary>A message may come again until it is acknowledged. Without acknowledgements its first delivery is final.</summary>
+    private static IEnumerable<Finding> Repeated(Messages queue)
+    {
+        foreach (var deliveries in queue.Deliveries)
+        {
+            Call[] acknowledged = [.. queue.HasAcknowledgements ? queue.Acknowledgements[deliveries.Key] : deliveries];
+            if (acknowledged is [var one, var other, ..])
+                yield return new($"processes {one.Process} and {other.Process} both took {deliveries.Key} for good", [one, other]);
+            else if (acknowledged is [var only] && deliveries.FirstOrDefault(each => each.InvokedAt > only.CompletedAt) is { } late)
+                yield return new($"process {late.Process} consumed {late.Result} after {only.Process} had acknowledged it", [only, late]);
+        }
+    }
+
+    /// <summary>
+    /// A message is overtaken if one that was published after it was delivered before anybody asked for it. Each consume with an unknown
+    /// outcome that began before that delivery ended may have taken one message first, and excuses it.
+    /// </summary>
+    private static IEnumerable<Finding> Overtaken(Messages queue, Call[] confirmed)
+    {
+        var later = new Stack<Call>(queue.Publishes.Select(same => same.First()).Where(each => queue.Deliveries.Contains(each.Argument)));
+        var suspects = new List<(Call Publish, Call Delivery, Call Overtaker)>();
+        Call? earliest = null;
+        foreach (var publish in confirmed.Where(each => queue.Deliveries.Contains(each.Argument)).OrderBy(each => -each.CompletedAt))
+        {
+            while (later.TryPeek(out var next) && next.InvokedAt > publish.CompletedAt)
+                earliest = queue.Deliveries[later.Pop().Argument].Append(earliest).MinBy(each => each?.CompletedAt);
+            if (queue.Deliveries[publish.Argument].First() is var delivery && earliest?.CompletedAt < delivery.InvokedAt)
+                suspects.Add((publish, delivery, earliest));
+        }
+
+        var excused = 0;
+        foreach (var (publish, delivery, overtaker) in suspects.OrderBy(suspect => suspect.Overtaker.CompletedAt))
+        {
+            if (queue.UnknownConsumes.ElementAtOrDefault(excused)?.InvokedAt < overtaker.CompletedAt)
+            {
+                excused++;
+                continue;
+            }
+
+            yield return new(
+                $"{overtaker.Result} was delivered before {publish.Argument}, although it was published after it",
+                [publish, queue.Publishes[overtaker.Result].First(), overtaker, delivery]);
+        }
+    }
+
+    private sealed record Finding(string Sentence, Call[] Calls);
+
+    /// <summary>The calls of a history by their message, each group in the order of invocation.</summary>
+    private sealed class Messages(IReadOnlyList<Call> calls)
+    {
+        public ILookup<Value, Call> Publishes { get; } = calls.Where(call => call.F == Functions.Publish).ToLookup(call => call.Argument);
+
+        public ILookup<Value, Call> Deliveries { get; } =
+            calls.Where(call => call is { F: Functions.Consume, IsOk: true, Result: not Value.Nil }).ToLookup(call => call.Result);
+
+        public ILookup<Value, Call> Acknowledgements { get; } =
+            calls.Where(call => call is { F: Functions.Acknowledge, IsOk: true }).ToLookup(call => call.Argument);
+
+        public bool HasAcknowledgements { get; } = calls.Any(call => call.F == Functions.Acknowledge);
+
+        public Call[] UnknownConsumes { get; } = [.. calls.Where(call => call is { F: Functions.Consume, IsUnknown: true })];
+
+        public Call[] EmptyConsumes { get; } = [.. calls.Where(call => call is { F: Functions.Consume, IsOk: true, Result: Value.Nil })];
+    }
+}

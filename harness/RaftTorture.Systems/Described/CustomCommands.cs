@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using System.Net;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>A fault of a target file: commands that run on the machine of the harness, with the placeholders of a node.</summary>
+/// <param name="Heal">Empty if the fault ends by itself.</param>
+/// <param name="Probe">Exits with 0 while the effect can be seen.</param>
+internal sealed record FaultCommands(
+    string Name, ImmutableArray<Argument> Inject, ImmutableArray<Argument> Heal, ImmutableArray<Argument> Probe)
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
+
+    /// <exception cref="PlanException">A fault lacks a command, or has a name that is not allowed.</exception>
+    public static ImmutableArray<FaultCommands> Parse(YamlFieldReader? faults, TemplateParser words) =>
+    [
+        .. (faults?.Names ?? []).Select(name =>
+        {
+            var fields = faults!.Fields(name)!.Only("inject", "heal", "probe");
+            var fault = new FaultCommands(name, Command("inject"), Command("heal"), Command("probe"));
+            return NemesisCatalog.WhyNoCustomName(name) is { } why ? throw fields.Refusal($"the name of a fault {why}")
+                : fault.Inject.IsEmpty ? throw fields.Refusal($"{name} needs an 'inject': the command that applies it")
+                : fault.Probe.IsEmpty ? throw fields.Refusal($"{name} needs a 'probe': a command that exits with 0 while its effect shows")
+                : fault;
+
+            ImmutableArray<Argument> Command(string field) => words.Arguments(fields, field, "pid");
+        }),
+    ];
+
+    public CustomFault ToFault(TargetFile target)
+    {
+        return new CustomFault(Name, (node, cancellationToken) => RequireAsync(Inject, node, cancellationToken), ProbeAsync)
+        {
+            Heal = Heal.IsEmpty ? null : (node, cancellationToken) => RequireAsync(Heal, node, cancellationToken),
+        };
+
+        // A probe that cannot be started or hangs has seen nothing, so it must not confirm a heal.
+        async Task<bool> ProbeAsync(FaultedNode node, CancellationToken cancellationToken)
+        {
+            var result = await RunAsync(Probe, node, cancellationToken);
+            return result.ExitCode is { } code ? code == 0 : throw new ClusterException(result.WhyFailed!);
+        }
+
+        async Task RequireAsync(ImmutableArray<Argument> command, FaultedNode node, CancellationToken cancellationToken)
+        {
+            if ((await RunAsync(command, node, cancellationToken)).WhyFailed is { } why)
+                throw new ClusterException(why);
+        }
+
+        Task<CommandResult> RunAsync(ImmutableArray<Argument> command, FaultedNode node, CancellationToken cancellationToken) =>
+            OperatorCommands.RunAsync(
+                [.. NodeWords.Fill(command, target, node.Endpoint, node.All, ("pid", $"{node.ProcessId}"))], Timeout, cancellationToken);
+    }
+}
+
+/// <summary>
+/// A checker of a target file: a program that gets the path of the history as its last argument. The last line of its output is
+/// <c>valid</c>, <c>invalid</c> or <c>unknown</c>, followed by a sentence.
+/// </summary>
+internal sealed class ProgramChecker(string name, ImmutableArray<string> command, TimeSpan timeout) : IChecker
+{
+    private const int MaxSummaryLength = 1000;
+
+    public string Name => name;
+
+    /// <param name="history">The path of the run's history.</param>
+    public static IEnumerable<IChecker> AllOf(TargetFile target, Plan plan, string history)
+    {
+        // The cluster is down when a checker runs, so there is no node that placeholders could stand for.
+        var node = new NodeEndpoint(plan.Nodes[0], IPAddress.None, "");
+        return target.Checkers.Select(each => new ProgramChecker(
+            each.Key, [.. NodeWords.Fill(each.Value, target, node, [node]), history], TimeSpan.FromSeconds(plan.CheckSeconds)));
+    }
+
+    /// <remarks>A program that crashes or prints something else has decided nothing. Only <c>valid</c> also needs the exit code 0.</remarks>
+    public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
+    {
+        var result = OperatorCommands.RunAsync(command, timeout, CancellationToken.None).GetAwaiter().GetResult();
+        var line = result.Output.TrimEnd().Split('\n')[^1].Trim();
+        line = line.Length > MaxSummaryLength ? $"{line[..MaxSummaryLength]}..." : line;
+        var words = line.Split([' ', ':'], 2, StringSplitOptions.TrimEntries);
+        var summary = words is [_, { Length: > 0 } sentence] ? sentence : $"the checker {name} says {words[0]}";
+        var verdict = (words[0].ToLowerInvariant(), result.WhyFailed) switch
+        {
+            ("invalid", _) => new Verdict(name, Validity.Invalid, summary),
+            ("unknown", _) => new Verdict(name, Validity.Unknown, summary),
+            ("valid", null) => new Verdict(name, Validity.Valid, summary),
+            (_, { } why) => new Verdict(name, Validity.Unknown, $"the checker {name} gave no verdict: {why}"),
+            _ => new Verdict(name, Validity.Unknown, $"the checker {name} ended with the line '{line}', not with valid, invalid or unknown"),
+        };
+        return verdict with { Facts = [new("program", string.Join(' ', command.SkipLast(1)))] };
+    }
+}

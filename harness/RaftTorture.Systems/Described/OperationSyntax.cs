@@ -1,0 +1,104 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>
+/// How an operation of a workload other than registers and transactions is written as text, and how its result is read. HTTP requests and
+/// the line protocol share it.
+/// </summary>
+/// <param name="Verb">The first word in the line protocol.</param>
+/// <param name="Arguments">The names of its arguments after the key, as placeholders.</param>
+/// <param name="Parse">Reads the text of a result, which is null if there is none. Returns null if that is not a valid result.</param>
+internal sealed record OperationSyntax(string Workload, string F, string Verb, string[] Arguments, Func<Operation, string?, Value?> Parse)
+{
+    public static ImmutableArray<OperationSyntax> All { get; } =
+    [
+        new(SetWorkload.Name, Functions.Add, "ADD", ["value"], Echo),
+        new(SetWorkload.Name, Functions.Read, "READ-SET", [], (_, text) => Elements(text)),
+        new(AppendWorkload.Name, Functions.Append, "APPEND", ["value"], Echo),
+        new(AppendWorkload.Name, Functions.Read, "READ-LIST", [], (_, text) => Elements(text)),
+        new(CounterWorkload.Name, Functions.Increment, "INCREMENT", [], Echo),
+        new(CounterWorkload.Name, Functions.Read, "READ-COUNTER", [], (_, text) => Number(text ?? "0")),
+        new(LockWorkload.Name, Functions.Acquire, "ACQUIRE", [], (_, text) => text is null ? Value.Absent : Number(text)),
+        new(LockWorkload.Name, Functions.Release, "RELEASE", ["token"], Echo),
+        new(LockWorkload.Name, Functions.Read, "R", [], (_, _) => Value.Absent),
+        new(BankWorkload.Name, Functions.Transfer, "TRANSFER", ["from", "to", "amount"], Echo),
+        new(BankWorkload.Name, Functions.Read, "READ-BANK", [], (_, text) => text is null ? BankWorkload.InitialBalances : Elements(text)),
+        new(QueueWorkload.Name, Functions.Publish, "PUBLISH", ["value"], Echo),
+        new(QueueWorkload.Name, Functions.Consume, "CONSUME", [], (_, text) => ValueText.Read(text, ValueShape.Scalar)),
+        new(QueueWorkload.Name, Functions.Acknowledge, "ACKNOWLEDGE", ["value"], Echo),
+        new(StreamWorkloads.Log, Functions.Send, "SEND", ["value"], Positioned),
+        new(StreamWorkloads.Log, Functions.Poll, "POLL", ["from"], (_, text) => Rows(text, length: 2)),
+        new(StreamWorkloads.Watch, Functions.Put, "PUT", ["value"], Positioned),
+        new(StreamWorkloads.Watch, Functions.Delete, "DELETE", [], (op, text) => text is null ? Value.Absent : Positioned(op, text)),
+        new(StreamWorkloads.Watch, Functions.Watch, "WATCH", ["from"], (_, text) => Rows(text, length: 3)),
+    ];
+
+    public static ImmutableArray<string> Workloads { get; } = [.. All.Select(syntax => syntax.Workload).Distinct()];
+
+    /// <summary>Whether the workload also runs without it.</summary>
+    public bool IsOptional => F is Functions.Acknowledge or Functions.Delete;
+
+    /// <summary>Whether it may find nothing.</summary>
+    public bool MayBeAbsent => IsReadOnly(F) || F is Functions.Consume or Functions.Delete;
+
+    /// <summary>Whether an operation has no effect, so that it counts as failed if its outcome is unknown.</summary>
+    public static bool IsReadOnly(string f) => f is Functions.Read or Functions.Poll or Functions.Watch;
+
+    /// <summary>The completion of an operation whose outcome is unknown.</summary>
+    public static Completion Unclear(Operation operation, string why) =>
+        IsReadOnly(operation.F) ? new Completion.Fail(why) : new Completion.Unknown(why);
+
+    /// <summary>The failure of a watch whose revision is compacted; null if the text is no revision.</summary>
+    public static Completion? Compacted(string? oldest) =>
+        Number(oldest) is { } revision ? new Completion.Fail(StreamWorkloads.Compacted, revision) : null;
+
+    /// <summary>The arguments of an operation by name. A lock without tokens has an empty one.</summary>
+    public IEnumerable<(string Name, string Text)> ArgumentsOf(Operation operation) =>
+        Arguments.Zip(operation.Value is Value.Items items ? items.Content : [operation.Value])
+            .Select(each => (each.First, each.Second is Value.Nil ? "" : ValueText.Scalar(each.Second)));
+
+    private static Value Echo(Operation operation, string? text) => operation.Value;
+
+    private static Value.Number? Number(string? text) => ValueText.Read(text?.Trim(), ValueShape.Scalar) as Value.Number;
+
+    private static Value? Positioned(Operation operation, string? text) => Number(text) is { } at ? Value.Of([at, operation.Value]) : null;
+
+    /// <summary>A JSON list, or elements with commas or white space between them.</summary>
+    private static Value? Elements(string? text) => text?.Trim() switch
+    {
+        null or "" => Value.Absent,
+        ['[', ..] => Json(text) is var list && list is Value.Items { Content.IsEmpty: true } ? Value.Absent : list,
+        _ => Value.Of(text.Split([',', ' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(element => ValueText.Read(element, ValueShape.Scalar))),
+    };
+
+    /// <summary>A JSON list of lists, each of which begins with a number.</summary>
+    private static Value.Items? Rows(string? text, int length) => Json(text ?? "[]") is Value.Items rows
+        && rows.Content.All(row => row is Value.Items { Content: [Value.Number, ..] fields } && fields.Length == length)
+            ? rows
+            : null;
+
+    private static Value? Json(string text)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(text);
+            return ValueOf(document.RootElement);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+
+        static Value ValueOf(JsonElement json) => json.ValueKind switch
+        {
+            JsonValueKind.Null => Value.Absent,
+            JsonValueKind.Array => Value.Of(json.EnumerateArray().Select(ValueOf)),
+            _ => ValueText.Read($"{json}", ValueShape.Scalar),
+        };
+    }
+}

@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Systems;
+
+namespace RaftTorture.Worlds.Faults;
+
+/// <summary>Applies and heals the faults that a system or a user defines. Their own probe makes the receipt.</summary>
+/// <param name="nodeOf">The node with a name.</param>
+internal sealed class CustomInjector(ImmutableArray<CustomFault> faults, Func<string, FaultedNode> nodeOf) : IInjector
+{
+    private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How long the probe is repeated.</summary>
+    public TimeSpan ProbeTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    public FaultKind Kind => FaultKind.Custom;
+
+    public async Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation)
+    {
+        var (name, nodes) = fault switch
+        {
+            Fault.Custom custom => (custom.Name, custom.Nodes),
+            Fault.HealCustom heal => (heal.Name, heal.Nodes),
+            _ => throw new UnreachableException($"{fault}"),
+        };
+        if (faults.FirstOrDefault(each => each.Name == name) is not { } own)
+            return new FaultEffect(false, $"the system has no fault {name}");
+        var effects = await Task.WhenAll(nodes.Select(node => ApplyAsync(own, nodeOf(node), fault.IsHeal, cancellation)));
+        return new FaultEffect(effects.All(effect => effect.Confirmed), string.Join("; ", effects.Select(effect => effect.Evidence)));
+    }
+
+    private async Task<FaultEffect> ApplyAsync(CustomFault fault, FaultedNode node, bool isHeal, CancellationToken cancellation)
+    {
+        var (id, start) = (node.Endpoint.Node, Stopwatch.GetTimestamp());
+        try
+        {
+            await (isHeal ? fault.Heal ?? ((_, _) => Task.CompletedTask) : fault.Inject)(node, cancellation);
+            for (var applied = Stopwatch.GetTimestamp(); await fault.Probe(node, cancellation) == isHeal;)
+            {
+                if (Stopwatch.GetElapsedTime(applied) > ProbeTimeout)
+                    return new FaultEffect(false, $"the probe {(isHeal ? "still sees" : "does not see")} it on {id} after {Elapsed()}");
+                await Task.Delay(ProbeInterval, cancellation);
+            }
+
+            return new FaultEffect(true, $"the probe {(isHeal ? "no longer sees" : "sees")} it on {id} after {Elapsed()}");
+        }
+        catch (Exception thrown) when (!cancellation.IsCancellationRequested) // The functions of a user may throw anything.
+        {
+            return new FaultEffect(false, $"{id}: {thrown.Message}");
+        }
+
+        string Elapsed() => $"{Stopwatch.GetElapsedTime(start).TotalMilliseconds:0} ms";
+    }
+}

@@ -1,0 +1,45 @@
+# The key-value store of Consul, with every node as a server. Tried with 1.7.3.
+name: consul
+install: micromamba install -c conda-forge consul
+version-command: [consul, version]
+command: [consul, agent, -config-file, "{config}/consul.json"]
+peer: '"{ip}"'
+directory: "{data}"
+ports: {client: 8500, peer: 8300, gossip: 8301}
+config-files:
+  # A raft_multiplier of 1 is what the documentation advises for production. Nothing is sent to HashiCorp.
+  consul.json: |
+    {
+      "server": true, "node_name": {node.json}, "data_dir": {data.json}, "bootstrap_expect": {count}, "retry_join": [{others}],
+      "retry_interval": "1s", "bind_addr": "{ip}", "client_addr": "{ip}",
+      "ports": {"http": {port.client}, "server": {port.peer}, "serf_lan": {port.gossip}, "serf_wan": -1, "dns": -1},
+      "performance": {"raft_multiplier": 1}, "disable_update_check": true, "disable_anonymous_signature": true
+    }
+
+leader: {path: /v1/agent/self, when: {json: /Stats/raft/state, is: Leader}, term: /Stats/raft/term, applied: /Stats/raft/applied_index}
+clock: {path: /v1/agent/self}
+
+# With `consistent` the leader first asks a quorum. By `default` it trusts its lease, and `stale` lets any server answer.
+read:
+  request: GET /v1/kv/{key}?{option:reads=consistent|default|stale}
+  answers:
+    - {status: 200, then: ok, value: /0/Value, decode: base64, revision: /0/ModifyIndex}
+    - {status: 404, then: absent}
+local-read:
+  request: GET /v1/kv/{key}?stale
+  answers:
+    - {status: 200, then: ok, value: /0/Value, decode: base64}
+    - {status: 404, then: absent}
+
+# Even "No cluster leader" may follow an attempt that reached a leader, so no error has a rule.
+write:
+  request: PUT /v1/kv/{key}
+  body: "{value}"
+  answers:
+    - {status: 200, matches: "true", then: ok}
+cas:
+  request: PUT /v1/kv/{key}?cas={revision}
+  body: "{value}"
+  answers:
+    - {status: 200, matches: "true", then: ok}
+    - {status: 200, matches: "false", then: miss}

@@ -1,0 +1,109 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Tests.Schemas;
+using RaftTorture.Running.Tests.Fakes;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Generators;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.Engine.Tests.Workloads;
+
+/// <summary>
+/// Real runs of <c>broker.py</c>. It serves only if its configuration file was written, the token was saved, and the step after each start
+/// has unsealed it.
+/// </summary>
+[Platform("Linux")]
+public sealed class DescribedWorkloadTests : IDisposable
+{
+    private static readonly string Broker =
+        Path.Combine(SchemaFile.Repository, "tests", "RaftTorture.Engine.Tests", "Workloads", "broker.yaml");
+
+    private static readonly Fault[] Restart = [new Fault.Kill(["n1"]), new Fault.Start(["n1"])];
+
+    private readonly Store _store = new();
+
+    private static Plan Plan => new()
+    {
+        Seed = 1,
+        System = Broker,
+        Nodes = ["n1"],
+        Nemesis = ["kill"],
+        Concurrency = 3,
+        RateHz = 100,
+        QuietSeconds = 0,
+        TimeLimitSeconds = 0,
+        MinOk = 0,
+        OperationTimeoutMs = 20_000,
+    };
+
+    [SetUp]
+    public void NeedPython() => BeyondSdk.Need(() => File.Exists("/usr/bin/python3"), "Python 3", "apt-get install python3");
+
+    public void Dispose() => _store.Dispose();
+
+    [TestCase("queue", "0 lost, 0 unexpected")]
+    [TestCase("log", "messages were polled in the order of their logs")]
+    [TestCase("watch", "in order and without gaps")]
+    [TestCase("lock", "linearizable")]
+    [TestCase("set", "")]
+    public async Task A_sound_node_is_valid_after_a_restart(string workload, string summary)
+    {
+        var run = await RunAsync(Plan with { Workload = workload }, Restart);
+
+        Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Valid), run.Verdict.Summary);
+        Assert.That(run.Verdict.Summary, Does.Contain(summary));
+    }
+
+    [TestCase("queue", "lose-messages", @"confirmed messages: [1-9]\d* lost")]
+    [TestCase("log", "reuse-offsets", @"offset \d+ of log test")]
+    [TestCase("watch", "skip-event", "1 missed.* received 3 without 2")]
+    [TestCase("lock", "grant-twice", "acquire")]
+    public async Task A_planted_bug_is_found(string workload, string bug, string summary)
+    {
+        var run = await RunAsync(Plan with { Workload = workload, SystemOptions = [$"bug={bug}"], LivenessSeconds = 6 }, Restart);
+
+        Assert.That(run.Verdict.Parts[0].Validity, Is.EqualTo(Validity.Invalid), run.Verdict.Parts[0].Summary);
+        Assert.That(run.Verdict.Parts[0].Summary, Does.Match(summary));
+    }
+
+    [Test]
+    public async Task A_fault_and_a_checker_of_the_file_are_parts_of_the_run_and_of_a_later_check()
+    {
+        var plan = Plan with { Workload = "register", Nemesis = ["custom"], SystemOptions = ["checker=invalid"] };
+
+        var run = await RunAsync(plan, [new Fault.Custom("seal", ["n1"]), new Fault.HealCustom("seal", ["n1"])]);
+
+        Assert.That(run.Plan.CustomFaults, Is.EqualTo(new[] { "seal" }));
+        Assert.That(run.Receipts.Select(each => (each.F, each.Confirmed)), Is.EqualTo(new[] { ("seal", true), ("stop-seal", true) }));
+        var failed = run.Verdict.Parts.Single(part => part.Validity != Validity.Valid);
+        Assert.That((failed.Checker, failed.Summary), Is.EqualTo(("custom:lines", $"the history has {run.History.Length} lines")));
+        Assert.That(_store.CheckAgain().Verdict.Summary, Is.EqualTo(failed.Summary));
+    }
+
+    [Test]
+    public void A_fault_that_the_file_lacks_is_refused_with_those_that_it_has() => Assert.That(
+        () => RunAsync(Plan with { Nemesis = ["custom"], CustomFaults = ["sael"] }, []),
+        Throws.TypeOf<PlanException>().With.Message.StartsWith("unknown nemesis 'sael': choose from seal, "));
+
+    /// <summary>However slow the machine is, clients complete 60 operations before the faults, and 60 after them.</summary>
+    private async Task<RunRecord> RunAsync(Plan plan, Fault[] faults)
+    {
+        var healedAt = 0;
+        Watcher? watcher = null;
+        watcher = new Watcher { OnFault = receipt => healedAt = receipt.IsHeal ? watcher!.CompletedCount : healedAt };
+        var run = new TestRun(plan, () => _store.NewDirectory())
+        {
+            Observe = _ => watcher,
+            WritesReport = _ => false,
+            CleanupFailed = failure => Assert.Fail(failure.Message),
+            Faults = new Phases<Fault>(
+            [
+                new Until(() => watcher.CompletedCount >= 60),
+                .. faults.Select(fault => new Limit<Fault>(1, new Always<Fault>(_ => fault))),
+                new Until(() => healedAt > 0 && watcher.CompletedCount >= healedAt + 60),
+            ]),
+        };
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        return (await run.RunAsync(timeout.Token)).Record;
+    }
+}

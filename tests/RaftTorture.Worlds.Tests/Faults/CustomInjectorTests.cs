@@ -1,0 +1,42 @@
+using System.Net;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Systems;
+using RaftTorture.Worlds.Faults;
+
+namespace RaftTorture.Worlds.Tests.Faults;
+
+public sealed class CustomInjectorTests
+{
+    private static readonly Fault Seal = new Fault.Custom("seal", ["n1", "n2"]);
+
+    [TestCase(false, "n1 n2", true, "the probe sees it on n2")]
+    [TestCase(false, "n1", false, "the probe does not see it on n2")]
+    [TestCase(true, "", true, "the probe no longer sees it on n2")]
+    [TestCase(true, "n1", false, "the probe still sees it on n1")]
+    public async Task Only_the_probe_of_every_node_confirms(bool isHeal, string sealedNodes, bool isConfirmed, string evidence)
+    {
+        var fault = new CustomFault("seal", Nothing, (node, _) => Task.FromResult(sealedNodes.Contains(node.Endpoint.Node))) { Heal = Nothing };
+
+        var effect = await ApplyAsync(fault, isHeal ? Seal.Heal! : Seal);
+
+        Assert.That(effect.Confirmed, Is.EqualTo(isConfirmed));
+        Assert.That(effect.Evidence, Does.Contain(evidence));
+    }
+
+    [Test]
+    public async Task A_probe_that_throws_does_not_confirm_a_heal()
+    {
+        var fault = new CustomFault("seal", Nothing, (_, _) => throw new IOException("no route")) { Heal = Nothing };
+
+        Assert.That(await ApplyAsync(fault, Seal.Heal!), Is.EqualTo(new FaultEffect(false, "n1: no route; n2: no route")));
+    }
+
+    private static Task Nothing(FaultedNode node, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    private static Task<FaultEffect> ApplyAsync(CustomFault own, Fault fault) =>
+        new CustomInjector([own], id => new FaultedNode(new NodeEndpoint(id, IPAddress.Loopback, "/data"), 1, []))
+        {
+            ProbeTimeout = TimeSpan.Zero,
+        }.ApplyAsync(fault, default);
+}
