@@ -162,11 +162,13 @@ internal sealed class Runner : IDisposable
     {
         if (_plan.RateHz == 0)
             return new Verdict(LivenessVerdict.Name, Validity.Unknown, "not tested, because the rate is 0");
+        var unserved = _finalReads.HasStalled ? _cluster.Nodes : _clientsServedCheck.Unserved;
         var verdict = LivenessVerdict.Of(
-            _plan.LivenessSeconds, _nemesis.View.InForce.IsEmpty, _catchUpCheck.Behind, _clientsServedCheck.Unserved, _finalReads.UnreadKeys(), _cluster.UnexpectedExits);
-        if (_clientsServedCheck.Unserved.Count > 0)
+            _plan.LivenessSeconds, _nemesis.View.InForce.IsEmpty, _catchUpCheck.Behind, unserved, _finalReads.UnreadKeys(), _cluster.UnexpectedExits);
+        if (unserved.Count > 0)
             verdict = LivenessVerdict.WithError(verdict, _clientsServedCheck.LastError);
         verdict = _catchUpCheck.HasSeenStatus ? verdict : LivenessVerdict.ByClientsAlone(verdict);
+        verdict = _finalReads.IsStream ? LivenessVerdict.WithoutKeys(verdict) : verdict;
         return LivenessVerdict.Excepting(verdict, _cluster.DamagedNodes);
     }
 

@@ -11,7 +11,7 @@ config-files:
     storage "raft" {
       path = {data.json}
       node_id = {node.json}
-      performance_multiplier = {option:multiplier=5|1}
+      performance_multiplier = {option:multiplier=1|5}
       retry_join { leader_api_addr = "http://{first.ip}:{port.client}" }
     }
     listener "tcp" {
@@ -25,6 +25,7 @@ config-files:
     reporting { license { enabled = false } }
 
 # A node starts sealed, and serves only after it has been given the key. `raft list-peers` shows when the others have become voters.
+# A node that joins needs a second or two after that. If it gets the key again meanwhile, it may later stay active beside another one.
 start: in-order
 ready: {within: 90}
 after-start:
@@ -33,7 +34,11 @@ after-start:
   each: &unseal
     - sh
     - -c
-    - 'export VAULT_ADDR="$1"; vault status || vault operator unseal "$2"; vault status'
+    - >-
+      export VAULT_ADDR="$1"; vault status && exit;
+      vault operator unseal "$2" || exit;
+      if [ "{option:unseal=once|twice}" = twice ]; then vault operator unseal "$2"; fi;
+      until vault status; do sleep 0.3; done
     - unseal
     - http://{ip}:{port.client}
     - "{saved.key}"

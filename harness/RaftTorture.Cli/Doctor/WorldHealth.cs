@@ -35,8 +35,9 @@ public sealed record RequiredWorld(string World, FaultKind? Kind)
             throw new PlanException($"--require {text}: unknown world {parts[0]}; choose one of {string.Join(", ", WorldCatalog.Names)}");
         if (parts is not [_, var name])
             return new RequiredWorld(parts[0], null);
-        return Enum.TryParse<FaultKind>(name, ignoreCase: true, out var kind)
+        return Enum.TryParse<FaultKind>(name, ignoreCase: true, out var kind) && kind != FaultKind.Custom
             ? new RequiredWorld(parts[0], kind)
-            : throw new PlanException($"--require {text}: unknown fault {name}; choose one of {string.Join(", ", Enum.GetNames<FaultKind>()).ToLowerInvariant()}");
+            : throw new PlanException($"--require {text}: unknown fault {name}; "
+                + $"choose one of {string.Join(", ", FaultKindExtensions.BuiltIn.Select(each => each.Word()))}");
     }
 }

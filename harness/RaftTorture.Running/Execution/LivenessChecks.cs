@@ -120,6 +120,15 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
     /// <summary>The results of the final reads so far; null before them, and if they read keys.</summary>
     private HashSet<Value>? _answers;
 
+    /// <summary>Whether an operation has succeeded since the time limit last began.</summary>
+    private bool _isServed;
+
+    /// <summary>Whether the workload drains a queue or reads a stream instead of keys.</summary>
+    public bool IsStream { get; private set; }
+
+    /// <summary>Whether its final operations have all failed for as long as the time limit.</summary>
+    public bool HasStalled => IsStream && _noProgress.IsCancellationRequested && !_isServed;
+
     /// <summary>Keys without a successful read so far, sorted by name.</summary>
     public IReadOnlyList<string> UnreadKeys()
     {
@@ -131,7 +140,7 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
     public static List<string> KeysOf(Workload workload, IReadOnlyList<HistoryEvent> history) =>
         [.. history.Where(e => !e.Process.IsNemesis).SelectMany(workload.KeysOf).Distinct()];
 
-    /// <param name="timeLimit">The longest time without a newly read key, or without a new answer if the workload has no keys.</param>
+    /// <param name="timeLimit">The longest time without a newly read key, or without a new answer if the workload reads a stream.</param>
     public async Task PlayAsync(
         Interpreter interpreter, Workload workload, IReadOnlyList<HistoryEvent> history, TimeSpan timeLimit, CancellationToken interrupt)
     {
@@ -139,7 +148,8 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
         var keys = KeysOf(workload, history);
         lock (_unread)
         {
-            _answers = keys.Count == 0 ? [] : null;
+            (IsStream, _isServed) = (keys.Count == 0 && workload.Commits is not null, false);
+            _answers = IsStream ? [] : null;
             _unread.UnionWith(keys);
             _keysOf = workload.KeysOf;
         }
@@ -163,7 +173,9 @@ internal sealed class FinalReadsCheck(Plan plan, ICluster cluster) : IDisposable
         {
             var before = _unread.Count;
             _unread.ExceptWith(_keysOf(completedOperation.Completed));
-            if (_unread.Count < before || _answers?.Add(completedOperation.Completed.Value) == true)
+            var isNew = _unread.Count < before || _answers?.Add(completedOperation.Completed.Value) == true;
+            _isServed = !isNew;
+            if (isNew)
                 _noProgress.CancelAfter(_timeLimit);
         }
     }

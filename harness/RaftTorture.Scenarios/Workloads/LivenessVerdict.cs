@@ -48,6 +48,11 @@ public static class LivenessVerdict
         ? verdict with { Summary = "every client was served, and every key could be read, once the faults were healed" }
         : verdict;
 
+    /// <summary>The verdict for a workload without keys: it does not claim that they were read.</summary>
+    public static Verdict WithoutKeys(Verdict verdict) => verdict.Validity == Validity.Valid
+        ? verdict with { Summary = "every client was served once the faults were healed" }
+        : verdict;
+
     /// <summary>Says which nodes were not required to recover, because their data are damaged.</summary>
     public static Verdict Excepting(Verdict verdict, IReadOnlyList<string> damaged) => damaged.Count == 0
         ? verdict

@@ -65,7 +65,7 @@ internal sealed class SchemaFile(string name)
         TypeCode.Boolean => "boolean",
         TypeCode.Int32 or TypeCode.Int64 => "integer",
         TypeCode.Double => "number",
-        _ => type.IsAssignableTo(typeof(IEnumerable)) ? "array" : "object",
+        _ => (Nullable.GetUnderlyingType(type) ?? type).IsAssignableTo(typeof(IEnumerable)) ? "array" : "object",
     };
 
     /// <summary>A YAML file as editors see it: with the types of YAML's core schema.</summary>

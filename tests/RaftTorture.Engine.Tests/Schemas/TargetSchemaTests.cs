@@ -124,6 +124,8 @@ public sealed class TargetSchemaTests
         JsonArray items when Schema.ItemsOf(schema) is { } item => items.SelectMany(one => Mappings(one, item)),
         JsonObject fields when Schema.RecordOf(schema) is { } record =>
             [(fields, record), .. SchemaFile.FieldsOf(record).SelectMany(field => Mappings(fields[field.Name], field.Schema))],
+        JsonObject named when Schema.Cases(schema).Select(one => one["additionalProperties"]).FirstOrDefault() is JsonObject each =>
+            named.SelectMany(pair => Mappings(pair.Value, each)),
         _ => [],
     };
 }

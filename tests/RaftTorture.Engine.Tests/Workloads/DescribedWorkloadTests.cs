@@ -18,7 +18,7 @@ public sealed class DescribedWorkloadTests : IDisposable
     private static readonly string Broker =
         Path.Combine(SchemaFile.Repository, "tests", "RaftTorture.Engine.Tests", "Workloads", "broker.yaml");
 
-    private static readonly Fault[] Restart = [new Fault.Kill(["n1"]), new Fault.Start(["n1"])];
+    private static readonly Fault Kill = new Fault.Kill(["n1"]);
 
     private readonly Store _store = new();
 
@@ -48,7 +48,7 @@ public sealed class DescribedWorkloadTests : IDisposable
     [TestCase("set", "")]
     public async Task A_sound_node_is_valid_after_a_restart(string workload, string summary)
     {
-        var run = await RunAsync(Plan with { Workload = workload }, Restart);
+        var run = await RunAsync(Plan with { Workload = workload }, Kill);
 
         Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Valid), run.Verdict.Summary);
         Assert.That(run.Verdict.Summary, Does.Contain(summary));
@@ -60,10 +60,20 @@ public sealed class DescribedWorkloadTests : IDisposable
     [TestCase("lock", "grant-twice", "acquire")]
     public async Task A_planted_bug_is_found(string workload, string bug, string summary)
     {
-        var run = await RunAsync(Plan with { Workload = workload, SystemOptions = [$"bug={bug}"], LivenessSeconds = 6 }, Restart);
+        var run = await RunAsync(Plan with { Workload = workload, SystemOptions = [$"bug={bug}"], LivenessSeconds = 6 }, Kill);
 
         Assert.That(run.Verdict.Parts[0].Validity, Is.EqualTo(Validity.Invalid), run.Verdict.Parts[0].Summary);
         Assert.That(run.Verdict.Parts[0].Summary, Does.Match(summary));
+    }
+
+    [Test]
+    public async Task A_log_that_takes_no_last_message_has_not_recovered()
+    {
+        var run = await RunAsync(Plan with { Workload = "log", SystemOptions = ["bug=refuse-sends"], LivenessSeconds = 6 }, Kill);
+
+        var liveness = run.Verdict.Parts.Single(part => part.Checker == "liveness");
+        Assert.That(liveness.Validity, Is.EqualTo(Validity.Invalid));
+        Assert.That(liveness.Summary, Does.Contain("completed no operation").And.Contain("503"));
     }
 
     [Test]
@@ -71,7 +81,7 @@ public sealed class DescribedWorkloadTests : IDisposable
     {
         var plan = Plan with { Workload = "register", Nemesis = ["custom"], SystemOptions = ["checker=invalid"] };
 
-        var run = await RunAsync(plan, [new Fault.Custom("seal", ["n1"]), new Fault.HealCustom("seal", ["n1"])]);
+        var run = await RunAsync(plan, new Fault.Custom("seal", ["n1"]));
 
         Assert.That(run.Plan.CustomFaults, Is.EqualTo(new[] { "seal" }));
         Assert.That(run.Receipts.Select(each => (each.F, each.Confirmed)), Is.EqualTo(new[] { ("seal", true), ("stop-seal", true) }));
@@ -82,11 +92,11 @@ public sealed class DescribedWorkloadTests : IDisposable
 
     [Test]
     public void A_fault_that_the_file_lacks_is_refused_with_those_that_it_has() => Assert.That(
-        () => RunAsync(Plan with { Nemesis = ["custom"], CustomFaults = ["sael"] }, []),
+        () => RunAsync(Plan with { Nemesis = ["custom"], CustomFaults = ["sael"] }, Kill),
         Throws.TypeOf<PlanException>().With.Message.StartsWith("unknown nemesis 'sael': choose from seal, "));
 
-    /// <summary>However slow the machine is, clients complete 60 operations before the faults, and 60 after them.</summary>
-    private async Task<RunRecord> RunAsync(Plan plan, Fault[] faults)
+    /// <summary>However slow the machine is, clients complete 60 operations before the fault, and 60 after its heal.</summary>
+    private async Task<RunRecord> RunAsync(Plan plan, Fault fault)
     {
         var healedAt = 0;
         Watcher? watcher = null;
@@ -99,7 +109,8 @@ public sealed class DescribedWorkloadTests : IDisposable
             Faults = new Phases<Fault>(
             [
                 new Until(() => watcher.CompletedCount >= 60),
-                .. faults.Select(fault => new Limit<Fault>(1, new Always<Fault>(_ => fault))),
+                new Limit<Fault>(1, new Always<Fault>(_ => fault)),
+                new Limit<Fault>(1, new Always<Fault>(_ => fault.Heal!)),
                 new Until(() => healedAt > 0 && watcher.CompletedCount >= healedAt + 60),
             ]),
         };

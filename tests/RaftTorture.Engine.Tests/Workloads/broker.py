@@ -1,6 +1,7 @@
 """One node with a queue, a log, watched keys, a lock and registers over HTTP. It replays a journal at its start, and starts sealed.
 
-Its configuration names a planted bug: lose-messages, reuse-offsets, skip-event or grant-twice. All but the last need a restart.
+Its configuration names a planted bug: lose-messages, reuse-offsets, refuse-sends, skip-event or grant-twice.
+All but the last need a restart.
 """
 import json
 import os
@@ -71,7 +72,7 @@ class Handler(BaseHTTPRequestHandler):
         if verb in ("seal", "unseal"):
             STATE["sealed"] = verb == "seal" or key != TOKEN
             return 200, "done"
-        if STATE["sealed"]:
+        if STATE["sealed"] or (BUG == "refuse-sends" and verb == "send" and STATE["sends"]):
             return 503, "sealed"
         if verb in ("consume", "poll", "watch", "read"):
             return STORE.query(verb, key, value)
@@ -82,11 +83,12 @@ class Handler(BaseHTTPRequestHandler):
         pass
 
 
-STORE, STATE, LOCK = Store(), {"sealed": True}, threading.Lock()
+STORE, STATE, LOCK = Store(), {"sealed": True, "sends": 0}, threading.Lock()
 if os.path.exists("journal"):
     with open("journal") as old:
         for line in old:
             STORE.apply(*json.loads(line))
+    STATE["sends"] = len(STORE.log)
     if BUG == "lose-messages":
         STORE.messages.clear()
     if BUG == "reuse-offsets":

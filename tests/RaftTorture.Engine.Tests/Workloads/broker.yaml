@@ -2,7 +2,8 @@ command: [python3, "{here}/broker.py", "{config}/broker.json"]
 directory: "{data}"
 ports: {client: 8000}
 config-files:
-  broker.json: '{"host": "{ip}", "port": {port.client}, "bug": "{option:bug=none|lose-messages|reuse-offsets|skip-event|grant-twice}"}'
+  broker.json: |
+    {"host": "{ip}", "port": {port.client}, "bug": "{option:bug=none|lose-messages|reuse-offsets|refuse-sends|skip-event|grant-twice}"}
 after-start:
   first: [echo, '{"token": "secret-token"}']
   save: {token: /token}

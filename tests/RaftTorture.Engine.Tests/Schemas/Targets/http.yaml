@@ -40,33 +40,9 @@ cas:
   answers: {status: 200, then: ok}
 txn: {request: POST /txn, body: "{value}", answers: [{status: 200, then: ok}]}
 workloads:
-  set:
-    add: {request: POST /add, answers: {status: 200, then: ok}}
-    read: {request: POST /read, answers: {status: 200, then: ok}}
-  append:
-    append: {request: POST /append, answers: {status: 200, then: ok}}
-    read: {request: POST /read, answers: {status: 200, then: ok}}
-  counter:
-    increment: {request: POST /increment, answers: {status: 200, then: ok}}
-    read: {request: POST /read, answers: {status: 200, then: ok}}
-  lock:
-    acquire: {request: POST /acquire, answers: {status: 200, then: ok}}
-    release: {request: POST /release, answers: {status: 200, then: ok}}
-    read: {request: POST /read, answers: {status: 200, then: ok}}
-  bank:
-    transfer: {request: POST /transfer, answers: {status: 200, then: ok}}
-    read: {request: POST /read, answers: {status: 200, then: ok}}
   queue:
-    publish: {request: POST /publish, answers: {status: 200, then: ok}}
-    consume: {request: POST /consume, answers: {status: 200, then: ok, tag: /tag}}
-    acknowledge: {request: POST /acknowledge, answers: {status: 200, then: ok}}
-  log:
-    send: {request: POST /send, answers: {status: 200, then: ok}}
-    poll: {request: POST /poll, answers: {status: 200, then: ok}}
-  watch:
-    put: {request: POST /put, answers: {status: 200, then: ok}}
-    delete: {request: POST /delete, answers: {status: 200, then: ok}}
-    watch: {request: POST /watch, answers: {status: 200, then: ok}}
+    publish: {request: POST /queue, answers: {status: 200, then: ok}}
+    consume: {request: POST /queue/next, answers: {status: 200, then: ok, tag: /tag}}
 leader:
   port: admin
   path: /status
