@@ -37,8 +37,9 @@ after-start:
     - >-
       export VAULT_ADDR="$1"; vault status && exit;
       vault operator unseal "$2" || exit;
-      if [ "{option:unseal=once|twice}" = twice ]; then vault operator unseal "$2"; fi;
-      until vault status; do sleep 0.3; done
+      until vault status; do
+        if [ "{option:unseal=once|repeatedly}" = once ]; then sleep 0.3; else vault operator unseal "$2"; fi;
+      done
     - unseal
     - http://{ip}:{port.client}
     - "{saved.key}"
