@@ -69,6 +69,7 @@ internal sealed record NodeFiles(Application? Program, ImmutableSortedDictionary
     public static readonly NodeFiles None = new(null, ImmutableSortedDictionary<string, string>.Empty);
 
     /// <summary>The files that the command of a node names with <c>{here}</c>, and those of <c>files</c> that are beside the target file.</summary>
+    /// <remarks>A .NET assembly in a folder brings that folder, which has its dependencies.</remarks>
     /// <exception cref="ClusterException">The command names a file that is missing, or outside the directory of the target file.</exception>
     public static NodeFiles Find(ISystem system)
     {
@@ -79,7 +80,8 @@ internal sealed record NodeFiles(Application? Program, ImmutableSortedDictionary
         var named = nodes.Select(node => system.LaunchOf(node, nodes))
             .SelectMany(launch => launch.Program.Concat(launch.Arguments).Concat(launch.Environment.Values))
             .SelectMany(word => word.Split($"{mark}/").Skip(1))
-            .Select(rest => FindNamed(here, rest));
+            .Select(rest => FindNamed(here, rest))
+            .Select(path => path.EndsWith(".dll", StringComparison.Ordinal) && path.Contains('/') ? path[..path.LastIndexOf('/')] : path);
         var listed = system.Image.Needs.Select(need => Path.GetRelativePath(here, Path.Combine(here, need))).Where(path => IsIn(here, path));
         return new NodeFiles(null, named.Concat(listed).Distinct().ToImmutableSortedDictionary(path => path, path => Path.Combine(here, path)));
     }
