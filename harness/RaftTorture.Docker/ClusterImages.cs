@@ -58,14 +58,20 @@ internal sealed record ClusterImages(string Image, NodeProgram? Other, SystemFac
             if (settings.Compose is { } cluster)
             {
                 var project = await ComposeProject.LoadAsync(plan, cluster, settings.DataPath, cancellation);
-                return new ClusterImages(cluster.Files[0], null, kind, project.Notices) { Settings = settings, Data = data, Compose = project };
+                return new ClusterImages(cluster.Files[0], null, kind, project.Notices)
+                {
+                    Settings = settings,
+                    Data = data,
+                    Compose = project,
+                };
             }
 
             var place = new NodeEndpoint(plan.Nodes[0], IPAddress.Loopback, DataLayout.Default.Path);
             if (system.Image.Name is { } named)
             {
                 await ExistingAsync(engine, named, cancellation);
-                data ??= NamesData(system.LaunchOf(place, [place])) ? DataLayout.Default : await OnlyVolumeAsync(engine, named, cancellation);
+                data ??=
+                    NamesData(system.LaunchOf(place, [place])) ? DataLayout.Default : await OnlyVolumeAsync(engine, named, cancellation);
                 return new ClusterImages(named, null, kind, []) { Settings = settings, Data = data };
             }
 

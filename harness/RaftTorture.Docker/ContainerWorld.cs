@@ -86,7 +86,9 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         }
     }
 
-    /// <summary>Kills the nodes, saves their files in the run directory, and removes everything with this run's labels. Safe to call twice.</summary>
+    /// <summary>
+    /// Kills the nodes, saves their files in the run directory, and removes everything with this run's labels. Safe to call twice.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (_isDisposed)
@@ -112,7 +114,9 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
 
     protected string VolumeOf(string node) => $"{labels.Prefix}-{node}-data";
 
-    /// <summary>Gives each node its own file system if the engine's machine can make them, otherwise a plain volume, which cannot lose power.</summary>
+    /// <summary>
+    /// Gives each node its own file system if the engine's machine can make them, otherwise a plain volume, which cannot lose power.
+    /// </summary>
     protected async Task MakeDisksAsync(CancellationToken cancellation)
     {
         if (options.DiskImages is { } place)
@@ -229,7 +233,10 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         }
     }
 
-    /// <summary>The kernel services end first, because they may use the volumes' devices. The rest is found by label, so that nothing half made remains.</summary>
+    /// <summary>
+    /// The kernel services end first, because they may use the volumes' devices. The rest is found by label, so that nothing half made
+    /// remains.
+    /// </summary>
     private async Task DismantleAsync()
     {
         try

@@ -13,7 +13,9 @@ using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker;
 
-/// <summary>The <c>docker</c> world. Each node is a container with a fixed address on a private bridge, and with the node's volume.</summary>
+/// <summary>
+/// The <c>docker</c> world. Each node is a container with a fixed address on a private bridge, and with the node's volume.
+/// </summary>
 /// <remarks>A node gets a new container only if a start needs another image or command line.</remarks>
 internal sealed class DockerWorld : ContainerWorld
 {
@@ -123,7 +125,8 @@ internal sealed class DockerWorld : ContainerWorld
     private async Task<bool> HasEndedAsync(string name, CancellationToken cancellation)
     {
         var ended = new Dictionary<string, IDictionary<string, bool>> { ["name"] = Only(name), ["status"] = Only("exited") };
-        return (await Engine.Api.Containers.ListContainersAsync(new ContainersListParameters { All = true, Filters = ended }, cancellation)).Count > 0;
+        return (await Engine.Api.Containers.ListContainersAsync(new ContainersListParameters { All = true, Filters = ended }, cancellation))
+            .Count > 0;
 
         static Dictionary<string, bool> Only(string value) => new() { [value] = true };
     }

@@ -135,7 +135,8 @@ public sealed class PreparedDocker : IAsyncDisposable
 
         return images.Compose is null ? abilities : abilities
             .WithoutFaketime("which a Compose file does not load")
-            .Except(FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
+            .Except(
+                FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
     }
 
     private PreparedWorld WorldFor(Plan plan, RunLabels labels, ClusterImages images, WorldAbilities abilities, IReadOnlyList<string> swept)

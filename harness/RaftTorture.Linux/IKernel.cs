@@ -14,7 +14,9 @@ internal interface IKernel : IAsyncDisposable
     Task<TReply> AskAsync<TReply>(KernelRequest<TReply> request, CancellationToken cancellation)
         where TReply : notnull;
 
-    /// <summary>The kernel for the processes and files of one node. It is another one only where each node has a machine of its own.</summary>
+    /// <summary>
+    /// The kernel for the processes and files of one node. It is another one only where each node has a machine of its own.
+    /// </summary>
     IKernel For(string node) => this;
 }
 

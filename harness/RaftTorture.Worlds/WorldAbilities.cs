@@ -59,7 +59,8 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
 
     /// <summary>A copy without the clock faults that need libfaketime, for a world that cannot start nodes with it.</summary>
     public WorldAbilities WithoutFaketime(string why) =>
-        Except(FaultKind.Clock, Faketime is null ? null : Ability.Missing($"it would need libfaketime, {why}", "leave it out of --nemesis"));
+        Except(
+            FaultKind.Clock, Faketime is null ? null : Ability.Missing($"it would need libfaketime, {why}", "leave it out of --nemesis"));
 
     /// <summary>Whether any of these families is available.</summary>
     public bool HasAny(params FaultKind[] kinds) => kinds.Any(kind => Of(kind) is { Works: true });

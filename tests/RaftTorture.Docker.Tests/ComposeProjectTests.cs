@@ -6,7 +6,9 @@ using RaftTorture.Systems.Described;
 
 namespace RaftTorture.Docker.Tests;
 
-/// <summary>What becomes of the output of <c>compose config</c>. The service <c>a</c> is in the form of Compose 1, <c>b</c> in the later one.</summary>
+/// <summary>
+/// What becomes of the output of <c>compose config</c>. The service <c>a</c> is in the form of Compose 1, <c>b</c> in the later one.
+/// </summary>
 public sealed class ComposeProjectTests
 {
     private const string Config = """
@@ -45,7 +47,8 @@ public sealed class ComposeProjectTests
         Assert.That(addresses, Is.EqualTo(new[] { "198.18.7.254", "198.18.7.253" }));
         Assert.That(services.Select(service => service.Fields.Text("restart")), Is.EqualTo(new[] { "no", "no", "always" }));
         Assert.That(services.SelectMany(service => service.Ports), Is.EqualTo(new[] { 80 }));
-        Assert.That(services.SelectMany(service => service.Mounts).Select(mount => mount.Source), Is.EqualTo(new[] { "/home/me/conf", "disk-a", "disk-b" }));
+        Assert.That(services.SelectMany(service => service.Mounts).Select(mount => mount.Source),
+            Is.EqualTo(new[] { "/home/me/conf", "disk-a", "disk-b" }));
         Assert.That($"{project}", Does.Not.Contain("restart_policy"));
     }
 

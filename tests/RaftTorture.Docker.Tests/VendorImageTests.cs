@@ -63,7 +63,8 @@ public sealed class VendorImageTests
         await using var rig = await Rig.OpenAsync(options => options with { AttacksData = true });
         var process = await rig.LaunchAsync("sleep 1000");
 
-        Assert.That(() => rig.World.VerifyDataAsync(None), Throws.TypeOf<ClusterException>().With.Message.StartsWith("no node has written"));
+        Assert.That(
+            () => rig.World.VerifyDataAsync(None), Throws.TypeOf<ClusterException>().With.Message.StartsWith("no node has written"));
         await File.WriteAllTextAsync($"{process.DataPath}/log", "");
         Assert.That(() => rig.World.VerifyDataAsync(None), Throws.Nothing);
     }

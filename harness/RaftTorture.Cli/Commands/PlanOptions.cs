@@ -85,12 +85,14 @@ internal static class PlanOptions
 
     private static IEnumerable<PlanOption> NodeNames(string heading)
     {
-        yield return Of<string>(heading, ["--nodes"], "NAMES", "The names of the nodes, with commas.", (plan, names) => plan with { Nodes = Listed(names) });
+        yield return Of<string>(
+            heading, ["--nodes"], "NAMES", "The names of the nodes, with commas.", (plan, names) => plan with { Nodes = Listed(names) });
         yield return Of<string>(
             heading, ["--nodes-file"], "FILE",
             "A file with the name of a node on each line.",
-            (plan, path) => plan with { Nodes = [.. TextOf("--nodes-file", path).Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)] });
-        yield return Of<string[]>(heading, ["--node", "-n"], "NAME", "The name of one node. Repeatable.", (plan, names) => plan with { Nodes = [.. names] });
+            (plan, path) => plan with { Nodes = Listed(TextOf("--nodes-file", path), '\n') });
+        yield return Of<string[]>(
+            heading, ["--node", "-n"], "NAME", "The name of one node. Repeatable.", (plan, names) => plan with { Nodes = [.. names] });
     }
 
     private static IEnumerable<PlanOption> Ssh()
@@ -301,8 +303,8 @@ internal static class PlanOptions
     private static ImmutableArray<string> Named(string flag, string names) =>
         Listed(names) is { IsEmpty: false } listed ? listed : throw new PlanException($"{flag} is empty: name at least one, or leave the flag out");
 
-    private static ImmutableArray<string> Listed(string names) =>
-        [.. names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+    private static ImmutableArray<string> Listed(string names, char separator = ',') =>
+        [.. names.Split(separator, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 
     /// <summary>Programs for Maelstrom may have a special role for n0.</summary>
     private static ImmutableArray<string> Numbered(int count, string world) =>

@@ -51,7 +51,8 @@ public static class TargetCommand
             var (file, system) = (parsed.GetRequiredValue(path), parsed.GetValue(from));
             if (system is not null && parsed.GetValue(compose) is not null)
                 throw new PlanException("--from and --compose exclude each other: give one");
-            var start = parsed.GetValue(compose) is { } named ? await ComposeTarget.WriteAsync(named, file, cancellation) : TargetSkeleton.Text;
+            var start =
+                parsed.GetValue(compose) is { } named ? await ComposeTarget.WriteAsync(named, file, cancellation) : TargetSkeleton.Text;
             var written = string.Join(", ", WriteNew(file, system, start));
             var check = $"{OwnProgram.Name} target check {RepeatCommand.Quoted(file)}";
             var next = system is null ? $"Fill it in, then run `{check}`." : $"Test it with `{check}`.";

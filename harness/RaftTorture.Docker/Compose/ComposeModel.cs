@@ -14,7 +14,8 @@ internal sealed class ComposeModel
     /// <summary>In the order of their names.</summary>
     public IReadOnlyList<ComposeService> Services =>
     [
-        .. Root.Entries("services").Select(each => new ComposeService(each.Name, each.Fields)).OrderBy(each => each.Name, StringComparer.Ordinal),
+        .. Root.Entries("services").Select(each => new ComposeService(each.Name, each.Fields))
+            .OrderBy(each => each.Name, StringComparer.Ordinal),
     ];
 
     /// <summary>The networks that services use, with their settings. Compose 1 leaves out the default one.</summary>
@@ -28,7 +29,9 @@ internal sealed class ComposeModel
     }
 }
 
-/// <summary>A service of a <see cref="ComposeModel"/>. Compose 1 prints mounts and ports as the file has them, later versions in full.</summary>
+/// <summary>
+/// A service of a <see cref="ComposeModel"/>. Compose 1 prints mounts and ports as the file has them, later versions in full.
+/// </summary>
 internal sealed record ComposeService(string Name, YamlMappingNode Fields)
 {
     /// <summary>The names of its networks; empty if it has a <c>network_mode</c> instead.</summary>
@@ -53,7 +56,8 @@ internal sealed record ComposeService(string Name, YamlMappingNode Fields)
         ? new ComposeMount(mount, fields.Text("source"), fields.Text("target") ?? "", fields.Text("read_only") == "true")
         : $"{mount}".Split(':') switch
         {
-            [var source, var target, .. var mode] => new ComposeMount(mount, source, target, mode.Any(each => each.Split(',').Contains("ro"))),
+            [var source, var target, .. var mode] =>
+                new ComposeMount(mount, source, target, mode.Any(each => each.Split(',').Contains("ro"))),
             var alone => new ComposeMount(mount, null, alone[0], IsReadOnly: false),
         };
 }

@@ -44,7 +44,8 @@ internal sealed record ComposeProgram(ImmutableArray<string> Command)
         var lines = end.Error.Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return end.Code == 0
             ? end.Output
-            : throw new ClusterException($"`{string.Join(' ', [.. Command, .. command])}` failed: {string.Join(" | ", lines.TakeLast(ShownLines))}");
+            : throw new ClusterException(
+                $"`{string.Join(' ', [.. Command, .. command])}` failed: {string.Join(" | ", lines.TakeLast(ShownLines))}");
     }
 
     private async Task<ProgramEnd> TryRunAsync(string[] arguments, string? input, CancellationToken cancellation)

@@ -24,7 +24,9 @@ internal sealed class ComposeProject
     private readonly string[] _shared;
 
     /// <param name="dataPath">Where the nodes get disks of their own; null for nowhere.</param>
-    /// <exception cref="ClusterException">The faults could not be applied to these services, or the run would not start from nothing.</exception>
+    /// <exception cref="ClusterException">
+    /// The faults could not be applied to these services, or the run would not start from nothing.
+    /// </exception>
     public ComposeProject(ComposeProgram program, ComposeModel model, ComposeCluster cluster, string? dataPath)
     {
         (Program, _model, Cluster, DataPath) = (program, model, cluster, dataPath);
@@ -78,7 +80,9 @@ internal sealed class ComposeProject
             network.Ensure("ipam").Children["config"] = new YamlSequenceNode(new YamlMappingNode { { "subnet", freeSubnet() } });
     }
 
-    /// <summary>Makes a service a node: it keeps its addresses, stays down after a kill, and publishes only what the harness needs.</summary>
+    /// <summary>
+    /// Makes a service a node: it keeps its addresses, stays down after a kill, and publishes only what the harness needs.
+    /// </summary>
     /// <param name="volume">Its disk; null if it gets none.</param>
     /// <param name="published">The address on which the engine publishes its ports, and these; null if the harness needs none.</param>
     /// <returns>Its addresses in the networks between the nodes.</returns>
@@ -164,13 +168,15 @@ internal sealed class ComposeProject
             ? $"{node.Name} is not in the network {network}, which other nodes share: a network must join all nodes, or at most one"
         : DataPath is null && LastingMounts(node).FirstOrDefault() is { } mount
             ? $"{node.Name} may write to {mount.Source}, where a run would find the data of earlier ones: if it keeps its data there, "
-                + $"write 'data: {mount.Target}' in the target file, which gives it an empty disk instead; else name the directory of its data"
+                + $"write 'data: {mount.Target}' in the target file, which gives it an empty disk instead; "
+                + "else name the directory of its data"
         : null;
 
     private string? WhyUnfit(string name) => _model.Network(name) switch
     {
         var network when IsExternal(network) => $"the network {name} of the nodes is external, but faults need one that belongs to the run",
-        var network when network.Text("driver") is { } driver and not "bridge" => $"the network {name} is {driver}, but faults need a bridge",
+        var network when network.Text("driver") is { } driver and not "bridge" =>
+            $"the network {name} is {driver}, but faults need a bridge",
         var network when network.Text("enable_ipv6") == "true" => $"the network {name} has IPv6, which partitions would not cut",
         _ => null,
     };

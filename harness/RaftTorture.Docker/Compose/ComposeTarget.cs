@@ -18,7 +18,9 @@ internal static class ComposeTarget
         return Write(await program.ReadAsync([Path.GetFullPath(composeFile)], cancellation), relative);
     }
 
-    /// <summary>Guesses that the nodes are the largest group of services with the same image, and that a node's first port serves clients.</summary>
+    /// <summary>
+    /// Guesses that the nodes are the largest group of services with the same image, and that a node's first port serves clients.
+    /// </summary>
     /// <exception cref="ClusterException">The file has no services.</exception>
     public static string Write(ComposeModel model, string composeFile)
     {

@@ -11,7 +11,9 @@ using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Compose;
 
-/// <summary>The <c>docker</c> world for a Compose file: Compose creates and starts all services, and the harness restarts the nodes.</summary>
+/// <summary>
+/// The <c>docker</c> world for a Compose file: Compose creates and starts all services, and the harness restarts the nodes.
+/// </summary>
 internal sealed class ComposeWorld : ContainerWorld
 {
     private const string ServiceLabel = "com.docker.compose.service";

@@ -28,7 +28,9 @@ internal sealed record HelperSpec(string Name, ImmutableSortedDictionary<string,
     /// <summary>The arguments that start the agent.</summary>
     public ImmutableArray<string> AgentArguments { get; init; } = ["agent"];
 
-    /// <summary>The directory in which the engine keeps all volumes, so that faults reach the files in plain ones; null if unknown.</summary>
+    /// <summary>
+    /// The directory in which the engine keeps all volumes, so that faults reach the files in plain ones; null if unknown.
+    /// </summary>
     public string? Volumes { get; init; }
 
     public string Volume => $"{Name}-disks";

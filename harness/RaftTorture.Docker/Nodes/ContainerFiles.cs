@@ -76,7 +76,9 @@ internal sealed class ContainerFiles(ContainerEngine engine, string container)
         return await text.ReadToEndAsync(cancellation);
     }
 
-    /// <remarks>The tar reader reads zero bytes for an empty file, which Docker.DotNet's stream takes for its end. So it gets a copy.</remarks>
+    /// <remarks>
+    /// The tar reader reads zero bytes for an empty file, which Docker.DotNet's stream takes for its end. So it gets a copy.
+    /// </remarks>
     private async Task<bool> TryGetAsync(string path, Stream tar, CancellationToken cancellation)
     {
         try
@@ -117,12 +119,14 @@ internal static class ContainerUser
         var (name, group) = user.Split(':', 2) is [var left, var right] ? (left, right) : (user, "");
         var account = Find(passwd, name);
         var uid = Number(name) ?? Number(account?[2]) ?? (name is "root" or "" ? 0 : throw Missing("user", name));
-        var gid = group == "" ? Number(account?[3]) ?? 0 : Number(group) ?? Number(Find(groups, group)?[2]) ?? throw Missing("group", group);
+        var gid =
+            group == "" ? Number(account?[3]) ?? 0 : Number(group) ?? Number(Find(groups, group)?[2]) ?? throw Missing("group", group);
         return (uid, gid);
     }
 
     private static string[]? Find(string table, string key) =>
-        table.Split('\n').Select(line => line.Split(':')).FirstOrDefault(fields => fields.Length > 3 && (fields[0] == key || fields[2] == key));
+        table.Split('\n').Select(line => line.Split(':'))
+            .FirstOrDefault(fields => fields.Length > 3 && (fields[0] == key || fields[2] == key));
 
     private static int? Number(string? text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : null;
 

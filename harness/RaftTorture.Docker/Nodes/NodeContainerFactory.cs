@@ -18,7 +18,8 @@ namespace RaftTorture.Docker.Nodes;
 /// <param name="Sysctls">Kernel settings of the node's network namespace.</param>
 /// <param name="Options">What else the containers have.</param>
 internal sealed record NodeContainerFactory(
-    ContainerEngine Engine, ClusterNetwork Network, RunLabels Labels, ImmutableSortedDictionary<string, string> Sysctls, DockerWorldOptions Options)
+    ContainerEngine Engine, ClusterNetwork Network, RunLabels Labels, ImmutableSortedDictionary<string, string> Sysctls,
+    DockerWorldOptions Options)
 {
     private const string FaketimeDirectory = "/opt/raft-torture/faketime";
 

@@ -46,8 +46,9 @@ public sealed class JobPool(int? jobs, Action<string> report)
     /// measured, and Maelstrom's programs share their working directory.
     /// </summary>
     public static JobPool For(string world, int? jobs, Action<string> report) =>
-        world == WorldCatalog.Ssh && jobs > 1 ? throw new PlanException($"--jobs {jobs} is not for --world ssh: hosts take one run at a time")
-        : new(jobs ?? (OperatingSystem.IsLinux() && world is WorldCatalog.Local or WorldCatalog.Netns ? null : 1), report);
+        world == WorldCatalog.Ssh && jobs > 1
+            ? throw new PlanException($"--jobs {jobs} is not for --world ssh: hosts take one run at a time")
+            : new(jobs ?? (OperatingSystem.IsLinux() && world is WorldCatalog.Local or WorldCatalog.Netns ? null : 1), report);
 
     /// <summary>Runs a job for each item. The next item is taken only when it can start.</summary>
     /// <inheritdoc cref="RunAsync"/>

@@ -16,13 +16,16 @@ internal sealed record StartEcho(string Address, ImmutableArray<string> Peers) :
 
 internal sealed record StartedEcho(int Port);
 
-/// <summary>Returns the probes of other machines as they came. Faults spare the way back, so the sender sees the fate of the way there.</summary>
+/// <summary>
+/// Returns the probes of other machines as they came. Faults spare the way back, so the sender sees the fate of the way there.
+/// </summary>
 /// <remarks>The receiver cannot measure a delay itself, because two machines have no common clock.</remarks>
 internal sealed class ProbeEcho : IAsyncDisposable
 {
     private const int BufferBytes = 4 * 1024 * 1024;
 
-    private readonly Socket _socket = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = BufferBytes };
+    private readonly Socket _socket =
+        new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = BufferBytes };
 
     /// <returns>Its UDP port.</returns>
     public int Start(IPAddress address, IReadOnlyList<IPAddress> peers)

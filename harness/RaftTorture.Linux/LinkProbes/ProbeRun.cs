@@ -22,7 +22,8 @@ internal sealed class ProbeRun
     /// <param name="sockets">Of the nodes on this machine.</param>
     /// <param name="echoes">Of the nodes on other machines. A datagram to one of them counts as arrived when it is back.</param>
     public ProbeRun(
-        IReadOnlyDictionary<string, Socket> sockets, IReadOnlyDictionary<string, IPEndPoint> echoes, IEnumerable<Link> links, ProbeTrain train)
+        IReadOnlyDictionary<string, Socket> sockets, IReadOnlyDictionary<string, IPEndPoint> echoes, IEnumerable<Link> links,
+        ProbeTrain train)
     {
         (_sockets, _echoes, _train) = (sockets, echoes, train);
         var probed = links.Where(link => sockets.ContainsKey(link.From) && (sockets.ContainsKey(link.To) || echoes.ContainsKey(link.To)));

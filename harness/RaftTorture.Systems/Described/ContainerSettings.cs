@@ -75,4 +75,6 @@ internal sealed record ContainerSettings
 /// <param name="Nodes">The services that are nodes.</param>
 /// <param name="Ports">By node: maps each port of the target file to the one on which that node listens.</param>
 internal sealed record ComposeCluster(
-    ImmutableArray<string> Files, ImmutableArray<string> Nodes, ImmutableSortedDictionary<string, ImmutableSortedDictionary<int, int>> Ports);
+    ImmutableArray<string> Files,
+    ImmutableArray<string> Nodes,
+    ImmutableSortedDictionary<string, ImmutableSortedDictionary<int, int>> Ports);

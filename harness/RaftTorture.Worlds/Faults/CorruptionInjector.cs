@@ -68,7 +68,8 @@ internal sealed class CorruptionInjector(
         try
         {
             var request = new DamageFile(await disk.OpenAsync(cancellation), damage, seed);
-            var report = await kernel.For(node.Id).AskAsync(request with { Spared = [RunDirectory.TraceName], Globs = Files }, cancellation);
+            var report =
+                await kernel.For(node.Id).AskAsync(request with { Spared = [RunDirectory.TraceName], Globs = Files }, cancellation);
             var what = damage == DataDamage.BitFlip ? "one bit was flipped" : "the end was cut off";
             return (report.HashBefore != report.HashAfter,
                 $"{what} at offset {report.Offset} of {report.File}, which had {report.BytesBefore} bytes "

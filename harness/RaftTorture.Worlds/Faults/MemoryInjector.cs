@@ -123,7 +123,8 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     }
 
     /// <summary>If the process has just died, reads its control group; if that is gone too, returns the last reading.</summary>
-    private async Task<MemoryReading> LookAsync(IWorldNode node, IWorldProcess process, MemoryReading last, CancellationToken cancellation) =>
+    private async Task<MemoryReading> LookAsync(
+        IWorldNode node, IWorldProcess process, MemoryReading last, CancellationToken cancellation) =>
         (process.IsAlive ? await TryAsync(node, new LookAtMemory(process.Pid), cancellation) : null)
         ?? await TryAsync(node, new LookAtMemoryGroup(last.Group), cancellation) ?? last;
 

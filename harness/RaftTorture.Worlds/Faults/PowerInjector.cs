@@ -36,7 +36,8 @@ internal sealed class PowerInjector(
     /// <summary>All nodes take each step together. Otherwise one node could receive and flush data that another is about to lose.</summary>
     private async Task<FaultEffect> CutAsync(IWorldNode[] affected, PowerTail tail, CancellationToken cancellation)
     {
-        var cuts = affected.ToDictionary(INode (node) => node, node => new PowerCut(kernel.For(node.Id), node, diskOf(node.Endpoint), tail));
+        var cuts =
+            affected.ToDictionary(INode (node) => node, node => new PowerCut(kernel.For(node.Id), node, diskOf(node.Endpoint), tail));
         await Task.WhenAll(cuts.Values.Select(cut => cut.StopAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.PlaceWitnessAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.ShutDownAsync(cancellation)));

@@ -26,7 +26,8 @@ internal sealed record HostArchive(ReadOnlyMemory<byte> Bytes, ImmutableArray<st
             agent.AddPlainRuntimeConfig(tree, "agent");
         if (agent.NeedsDotnet || node is { NeedsDotnet: true })
         {
-            var runtime = InstalledRuntime.Find() ?? throw new ClusterException("the node needs .NET, which this harness cannot copy to hosts");
+            var runtime =
+                InstalledRuntime.Find() ?? throw new ClusterException("the node needs .NET, which this harness cannot copy to hosts");
             runtime.AddTo(tree, Runtime, withWeb: node is { NeedsDotnet: true });
         }
 
@@ -52,9 +53,11 @@ internal sealed record HostArchive(ReadOnlyMemory<byte> Bytes, ImmutableArray<st
         var own = OperatingSystem.IsLinux() ? $"linux-{RuntimeInformation.ProcessArchitecture}".ToLowerInvariant() : null;
         if (!program.NeedsDotnet || own == platform)
             return program.For(platform);
-        return Application.Archive is { } folder ? Application.At(Path.Combine(folder, program.Program)).For(platform) : throw new ClusterException(
-            $"the hosts run {platform}, which cannot use the .NET of this machine: unpack raft-torture-{platform}.tar.gz, "
-            + $"and set {Application.ArchiveVariable} to its folder");
+        return Application.Archive is { } folder
+            ? Application.At(Path.Combine(folder, program.Program)).For(platform)
+            : throw new ClusterException(
+                $"the hosts run {platform}, which cannot use the .NET of this machine: unpack raft-torture-{platform}.tar.gz, "
+                + $"and set {Application.ArchiveVariable} to its folder");
     }
 }
 
@@ -68,22 +71,29 @@ internal sealed record NodeFiles(Application? Program, ImmutableSortedDictionary
 
     public static readonly NodeFiles None = new(null, ImmutableSortedDictionary<string, string>.Empty);
 
-    /// <summary>The files that the command of a node names with <c>{here}</c>, and those of <c>files</c> that are beside the target file.</summary>
+    /// <summary>
+    /// The files that the command of a node names with <c>{here}</c>, and those of <c>files</c> that are beside the target file.
+    /// </summary>
     /// <remarks>A .NET assembly in a folder brings that folder, which has its dependencies.</remarks>
-    /// <exception cref="ClusterException">The command names a file that is missing, or outside the directory of the target file.</exception>
+    /// <exception cref="ClusterException">
+    /// The command names a file that is missing, or outside the directory of the target file.
+    /// </exception>
     public static NodeFiles Find(ISystem system)
     {
         if (system.Image.Here is not { } here)
             return None;
         const string mark = "\uE000";
-        NodeEndpoint[] nodes = [.. Enumerable.Range(1, 2).Select(n => new NodeEndpoint($"n{n}", IPAddress.Loopback, "/") { CopiedFiles = mark })];
+        NodeEndpoint[] nodes =
+            [.. Enumerable.Range(1, 2).Select(n => new NodeEndpoint($"n{n}", IPAddress.Loopback, "/") { CopiedFiles = mark })];
         var named = nodes.Select(node => system.LaunchOf(node, nodes))
             .SelectMany(launch => launch.Program.Concat(launch.Arguments).Concat(launch.Environment.Values))
             .SelectMany(word => word.Split($"{mark}/").Skip(1))
             .Select(rest => FindNamed(here, rest))
             .Select(path => path.EndsWith(".dll", StringComparison.Ordinal) && path.Contains('/') ? path[..path.LastIndexOf('/')] : path);
-        var listed = system.Image.Needs.Select(need => Path.GetRelativePath(here, Path.Combine(here, need))).Where(path => IsIn(here, path));
-        return new NodeFiles(null, named.Concat(listed).Distinct().ToImmutableSortedDictionary(path => path, path => Path.Combine(here, path)));
+        var listed =
+            system.Image.Needs.Select(need => Path.GetRelativePath(here, Path.Combine(here, need))).Where(path => IsIn(here, path));
+        return new NodeFiles(
+            null, named.Concat(listed).Distinct().ToImmutableSortedDictionary(path => path, path => Path.Combine(here, path)));
     }
 
     /// <summary>An argument may go on after the path, as in <c>{here}/lib.jar:more.jar</c>.</summary>

@@ -115,13 +115,16 @@ internal sealed class SshCluster : IKernel
             CountPackets count => Join(await AskAllAsync(_ => count)),
             ShapePackets shape => (await AskAllAsync(host => shape with { Pairs = [.. shape.Pairs.Where(each => IsTo(host, each.Pair))] }))
                 .MaxBy(shaped => shaped.TookMs)!,
-            ProbeLinks probe => Join(probe, await AskAllAsync(host => probe with { Nodes = SeenBy(host), Links = From(host, probe.Links) })),
+            ProbeLinks probe =>
+                Join(probe, await AskAllAsync(host => probe with { Nodes = SeenBy(host), Links = From(host, probe.Links) })),
             ProbeConnections probe => new ConnectionReport(
             [
-                .. (await AskAllAsync(host => probe with { Nodes = SeenBy(host), Links = From(host, probe.Links) })).SelectMany(each => each.Tries),
+                .. (await AskAllAsync(host => probe with { Nodes = SeenBy(host), Links = From(host, probe.Links) }))
+                    .SelectMany(each => each.Tries),
             ]),
             EndStalledConnections end => Join(
-                await AskAllAsync(host => new EndStalledConnections([.. end.Nodes.Where(node => node.Node == host.Name)]) { Ports = _ports })),
+                await AskAllAsync(
+                    host => new EndStalledConnections([.. end.Nodes.Where(node => node.Node == host.Name)]) { Ports = _ports })),
             _ => throw new KernelException($"{request.GetType().Name} is a request for one host"),
         };
         return (TReply)reply;
@@ -166,7 +169,8 @@ internal sealed class SshCluster : IKernel
         {
             // Behind a jump host, the same private address may belong to another machine than here.
             if (await PortProbe.IsHeardAsync(authority, cancellation))
-                throw new ClusterException($"something answers at {authority}, but not host {host.Name}: clients need a direct route to it");
+                throw new ClusterException(
+                    $"something answers at {authority}, but not host {host.Name}: clients need a direct route to it");
         }
 
         return state;
@@ -176,7 +180,8 @@ internal sealed class SshCluster : IKernel
     {
         var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(each => each.GetIPProperties().UnicastAddresses).ToArray();
         if (Hosts.FirstOrDefault(host => own.Any(each => each.Address.Equals(host.Survey.Address))) is { } here)
-            return Ability.Missing($"the harness runs on host {here.Name}, so its clients would be cut off too", "run it on another machine");
+            return Ability.Missing(
+                $"the harness runs on host {here.Name}, so its clients would be cut off too", "run it on another machine");
         if (Hosts.Zip(states).FirstOrDefault(each => !each.Second.Misrouted.IsEmpty) is ({ } sender, { Misrouted: [var peer, ..] }))
             return Ability.Missing(
                 $"host {sender.Name} does not send to {peer} from {AddressOf(sender)}",
@@ -211,7 +216,8 @@ internal sealed class SshCluster : IKernel
         };
 
     private static PacketCounts Join(PacketCounts[] counts) =>
-        new(counts.Sum(each => each.Seen), counts.Sum(each => each.Lost), counts.Sum(each => each.Duplicated), counts.Sum(each => each.Corrupt));
+        new(counts.Sum(each => each.Seen), counts.Sum(each => each.Lost), counts.Sum(each => each.Duplicated),
+            counts.Sum(each => each.Corrupt));
 
     private static ProbeReport Join(ProbeLinks probe, ProbeReport[] reports) => new(
         [.. reports.SelectMany(report => report.Links).OrderBy(seen => probe.Links.IndexOf(seen.Link))],

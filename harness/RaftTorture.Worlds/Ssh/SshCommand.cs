@@ -32,7 +32,9 @@ internal static class SshCommand
     }
 
     /// <summary>The arguments of <c>ssh</c>. It must not ask questions, because several run at once.</summary>
-    /// <param name="script">For <c>sh</c>, without single quotes, backslashes and exclamation marks, which login shells treat differently.</param>
+    /// <param name="script">
+    /// For <c>sh</c>, without single quotes, backslashes and exclamation marks, which login shells treat differently.
+    /// </param>
     public static string[] Arguments(Plan plan, string host, string script) =>
     [
         "-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=15",

@@ -108,7 +108,9 @@ internal sealed class SshHost : IKernel
         }
     }
 
-    /// <summary>Lets the agent undo everything, and waits until the directory is removed. The agent of a lost host does that by itself.</summary>
+    /// <summary>
+    /// Lets the agent undo everything, and waits until the directory is removed. The agent of a lost host does that by itself.
+    /// </summary>
     /// <exception cref="KernelException">Not everything could be undone.</exception>
     public async ValueTask DisposeAsync()
     {

@@ -55,8 +55,10 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
         try
         {
             factory ??= ReferenceSystem.KindOf(
-                HostArchive.CommandOf(reference!, cluster.Hosts[0].Survey.Platform, NodeFiles.ProgramPlace), features, isTokenInEnvironment: true);
-            var abilities = (await WorldAbilities.ProbeAsync(plan, factory, cluster, cancellation)).WithoutFaketime("which hosts do not get");
+                HostArchive.CommandOf(reference!, cluster.Hosts[0].Survey.Platform, NodeFiles.ProgramPlace), features,
+                isTokenInEnvironment: true);
+            var abilities =
+                (await WorldAbilities.ProbeAsync(plan, factory, cluster, cancellation)).WithoutFaketime("which hosts do not get");
             var owner = new ClusterOwner(cluster);
             return PreparedWorld.For(plan, factory, abilities, (_, directory, _) => new SshWorld(owner.Take(), abilities, directory)) with
             {
@@ -85,7 +87,8 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
         try
         {
             await _disks[node.Node].OpenAsync(cancellation);
-            var start = new StartNode([.. launch.InstalledProgram, .. launch.Arguments], launch.Environment, launch.Directory ?? host.Directory);
+            var start =
+                new StartNode([.. launch.InstalledProgram, .. launch.Arguments], launch.Environment, launch.Directory ?? host.Directory);
             var pid = (await host.AskAsync(start, cancellation)).Pid;
             if (abilities.HasAny(FaultKind.Memory))
                 await JoinMemoryGroupAsync(host, pid, cancellation);

@@ -9,7 +9,8 @@ public sealed class SshWorldTests
     private static readonly string[] Etcd = ["--system", "etcd", "--seed", "1", "--rate", "30"];
 
     /// <summary>Faults that are in force together soon, and last.</summary>
-    private static readonly string[] Lasting = [.. Etcd, "--nemesis", "partition,packet,clock", "--nemesis-interval", "2", "--time-limit", "600"];
+    private static readonly string[] Lasting =
+        [.. Etcd, "--nemesis", "partition,packet,clock", "--nemesis-interval", "2", "--time-limit", "600"];
 
     private Hosts _hosts = null!;
 
@@ -59,7 +60,8 @@ public sealed class SshWorldTests
     [TestCase("serializable", ExitCode.Invalid)]
     public async Task Etcd_has_the_verdict_that_its_reads_deserve_and_its_logs_and_data_come_back(string reads, int expected)
     {
-        using var run = _hosts.Run([.. Etcd, "--system-option", $"reads={reads}", "--nemesis", "partition,kill,pause,clock", "--time-limit", "40"]);
+        using var run =
+            _hosts.Run([.. Etcd, "--system-option", $"reads={reads}", "--nemesis", "partition,kill,pause,clock", "--time-limit", "40"]);
 
         var (exitCode, output, error) = await run.EndAsync();
 
@@ -77,7 +79,8 @@ public sealed class SshWorldTests
         {
             var script = Path.Combine(AppContext.BaseDirectory, "test-targets", "ssh-hosts.sh");
             string[] arguments = ["--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc", "bash", script, _folder.FullName];
-            _script = Process.Start(new ProcessStartInfo("unshare", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+            _script =
+                Process.Start(new ProcessStartInfo("unshare", arguments) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
             await ReadAsync();
         }
 
@@ -124,8 +127,8 @@ public sealed class SshWorldTests
         private async Task<string> ReadAsync()
         {
             var lines = new List<string>();
-            while ((await _script.StandardOutput.ReadLineAsync() ?? throw new IOException("the hosts have ended")) is var line and not "done")
-                lines.Add(line);
+            while (await _script.StandardOutput.ReadLineAsync() is var line and not "done")
+                lines.Add(line ?? throw new IOException("the hosts have ended"));
             return string.Join('\n', lines);
         }
     }

@@ -33,7 +33,8 @@ public sealed class VendorClusterTests
         await run.UntilAsync(() => run.IsInForce("kill"), "a kill");
         await run.KillAsync();
         var project = $"-{run.Process.Id}";
-        var policies = await Tool.RunAsync("docker", ["inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", .. await ListAsync("container", project)]);
+        var policies = await Tool.RunAsync(
+            "docker", ["inspect", "-f", "{{.HostConfig.RestartPolicy.Name}}", .. await ListAsync("container", project)]);
         Assert.That(policies.Output, Does.Contain("no").And.Not.Contain("always"));
         Assert.That(await ListAsync("network", project), Is.Not.Empty);
 
@@ -71,14 +72,16 @@ public sealed class VendorClusterTests
     }
 
     private TortureRun StartCompose(params string[] flags) =>
-        TortureRun.StartUnder(["env", $"ETCD_IMAGE={_image}"], ["--system", Target("etcd-in-compose.yaml"), "--seed", "1", "--rate", "30", .. flags]);
+        TortureRun.StartUnder(
+            ["env", $"ETCD_IMAGE={_image}"], ["--system", Target("etcd-in-compose.yaml"), "--seed", "1", "--rate", "30", .. flags]);
 
     /// <summary>The names of the containers, networks or volumes of a project. The helper container removes itself.</summary>
     private static async Task<string[]> ListAsync(string kind, string project)
     {
         string[] format = kind == "container" ? ["--all", "--format", "{{.Names}}"] : ["--format", "{{.Name}}"];
         var names = (await Tool.RunAsync("docker", [kind, "ls", .. format])).Output.Split('\n');
-        return [.. names.Where(name => name.Replace('_', '-').Contains($"{project}-") && !name.EndsWith("-helper", StringComparison.Ordinal))];
+        return [.. names.Where(
+            name => name.Replace('_', '-').Contains($"{project}-") && !name.EndsWith("-helper", StringComparison.Ordinal))];
     }
 
     private static string Target(string file) => Path.Combine(AppContext.BaseDirectory, "test-targets", file);

@@ -18,12 +18,14 @@ public sealed class SshTests
     [TestCase("a;b", null, "is not the name of a host")]
     [TestCase("n1", "$(id)", "is not the name of a user")]
     public void A_name_that_ssh_or_a_shell_would_interpret_is_refused(string host, string? user, string message) => Assert.That(
-        () => SshCommand.Validate(Hosts with { Nodes = [host], Username = user }), Throws.TypeOf<PlanException>().With.Message.Contains(message));
+        () => SshCommand.Validate(Hosts with { Nodes = [host], Username = user }),
+        Throws.TypeOf<PlanException>().With.Message.Contains(message));
 
     [Test]
     public void A_survey_is_read_among_the_lines_of_login_scripts()
     {
-        var survey = HostSurvey.Parse("n1", "Welcome\n$ raft-torture: removed\nraft-torture: is Linux aarch64 198.18.0.1 4000 198.18.0.2 2222\n");
+        var survey =
+            HostSurvey.Parse("n1", "Welcome\n$ raft-torture: removed\nraft-torture: is Linux aarch64 198.18.0.1 4000 198.18.0.2 2222\n");
 
         Assert.That(survey, Is.EqualTo(new HostSurvey("n1", "linux-arm64", IPAddress.Parse("198.18.0.2"), 2222) { Removed = 1 }));
     }
@@ -62,7 +64,8 @@ public sealed class SshTests
     {
         const string text = "$(id) `id` 'a' \"b\" ; *";
         await using var host = new OwnKernel();
-        var start = new StartNode(["sh", "-c", "printf '%s\\n' \"$0\" \"$WORD\"; exit 3", text], new NodeLaunch([], []).Environment.Add("WORD", text), "/");
+        var start = new StartNode(
+            ["sh", "-c", "printf '%s\\n' \"$0\" \"$WORD\"; exit 3", text], new NodeLaunch([], []).Environment.Add("WORD", text), "/");
 
         var read = new ReadNode((await host.AskAsync(start, CancellationToken.None)).Pid);
 
