@@ -19,12 +19,14 @@ internal static class ComposeTarget
     }
 
     /// <summary>
-    /// Guesses that the nodes are the largest group of services with the same image, and that a node's first port serves clients.
+    /// Guesses that the nodes are the largest group of services with the same image and entry point, and that the first port of a node
+    /// serves clients.
     /// </summary>
     /// <exception cref="ClusterException">The file has no services.</exception>
     public static string Write(ComposeModel model, string composeFile)
     {
-        var nodes = model.Services.GroupBy(service => $"{service.Fields.Find("image") ?? service.Fields.Find("build")}")
+        var nodes = model.Services
+            .GroupBy(service => $"{service.Fields.Find("image") ?? service.Fields.Find("build")} {service.Fields.Find("entrypoint")}")
             .MaxBy(group => group.Count())?.ToArray() ?? throw new ClusterException($"{composeFile} has no services");
         var others = model.Services.Select(service => service.Name).Except(nodes.Select(node => node.Name)).ToArray();
         var (client, peer) = (nodes[0].Ports.FirstOrDefault(PlaceholderPort), nodes[0].Ports.Skip(1).FirstOrDefault());
