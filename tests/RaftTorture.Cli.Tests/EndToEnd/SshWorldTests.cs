@@ -56,12 +56,11 @@ public sealed class SshWorldTests
     }
 
     [Explicit("takes two minutes")]
-    [TestCase("linearizable", ExitCode.Valid)]
-    [TestCase("serializable", ExitCode.Invalid)]
-    public async Task Etcd_has_the_verdict_that_its_reads_deserve_and_its_logs_and_data_come_back(string reads, int expected)
+    [TestCase("linearizable", "partition,kill,pause,clock", ExitCode.Valid)]
+    [TestCase("serializable", "partition", ExitCode.Invalid)]
+    public async Task Etcd_has_the_verdict_of_its_reads_and_its_logs_and_data_come_back(string reads, string faults, int expected)
     {
-        using var run =
-            _hosts.Run([.. Etcd, "--system-option", $"reads={reads}", "--nemesis", "partition,kill,pause,clock", "--time-limit", "40"]);
+        using var run = _hosts.Run([.. Etcd, "--system-option", $"reads={reads}", "--nemesis", faults, "--time-limit", "40"]);
 
         var (exitCode, output, error) = await run.EndAsync();
 

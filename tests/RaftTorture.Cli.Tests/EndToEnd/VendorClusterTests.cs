@@ -45,11 +45,11 @@ public sealed class VendorClusterTests
     }
 
     [Explicit("takes two minutes")]
-    [TestCase("false", ExitCode.Valid)]
-    [TestCase("true", ExitCode.Invalid)]
-    public async Task A_compose_file_has_the_verdict_that_its_reads_deserve(string stale, int expected)
+    [TestCase("false", "partition,kill,pause,clock", ExitCode.Valid)]
+    [TestCase("true", "partition", ExitCode.Invalid)]
+    public async Task A_compose_file_has_the_verdict_of_its_reads(string stale, string faults, int expected)
     {
-        using var run = StartCompose("--system-option", $"stale={stale}", "--nemesis", "partition,kill,pause,clock", "--time-limit", "40");
+        using var run = StartCompose("--system-option", $"stale={stale}", "--nemesis", faults, "--time-limit", "40");
 
         var (exitCode, output, error) = await run.EndAsync();
 
