@@ -7,7 +7,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 [UsesDockerEngine]
 public sealed class VendorClusterTests
 {
-    private readonly string _image = $"rafttorture-tests/etcd:{Guid.NewGuid():n}";
+    private readonly string _image = $"rafttorture-tests-etcd:{Guid.NewGuid():n}";
     private bool _isImported;
 
     [OneTimeSetUp]
