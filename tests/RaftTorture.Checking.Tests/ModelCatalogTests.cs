@@ -47,5 +47,6 @@ internal sealed class ModelCatalogTests
 
     [Test]
     public void A_broken_set_is_told_by_the_checker_that_has_words_for_it() =>
-        Assert.That(ModelStories.Judge("set", "1 invoke add k 7\n1 ok\n2 invoke read k\n2 ok []").Summary, Does.Contain("lacks 7, which had"));
+        Assert.That(ModelStories.Judge("set", "1 invoke add k 7\n1 ok\n2 invoke read k\n2 ok []").Summary,
+            Does.Contain("lacks 7, which had"));
 }

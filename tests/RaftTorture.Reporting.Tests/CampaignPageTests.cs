@@ -92,7 +92,8 @@ public partial class CampaignPageTests
     public void A_campaign_that_is_not_complete_is_not_valid()
     {
         Assert.That(CampaignPage.Render(Night([]), []), Does.Contain("class=\"verdict valid\"").And.Not.Contain("id=\"findings\""));
-        Assert.That(CampaignPage.Render(Night([]), [], isComplete: false), Does.Contain("class=\"verdict unknown\"").And.Contain("not complete"));
+        Assert.That(CampaignPage.Render(Night([]), [], isComplete: false),
+            Does.Contain("class=\"verdict unknown\"").And.Contain("not complete"));
     }
 
     [Test]

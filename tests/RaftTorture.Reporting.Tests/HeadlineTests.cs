@@ -34,14 +34,16 @@ public class HeadlineTests
     /// <summary>Earlier versions stored the keys in the order of their first use.</summary>
     [Test]
     public void A_violation_that_is_not_the_first_is_not_called_so() =>
-        Assert.That(Headline.Create(OfKeys(2, Broken("a", at: 9), Broken("b", at: 5)), null).Example, Is.EqualTo(("one violation", "key a: wrong")));
+        Assert.That(Headline.Create(OfKeys(2, Broken("a", at: 9), Broken("b", at: 5)), null).Example,
+            Is.EqualTo(("one violation", "key a: wrong")));
 
     [Test]
     public void The_totals_of_a_checker_are_kept()
     {
         var verdict = OfKeys(2, Broken("a", at: 5)) with { Summary = "lost 264 of 2,425; first violation: key a: wrong" };
 
-        Assert.That($"{Headline.Create(verdict, WithOption)}", Is.EqualTo("lost 264 of 2,425 (with reads=stale); first violation: key a: wrong"));
+        Assert.That($"{Headline.Create(verdict, WithOption)}",
+            Is.EqualTo("lost 264 of 2,425 (with reads=stale); first violation: key a: wrong"));
     }
 
     [Test]
@@ -80,7 +82,8 @@ public class HeadlineTests
         Assert.That(page, Does.Contain($"<path class=\"wrong\" d=\"M{new TimeAxis(summary.LoadStartNs, summary.EndNs).X(atNs)} 0V"));
         Assert.That(page, Does.Contain($"title=\"violation at {Duration.Moment(atNs)}\""));
         Assert.That(page, Does.Contain("title=\"n1 and n4 claim to lead at 2.000 s\""));
-        Assert.That(HtmlReport.Render(SyntheticRun.Of(operations: 50)), Does.Not.Contain("class=\"wrong\"").And.Not.Contain("class=\"rivals\""));
+        Assert.That(HtmlReport.Render(SyntheticRun.Of(operations: 50)),
+            Does.Not.Contain("class=\"wrong\"").And.Not.Contain("class=\"rivals\""));
     }
 
     private static Verdict OfKeys(int keys, params Verdict[] parts) =>

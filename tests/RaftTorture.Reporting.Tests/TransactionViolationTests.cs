@@ -47,7 +47,8 @@ public class TransactionViolationTests
         // Besides the stale read, process 2 reads an element that nobody appended.
         Value[] answer = [Part("r", "6", Value.Of([Value.Of(99)]))];
         HistoryEvent[] history = [.. History, .. Transaction(8, 2, "n1", [Part("r", "6", Value.Absent)], answer)];
-        var verdict = new TransactionChecker(TransactionObjects.Lists, ConsistencyLevel.StrictSerializable).Check(history, CheckLimits.None);
+        var checker = new TransactionChecker(TransactionObjects.Lists, ConsistencyLevel.StrictSerializable);
+        var verdict = checker.Check(history, CheckLimits.None);
 
         Assert.That($"{Headline.Create(verdict, null)}", Does.StartWith(
             "the transactions have at least 2 anomalies: 1 × garbage read, 1 × G-single-realtime; worst anomaly: garbage read"));

@@ -95,8 +95,8 @@ public class ViolationTests
         "The answer came through n2, which was seen to lead 40 ms later. There had been no fault yet.")]
     [TestCase("n3 90", "kill 70 -1", ExpectedResult =
         "The answer came through n2, a follower; the last leader was n3. During the request, n1 and n3 were down.")]
-    [TestCase("n1 90", "partition 70 60", ExpectedResult = "The answer came through n2, a follower; n1 was the leader. No fault was active; "
-        + "the last one had ended 57 ms earlier: no message from n1 reached n2 and n3.")]
+    [TestCase("n1 90", "partition 70 60", ExpectedResult = "The answer came through n2, a follower; n1 was the leader. "
+        + "No fault was active; the last one had ended 57 ms earlier: no message from n1 reached n2 and n3.")]
     [TestCase("n1 90", "kill 70 -1, partition 50 -1", ExpectedResult = "The answer came through n2, a follower; the last leader was n1. "
         + "During the request, n1 and n3 were down, and no message from n1 reached n2 and n3.")]
     [TestCase("", "power 70 60", ExpectedResult = "The answer came through n2. No fault was active; "
@@ -146,12 +146,13 @@ public class ViolationTests
     [TestCase("", ExpectedResult = "n2, a follower; the last leader was n3")]
     public string Roles_follow_what_the_nodes_claimed(string claiming)
     {
+        var nodes = claiming.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var nowNs = Violation.FirstImpossible.TimeNs;
         var run = Run with
         {
             Receipts = [],
             Leaders = [new(0, "n2", 1), new(nowNs - 5_000_000_000, "n3", 2)],
-            Claims = [new(0, ["n2"]), new(nowNs - 1, [.. claiming.Split(' ', StringSplitOptions.RemoveEmptyEntries)]), new(nowNs + 1, ["n5"])],
+            Claims = [new(0, ["n2"]), new(nowNs - 1, [.. nodes]), new(nowNs + 1, ["n5"])],
         };
         return ViolationContext.Of(RunSummary.Of(run))!["The answer came through ".Length..].Split(". ")[0];
     }
@@ -196,7 +197,8 @@ public class ViolationTests
     {
         var read = Violation.FirstImpossible with { Index = 2, TimeNs = 18_000_000_000, Value = Value.Of(3) };
         HistoryEvent[] evidence = [read with { Index = 1, Type = EventType.Invoke, Value = Value.Of("final") }, read];
-        var run = SyntheticRun.Of(operations: 50, seconds: 18) with { Leaders = [new(0, "n1", 1)], Verdict = Verdict.Compose("run", [new Verdict("g-counter", Validity.Invalid, "3 of 4") { Evidence = evidence }]) };
+        var verdict = Verdict.Compose("run", [new Verdict("g-counter", Validity.Invalid, "3 of 4") { Evidence = evidence }]);
+        var run = SyntheticRun.Of(operations: 50, seconds: 18) with { Leaders = [new(0, "n1", 1)], Verdict = verdict };
 
         Assert.That(ViolationContext.Of(RunSummary.Of(run)), Is.EqualTo(
             "The last answer in the evidence, to the read by process 1004, came through n2, a follower; n1 was the leader. "

@@ -25,7 +25,7 @@ internal static class KeyVerdicts
         };
     }
 
-    /// <summary>The key with the earliest violation comes first, because the summary is about it, and later ones may follow from it.</summary>
+    /// <summary>The earliest violation comes first, so that the summary is about it: later ones may follow from it.</summary>
     private static Verdict[] ByTime(IEnumerable<Verdict> parts) =>
         [.. parts.OrderBy(part => part.Violation?.FirstImpossible.Index ?? long.MaxValue)];
 

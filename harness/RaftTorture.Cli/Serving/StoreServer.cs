@@ -81,7 +81,8 @@ public sealed class StoreServer : IAsyncDisposable
     {
         var runs = RunStore.List(_store);
         var newest = runs.Where(run => run.Seed is null && File.Exists(FindingsOf(run))).DistinctBy(run => run.Name);
-        return StorePage.Render(runs, filter, [.. newest.SelectMany(campaign => LivesOf(FindingsOf(campaign)).Select(life => (campaign, life)))]);
+        var lives = newest.SelectMany(campaign => LivesOf(FindingsOf(campaign)).Select(life => (campaign, life)));
+        return StorePage.Render(runs, filter, [.. lives]);
     }
 
     /// <summary>The page of a campaign that is still running, or that an earlier version ran; null for any other path.</summary>

@@ -32,7 +32,7 @@ public static class CampaignPage
             ]));
     }
 
-    /// <summary>A link to the report of a run, or to its results if the campaign writes no reports; only the text if it has no files.</summary>
+    /// <summary>A link to the report of a run, or to its results if there are no reports; only the text if it has no files.</summary>
     internal static Html RunLink(CampaignPlan plan, CaseResult result, string text)
     {
         var file = plan.RunFlags.Contains("--no-report") ? CampaignFiles.Results : FileName;
@@ -41,7 +41,8 @@ public static class CampaignPage
             : Html.Of($"<span>{text}</span>");
     }
 
-    private static Html Header(CampaignSummary outcome, Validity validity, string changes, string[] reservations, IReadOnlyList<TrendPoint> trend)
+    private static Html Header(
+        CampaignSummary outcome, Validity validity, string changes, string[] reservations, IReadOnlyList<TrendPoint> trend)
     {
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
         var time = trend is [.., var last] ? $" · {last.Time}" : "";

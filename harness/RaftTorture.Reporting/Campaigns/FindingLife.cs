@@ -88,7 +88,8 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
     /// <summary>A table for the summary, without what has been gone for longer; empty if there is nothing to tell.</summary>
     public static string Markdown(IReadOnlyList<FindingLife> lives) => !lives.Any(life => life.IsNews) ? "" :
         "\n| finding | | first seen | last seen | campaigns |\n|---|---|---|---|---|\n" + string.Concat(lives.Where(life => life.IsNews).Select(life =>
-            $"| {MarkdownText.Of($"{life.System}: {life.What}")} | {life.Status} | {life.FirstSeen:yyyy-MM-dd} | {life.LastSeen:yyyy-MM-dd} | {life.Campaigns} |\n"));
+            $"| {MarkdownText.Of($"{life.System}: {life.What}")} | {life.Status} "
+            + $"| {life.FirstSeen:yyyy-MM-dd} | {life.LastSeen:yyyy-MM-dd} | {life.Campaigns} |\n"));
 
     /// <summary>An SVG badge: how many findings the latest campaign has, and how many of them are new or back.</summary>
     public static string Badge(IReadOnlyList<FindingLife> lives)

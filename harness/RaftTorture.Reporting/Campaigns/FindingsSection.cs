@@ -4,7 +4,7 @@ using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>The findings on the page of a campaign: new ones first, then those that are gone. Those of controls are expected, and folded.</summary>
+/// <summary>The findings of a campaign: new ones first, gone ones last. Those of controls are expected, and folded.</summary>
 internal static class FindingsSection
 {
     /// <returns>Empty if there is nothing to show.</returns>
@@ -37,7 +37,10 @@ internal static class FindingsSection
     public static Html Status(FindingLife life) => Html.Of($"""<span class="status {life.Status}">{life.Status}</span>""");
 
     private static Html Controls(Html[] controls) => Html.Of(
-        $"""<details class="more"><summary>Bugs of controls <small>{controls.Length} found, as expected</small></summary>{controls}</details>""");
+        $"""
+        <details class="more"><summary>Bugs of controls <small>{controls.Length} found, as expected</small></summary>
+        {controls}</details>
+        """);
 
     private static Html Finding(CampaignPlan plan, FoundBug bug, FindingLife? life) => Html.Of(
         $"""
@@ -62,12 +65,13 @@ internal static class FindingsSection
     private static IEnumerable<(string Name, Html Value)> Facts(CampaignPlan plan, FoundBug bug, FindingLife? life)
     {
         yield return ("rate", Html.Of($"{FoundBugText.Rate(bug)}"));
+        var (first, others) = (bug.First, bug.Seen.Skip(1).Select(seen => FindingLife.TitleOf(seen.Signature)));
         if (bug.Seen.Count > 1)
-            yield return ("also seen as", Html.Of($"{string.Join(", ", bug.Seen.Skip(1).Select(seen => FindingLife.TitleOf(seen.Signature)))}"));
+            yield return ("also seen as", Html.Of($"{string.Join(", ", others)}"));
         if (life is { Campaigns: > 1 })
             yield return ("first seen", Html.Of($"{life.FirstSeen:yyyy-MM-dd}; found by {life.Campaigns} campaigns"));
         if (bug.Result.Directory is not null)
-            yield return ("report", CampaignPage.RunLink(plan, bug.Result, $"{bug.First.Workload}, {bug.First.Nemesis}, seed {bug.First.Seed}"));
+            yield return ("report", CampaignPage.RunLink(plan, bug.Result, $"{first.Workload} · {first.Nemesis} · seed {first.Seed}"));
         yield return ("smallest plan", bug.Story is { } story ? Smallest(bug, story) : Html.Of($"not shrunk"));
     }
 

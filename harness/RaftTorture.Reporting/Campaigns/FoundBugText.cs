@@ -21,7 +21,7 @@ public static class FoundBugText
     {
         var first = foundBug.Seen[0];
         var rate = first.Reruns.Count == 0 ? "" : $"; seed {foundBug.First.Seed} repeated {Times(first.Reruns.Count)}: {Outcomes(first)}";
-        return $"found in {foundBug.Seeds.Count} of {CampaignSummary.Runs(foundBug.Played)}, {Listed([.. foundBug.Seeds.Distinct()])}{rate}";
+        return $"found in {foundBug.Seeds.Count} of {CampaignSummary.Runs(foundBug.Played)}, {Listed(foundBug.Seeds)}{rate}";
     }
 
     /// <summary>What follows the size of a shrunk run: its rate, and whether it may have more than it needs.</summary>
@@ -57,9 +57,14 @@ public static class FoundBugText
 
     private static string In(string path, string? directory) => RepeatCommand.Quoted(Path.Combine(directory ?? "", path));
 
-    private static string Other(FailureGroup failureGroup) => $"also seen as {failureGroup.Signature}, {Listed([.. failureGroup.Seeds.Distinct()])}";
+    private static string Other(FailureGroup failureGroup) => $"also seen as {failureGroup.Signature}, {Listed(failureGroup.Seeds)}";
 
-    private static string Listed(IReadOnlyList<long> seeds) => (seeds.Count == 1 ? "seed " : "seeds ") + string.Join(", ", seeds.Take(Named)) + (seeds.Count > Named ? ", ..." : "");
+    /// <summary>A seed may have failed with several workloads.</summary>
+    private static string Listed(IEnumerable<long> failed)
+    {
+        long[] seeds = [.. failed.Distinct()];
+        return (seeds.Length == 1 ? "seed " : "seeds ") + string.Join(", ", seeds.Take(Named)) + (seeds.Length > Named ? ", ..." : "");
+    }
 
     private static IEnumerable<string> Story(ShrunkFailure? story) => story is null ? [] :
     [

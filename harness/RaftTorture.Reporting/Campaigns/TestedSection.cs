@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Campaigns;
 
@@ -16,9 +17,9 @@ internal static class TestedSection
             $"""
             <section id="tested">
               <h2>What was tested</h2>
-              <dl class="figures">{Figures(outcome).Select(figure => Html.Of($"<div><dt>{figure.Name}</dt><dd>{figure.Value}</dd></div>"))}</dl>
+              <dl class="figures">{Figures(outcome).Select(figure => FactsSection.Figure(figure.Value, figure.Name))}</dl>
               <div class="scroll" tabindex="0" role="region" aria-label="Runs by system, workload and faults"><table class="matrix">
-                <thead><tr><th></th>{loads.Select(load => Html.Of($"<th scope=\"col\"><b>{load.Workload}</b>{load.Faults}</th>"))}</tr></thead>
+                <thead><tr><th></th>{loads.Select(Heading)}</tr></thead>
                 <tbody>{outcome.Systems.Select(Row)}</tbody>
               </table></div>
             </section>
@@ -32,6 +33,8 @@ internal static class TestedSection
         }
     }
 
+    private static Html Heading(Load load) => Html.Of($"<th scope=\"col\"><b>{load.Workload}</b>{load.Faults}</th>");
+
     /// <summary>As in the summary of the campaign, the runs of controls are counted apart.</summary>
     private static IEnumerable<(string Value, string Name)> Figures(CampaignSummary outcome)
     {
@@ -43,13 +46,13 @@ internal static class TestedSection
             yield return ($"{results.Sum(result => result.Faults):#,0}", "faults in real runs");
         yield return (Time(results.Sum(result => result.Seconds)), "time of the runs together");
         if (!outcome.Plan.Controls.IsEmpty)
-            yield return ($"{outcome.Systems.Where(system => system.IsControl).Sum(system => system.Played):#,0}", "runs of controls, besides");
+            yield return ($"{outcome.Systems.Sum(system => system.Played) - results.Length:#,0}", "runs of controls, besides");
     }
 
     private static string Time(double seconds) =>
         seconds >= 3600 ? $"{(long)seconds / 3600} h {(long)seconds / 60 % 60} min" : seconds == 0 ? "0 s" : Duration.Of(seconds * 1e9);
 
-    /// <summary>Has the colour of its worst verdict, and a link to the first run of each. A control is meant to fail, and is grey.</summary>
+    /// <summary>Has the colour of its worst verdict, and links to the first run of each. Controls are meant to fail, and grey.</summary>
     /// <param name="planned">Null for a case that has not run.</param>
     private static Html Cell(CampaignPlan plan, SystemCount system, Load load, CaseResult?[] planned)
     {
@@ -67,7 +70,8 @@ internal static class TestedSection
 
         Html Count(IGrouping<Validity, CaseResult> same)
         {
-            var link = CampaignPage.RunLink(plan, same.First(), $"{VerdictWords.Symbol(same.Key)} {same.Count():#,0} {VerdictWords.Word(same.Key)}");
+            var text = $"{VerdictWords.Symbol(same.Key)} {same.Count():#,0} {VerdictWords.Word(same.Key)}";
+            var link = CampaignPage.RunLink(plan, same.First(), text);
             return same == verdicts[0] ? link : Html.Of($"<small>{link}</small>");
         }
     }
@@ -76,6 +80,6 @@ internal static class TestedSection
     private sealed record Load(string Workload, string Faults)
     {
         public static Load Of(CampaignCase each) =>
-            new(each.Workload ?? "simulated", each.Nemesis?.Replace(",", ", ", StringComparison.Ordinal) ?? "load and faults from the seed");
+            new(each.Workload ?? "simulated", each.Nemesis?.Replace(",", ", ", StringComparison.Ordinal) ?? "drawn from the seed");
     }
 }

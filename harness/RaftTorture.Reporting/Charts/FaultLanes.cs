@@ -6,7 +6,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Charts;
 
-/// <summary>Lanes for fault families, leaders and violations. They label the shading of the charts below, and need no colours to be read.</summary>
+/// <summary>Lanes for fault families, leaders and violations. They label the charts below, and need no colours to be read.</summary>
 public static class FaultLanes
 {
     public static Html Render(RunSummary summary, TimeAxis time) => Html.Of(
@@ -35,7 +35,8 @@ public static class FaultLanes
     private static Html RivalsLane(RunSummary summary, TimeAxis time)
     {
         var claims = summary.Record.Claims;
-        var bars = claims.Zip([.. claims.Skip(1).Select(next => next.TimeNs), summary.EndNs], (now, endNs) => (now.Nodes, now.TimeNs, endNs))
+        long[] ends = [.. claims.Skip(1).Select(next => next.TimeNs), summary.EndNs];
+        var bars = claims.Zip(ends, (now, endNs) => (now.Nodes, now.TimeNs, endNs))
             .Where(period => period.Nodes.Length > 1)
             .Select(period => Mark("rivals", period.TimeNs, period.endNs, $"{FaultWords.Listed([.. period.Nodes])} claim to lead", time))
             .ToArray();
@@ -52,8 +53,8 @@ public static class FaultLanes
         return Lane("violation", moments.Select(ns => Mark("wrong", ns, ns, "violation", time)));
     }
 
-    private static Html Mark(string cssClass, long startNs, long endNs, string title, TimeAxis time) =>
-        Html.Of($"""<span class="{cssClass}" style="{Place(startNs, endNs, time)}" title="{title} at {Duration.Moment(startNs)}"></span>""");
+    private static Html Mark(string cssClass, long startNs, long endNs, string title, TimeAxis time) => Html.Of(
+        $"""<span class="{cssClass}" style="{Place(startNs, endNs, time)}" title="{title} at {Duration.Moment(startNs)}"></span>""");
 
     private static Html Lane(string name, IEnumerable<Html> bars) =>
         Html.Of($"""<div class="lane"><b>{name}</b><div>{bars}</div></div>""");

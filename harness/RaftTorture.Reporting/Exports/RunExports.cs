@@ -56,7 +56,8 @@ public static class RunMarkdown
     }
 
     private static string Row(Verdict part, Verdict whole) =>
-        $"| {MarkdownText.Of(part.Checker)} | {Words(part.Validity)} | {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(part.Summary))} |";
+        $"| {MarkdownText.Of(part.Checker)} | {Words(part.Validity)} "
+        + $"| {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(part.Summary))} |";
 
     private static string Words(Validity validity) => $"{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}";
 }

@@ -19,7 +19,9 @@ public static class ChartsSection
               <h2>Charts</h2>
               {FaultLanes.Render(summary, time)}
               <h3>Rate <small>completed operations per second</small></h3>
-              <p class="legend"><span class="key ok"></span>ok <span class="key fail dashed"></span>fail <span class="key info dotted"></span>info {Violation(summary)}{(summary.HasRun ? Html.Of($"<span class=\"key leader\"></span>new leader; shaded: active faults") : Html.Empty)}</p>
+              <p class="legend"><span class="key ok"></span>ok <span class="key fail dashed"></span>fail
+              <span class="key info dotted"></span>info
+              {Marks(summary)}</p>
               {RateChart.Render(summary, time)}
               <h3>Latency <small>from request to answer, logarithmic scale</small></h3>
               <p class="legend"><span class="key ok dot"></span>ok <span class="key fail dot square"></span>fail <span class="key info dot square"></span>info <span class="key p50"></span>median ok <span class="key p95 dotted"></span>95th <span class="key p99 dashed"></span>99th percentile ok</p>
@@ -32,8 +34,12 @@ public static class ChartsSection
             """);
     }
 
-    private static Html Violation(RunSummary summary) =>
-        ViolationContext.PlaceOf(summary.Record.Verdict) is null ? Html.Empty : Html.Of($"""<span class="key wrong"></span>the violation """);
+    /// <summary>The legend of what all charts have behind their data.</summary>
+    private static Html Marks(RunSummary summary) => Html.Concat(
+    [
+        ViolationContext.PlaceOf(summary.Record.Verdict) is null ? Html.Empty : Html.Of($"""<span class="key wrong"></span>violation """),
+        summary.HasRun ? Html.Of($"""<span class="key leader"></span>new leader; shaded: active faults""") : Html.Empty,
+    ]);
 
     private static Html Terms(RunSummary summary, TimeAxis time) => Html.Of(
         $"""

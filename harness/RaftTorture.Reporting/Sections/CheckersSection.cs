@@ -32,7 +32,8 @@ public static class CheckersSection
     private static Html Node(Verdict verdict, RunSummary summary, bool isOpen, Verdict above) => Html.Of(
         $"""
         <details class="checker {VerdictWords.Word(verdict.Validity)}"{(isOpen ? Html.Trusted(" open") : Html.Empty)}>
-          <summary>{Badge(verdict.Validity)} <b>{Title(verdict)}</b> <span>{(Headline.Repeats(verdict, above) ? "" : Sentence(verdict))}</span></summary>
+          <summary>{Badge(verdict.Validity)} <b>{Title(verdict)}</b>
+          <span>{(Headline.Repeats(verdict, above) ? "" : Sentence(verdict))}</span></summary>
           <div class="inside">
             {ViolationSection.Render(verdict.Violation, summary)}
             {Children(verdict, summary)}
@@ -54,13 +55,15 @@ public static class CheckersSection
             ? Html.Of($"{others.Select(Child)}{valid.Select(Child)}")
             : Html.Of($"{others.Select(Child)}{Folded(valid)}");
 
-        Html Child(Verdict part) => Node(part, summary, isOpen: part.Validity != Validity.Valid && (isWhole || part == others[0]), above: verdict);
+        Html Child(Verdict part) =>
+            Node(part, summary, isOpen: part.Validity != Validity.Valid && (isWhole || part == others[0]), above: verdict);
     }
 
     /// <summary>Folded if the diagram of the violation shows the same operations.</summary>
     private static Html Evidence(Verdict verdict) => verdict.Violation is null
         ? EvidenceTable.Render(verdict.Evidence)
-        : Html.Of($"""<details class="order"><summary>Events, with whole values</summary>{EvidenceTable.Render(verdict.Evidence)}</details>""");
+        : Html.Of(
+            $"""<details class="order"><summary>Events, with whole values</summary>{EvidenceTable.Render(verdict.Evidence)}</details>""");
 
     private static Html Folded(List<Verdict> valid) => Html.Of(
         $"""

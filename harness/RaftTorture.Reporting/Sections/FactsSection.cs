@@ -38,7 +38,7 @@ public static class FactsSection
         Figure($"{summary.ConfirmedReceiptCount}/{summary.Record.Receipts.Length}", "receipts confirmed"),
     ];
 
-    private static Html Figure(string figure, string name) => Html.Of($"<div><dt>{name}</dt><dd>{figure}</dd></div>");
+    internal static Html Figure(string figure, string name) => Html.Of($"<div><dt>{name}</dt><dd>{figure}</dd></div>");
 
     private static Html Outcomes(RunSummary summary) => Html.Of(
         $"""

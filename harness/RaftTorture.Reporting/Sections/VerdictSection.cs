@@ -19,7 +19,7 @@ public static class VerdictSection
               <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(verdict.Validity)}</span> {word}</h1>
               {Sentences(Headline.Create(verdict, summary.Record.Plan))}
               {(ViolationContext.Of(summary) is { } moment ? Html.Of($"<p class=\"moment\">{moment}</p>") : Html.Empty)}
-              {(WrongAnswer.Of(verdict) is { } wrong ? Links(verdict, wrong, hasReplay, hasLogs) : hasLogs ? Html.Of($"<p class=\"moment-links\"><a href=\"#logs\">Read the node logs</a></p>") : Html.Empty)}
+              {Links(verdict, hasReplay, hasLogs)}
             </header>
 
             """);
@@ -38,7 +38,9 @@ public static class VerdictSection
     [
         Html.Of($"<p class=\"sentence\">{headline.Lead}</p>"),
         headline.Example is var (which, sentence) ? Html.Of($"<p class=\"example\"><b>{which}:</b> {sentence}</p>") : Html.Empty,
-        headline.LogTail.Count == 0 ? Html.Empty : Html.Of($"<pre class=\"tail\">{headline.LogTail.Select(line => Html.Of($"{line}\n"))}</pre>"),
+        headline.LogTail.Count == 0
+            ? Html.Empty
+            : Html.Of($"<pre class=\"tail\">{headline.LogTail.Select(line => Html.Of($"{line}\n"))}</pre>"),
     ]);
 
     /// <summary>An event of each operation of the contradiction, the wrong one first.</summary>
@@ -51,12 +53,19 @@ public static class VerdictSection
     }
 
     /// <summary>One click from the headline to what happened at that moment.</summary>
-    private static Html Links(Verdict verdict, WrongAnswer wrong, bool hasReplay, bool hasLogs) => Html.Of(
-        $"""
-        <p class="moment-links">
-          {(hasReplay ? Html.Of($"<a class=\"watch\" href=\"#watch\" data-moment=\"{(wrong.Answer.TimeNs / 1000) + 1}\">Replay this moment</a>") : Html.Empty)}
-          <a href="#timeline" data-event="{EventsOf(verdict, wrong)}">Show it in the timeline</a>
-          {(hasLogs ? Html.Of($"<a href=\"#logs\">Read the node logs</a>") : Html.Empty)}
-        </p>
-        """);
+    private static Html Links(Verdict verdict, bool hasReplay, bool hasLogs)
+    {
+        var logs = hasLogs ? Html.Of($"""<a href="#logs">Read the node logs</a>""") : Html.Empty;
+        if (WrongAnswer.Of(verdict) is not { } wrong)
+            return hasLogs ? Html.Of($"""<p class="moment-links">{logs}</p>""") : Html.Empty;
+        var momentUs = (wrong.Answer.TimeNs / 1000) + 1;
+        return Html.Of(
+            $"""
+            <p class="moment-links">
+              {(hasReplay ? Html.Of($"<a class=\"watch\" href=\"#watch\" data-moment=\"{momentUs}\">Replay this moment</a>") : Html.Empty)}
+              <a href="#timeline" data-event="{EventsOf(verdict, wrong)}">Show it in the timeline</a>
+              {logs}
+            </p>
+            """);
+    }
 }

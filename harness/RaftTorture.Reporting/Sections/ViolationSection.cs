@@ -19,14 +19,17 @@ public static class ViolationSection
               {Moment(violation, summary)}
               {CoreDiagram.Render(violation, summary.Record.History)}
               {Forced(violation)}
-              <table class="pairs"><tbody>{ViolationFacts.Of(violation, withOrder: violation.LongestPrefix is null).Select(Fact)}</tbody></table>
+              <table class="pairs"><tbody>
+                {ViolationFacts.Of(violation, withOrder: violation.LongestPrefix is null).Select(Fact)}
+              </tbody></table>
               {Prefix(violation, summary)}
             </div>
             """);
 
     /// <summary>The header has that of its own violation.</summary>
     private static Html Moment(Violation violation, RunSummary summary) =>
-        !ReferenceEquals(violation, ViolationContext.InHeadline(summary.Record.Verdict)) && ViolationContext.Of(summary, violation) is { } moment
+        !ReferenceEquals(violation, ViolationContext.InHeadline(summary.Record.Verdict))
+        && ViolationContext.Of(summary, violation) is { } moment
             ? Html.Of($"<p>{moment}</p>")
             : Html.Empty;
 

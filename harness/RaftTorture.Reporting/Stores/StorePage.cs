@@ -60,7 +60,8 @@ public static class StorePage
     private static Html Finding(StoreEntry campaign, FindingLife life) => Html.Of(
         $"""
         <tr><td>{FindingsSection.Status(life)}<td>{FindingLife.TitleOf(life.Signature)}<small>{life.System}</small>
-        <td>{life.FirstSeen:yyyy-MM-dd} to {life.LastSeen:yyyy-MM-dd}<small>in {life.Campaigns} campaign{(life.Campaigns == 1 ? "" : "s")}</small>
+        <td>{life.FirstSeen:yyyy-MM-dd} to {life.LastSeen:yyyy-MM-dd}
+        <small>in {life.Campaigns} campaign{(life.Campaigns == 1 ? "" : "s")}</small>
         <td>{Link($"{campaign.Path}/{CampaignPage.FileName}", campaign.Name)}
 
         """);

@@ -14,7 +14,7 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
     /// <summary>Whether a probe saw it take effect.</summary>
     public bool IsConfirmed { get; init; } = true;
 
-    /// <summary>Whether it involves one of some nodes. A fault that names no node, such as a transfer of the leadership, may involve any.</summary>
+    /// <summary>Whether it involves one of some nodes. A transfer of leadership, or a fault without nodes, may involve any.</summary>
     /// <remarks>
     /// Every node is on one side of a partition. So a fault of links counts only if it lies between two of these nodes, leaves one of them
     /// without a majority, or has only links of one of them.

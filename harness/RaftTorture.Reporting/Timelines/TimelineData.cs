@@ -49,7 +49,8 @@ public static class TimelineData
         for (var i = 0; i < summary.Spans.Count && rows.Count > 0; i++)
         {
             var (invoke, completion) = summary.Spans[i];
-            if (rows.Remove(invoke.Index, out var isImpossible) || (completion is not null && rows.Remove(completion.Index, out isImpossible)))
+            if (rows.Remove(invoke.Index, out var isImpossible)
+                || (completion is not null && rows.Remove(completion.Index, out isImpossible)))
                 yield return [i, isImpossible ? 1 : 0];
         }
     }

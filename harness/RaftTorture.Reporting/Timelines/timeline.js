@@ -72,7 +72,7 @@ class Timeline {
     }
   }
 
-  // Zooms to the operations that events of the history belong to, and selects the first. If there are several on one key, other keys are hidden.
+  // Zooms to the operations that events of the history belong to, and selects the first. Several on one key hide the other keys.
   show(events) {
     const { operations } = this;
     this.shown = [...new Set(events.map(event => operations.find(event)))].filter(n => n >= 0);

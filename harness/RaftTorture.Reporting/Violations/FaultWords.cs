@@ -58,7 +58,10 @@ internal static class FaultWords
             return $"{Listed(sides[0])} {Were(sides[0])} cut off from {Listed(sides[1])}";
         }
 
-        return groups.Split(" > ") is [var from, var to] ? $"no message from {Listed(from.Split(' '))} reached {Listed(to.Split(' '))}" : $"the network was cut ({links})";
+        // The table of faults has the links of other shapes, which are too many for a sentence.
+        return groups.Split(" > ") is [var from, var to]
+            ? $"no message from {Listed(from.Split(' '))} reached {Listed(to.Split(' '))}"
+            : $"the network was cut in the shape {links.Split(": ")[0]}";
     }
 
     private static string Were(string[] nodes) => nodes.Length == 1 ? "was" : "were";

@@ -66,7 +66,7 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
         return totals is null ? ($"{FirstViolation}: {sentence}", null) : (totals, (isFirst ? FirstViolation : "one violation", sentence));
     }
 
-    /// <summary>Such as "7 of 12 keys are invalid: stale read on 5, lost write on 2". Of each key only the first violation is known.</summary>
+    /// <summary>Such as "7 of 12 keys are invalid: stale read on 5, lost write on 2". A key counts with its first violation.</summary>
     private static string InvalidKeys(Verdict checker)
     {
         var invalid = checker.Parts.Count(IsInvalid);
@@ -74,7 +74,8 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
         var keys = KeyCount(checker) is { } all ? $" of {all:N0} keys" : invalid == 1 ? " key" : " keys";
         var kinds = checker.Violations().CountBy(violation => violation.Class).OrderByDescending(kind => kind.Value)
             .Select(kind => $"{ViolationWords.Name(kind.Key)} on {kind.Value:N0}").ToArray();
-        return $"{atLeast}{invalid:N0}{keys} {(invalid == 1 ? "is" : "are")} invalid{(kinds.Length > 1 ? $": {string.Join(", ", kinds)}" : "")}";
+        var list = kinds.Length > 1 ? $": {string.Join(", ", kinds)}" : "";
+        return $"{atLeast}{invalid:N0}{keys} {(invalid == 1 ? "is" : "are")} invalid{list}";
     }
 
     /// <summary>Null if it is not known: a checker may leave out the valid keys.</summary>

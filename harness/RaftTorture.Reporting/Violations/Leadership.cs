@@ -4,7 +4,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Violations;
 
-/// <summary>Who led at a moment of a run. It is known from polls, so the words say what was seen, not when an election took place.</summary>
+/// <summary>Who led at a moment of a run. It is known from polls, so the words say what was seen, not when elections ended.</summary>
 internal sealed class Leadership(RunSummary summary, long atNs)
 {
     /// <summary>A node that lost the leadership longer ago, and was not paused since, answers like any follower.</summary>
@@ -43,7 +43,8 @@ internal sealed class Leadership(RunSummary summary, long atNs)
             return IsLeading(node) ? ", the leader" : ", the last known leader";
         if (_claims?.Contains(node) is true)
             return ", which claimed to lead";
-        if (summary.Record.Leaders.ElementAtOrDefault(_leaders.Length) is { } next && next.Node == node && next.TimeNs - atNs <= PollDelayNs)
+        var next = summary.Record.Leaders.ElementAtOrDefault(_leaders.Length);
+        if (next?.Node == node && next.TimeNs - atNs <= PollDelayNs)
             return $", which was seen to lead {Duration.Of(next.TimeNs - atNs)} later";
         var led = Array.FindLastIndex(_leaders, leader => leader.Node == node);
         return led >= 0 && MayStillLead(node, _leaders[led + 1].TimeNs)

@@ -60,7 +60,8 @@ public static class ViolationContext
         if (ProcessesVerdict.FirstCrash(verdict) is var (node, atNs))
             return Sentences(Ended(summary, node, atNs), Faults(summary, Concerned(summary, node, atNs), atNs, atNs));
         return verdict.Parts.Any(part => part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid }) ? AfterHeal(summary)
-            : LogsVerdict.FirstMatch(verdict) is var (logger, loggedNs) ? Faults(summary, Concerned(summary, logger, loggedNs), loggedNs, loggedNs)
+            : LogsVerdict.FirstMatch(verdict) is var (logger, loggedNs)
+                ? Faults(summary, Concerned(summary, logger, loggedNs), loggedNs, loggedNs)
             : null;
     }
 
@@ -187,7 +188,8 @@ public static class ViolationContext
             .Select(fault => $"{FaultWords.Of(fault, nodes)} ({Period(fault)})").ToArray();
         if (since.Length > 0)
         {
-            return $"{right!.Value.Words}, {(since.Length > MostSince ? "among other faults, " : "")}{FaultWords.Joined([.. since.Take(MostSince)])}. "
+            var among = since.Length > MostSince ? "among other faults, " : "";
+            return $"{right!.Value.Words}, {among}{FaultWords.Joined([.. since.Take(MostSince)])}. "
                 + $"{when} {(inForce.Length > 0 ? FaultWords.Joined(inForce) : $"no fault {none}")}.";
         }
 

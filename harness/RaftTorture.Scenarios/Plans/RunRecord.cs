@@ -50,7 +50,7 @@ public sealed record RunRecord(
 /// <summary>A change of leader.</summary>
 public sealed record LeaderSeen(long TimeNs, string Node, long Term);
 
-/// <summary>All nodes that said that they lead, from this poll until the next entry. A node that does not answer is not among them.</summary>
+/// <summary>The nodes that said that they lead, from this poll until the next entry. A node that does not answer is left out.</summary>
 public sealed record LeaderClaims(long TimeNs, ImmutableArray<string> Nodes);
 
 public sealed record PhaseStarted(Phase Phase, long TimeNs);

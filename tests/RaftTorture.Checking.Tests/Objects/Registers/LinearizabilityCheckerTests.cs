@@ -151,7 +151,8 @@ internal sealed class LinearizabilityCheckerTests
         var stale = Story.Of("1 invoke write bad 1\n1 ok\n1 invoke write bad 2\n1 ok\n1 invoke read bad\n1 ok 1");
         history.AddRange(stale.Select(e => e with { Index = history.Count + e.Index, Process = new ProcessId(1000) }));
         var verdict = new LinearizabilityChecker().Check(history, CheckLimits.None);
-        Assert.That(verdict.Parts.Select(part => (part.Key, part.Validity)), Is.EqualTo([("bad", Validity.Invalid), ("k", Validity.Unknown)]));
+        Assert.That(verdict.Parts.Select(part => (part.Key, part.Validity)),
+            Is.EqualTo([("bad", Validity.Invalid), ("k", Validity.Unknown)]));
     }
 
     [Test]

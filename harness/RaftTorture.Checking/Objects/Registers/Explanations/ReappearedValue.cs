@@ -19,7 +19,7 @@ internal sealed class ReappearedValue
     /// <summary>The operation that shows the newest value: the last of these writes, or a read if there is none.</summary>
     private readonly Call _newest;
 
-    /// <summary>What the sentence names: the operation of the core that shows a newer value, or the acknowledged write of that value.</summary>
+    /// <summary>What the sentence names: the core's operation that shows a newer value, or the acknowledged write of that.</summary>
     private readonly Call _named;
 
     /// <summary>Where these operations were invoked.</summary>
@@ -64,7 +64,7 @@ internal sealed class ReappearedValue
             if (WhyTwice() is { } twice)
                 return (ViolationClass.DuplicateApply, $"; {_passed.Value.Shown()} {twice}", [_newest, .. second]);
             if (IsAcknowledged)
-                return (ViolationClass.LostWrite, $"{Later()}, and nobody found {Newest.Shown()} after that: it is lost", [_newest, .. second]);
+                return (ViolationClass.LostWrite, Loss(), [_newest, .. second]);
         }
 
         return (IsAcknowledged ? ViolationClass.StaleRead : ViolationClass.Inversion, "", []);
@@ -84,7 +84,8 @@ internal sealed class ReappearedValue
         return $"{change} (acknowledged {earlier})";
     }
 
-    private string Later() => PassedValue.ThereAfter(_named) == Newest ? "" : $"; then {Newest.Shown()} was written";
+    private string Loss() => (PassedValue.ThereAfter(_named) == Newest ? "" : $"; then {Newest.Shown()} was written")
+        + $", and nobody found {Newest.Shown()} after that: it is lost";
 
     /// <summary>
     /// Whether the newer value is gone, and not only unknown to one node that lags behind: the culprit should have found it, nobody found it
