@@ -84,6 +84,9 @@ internal interface IWorldProcess : INodeProcess
     /// <summary>Whether the node sees itself under the same process id. It does not in a container.</summary>
     bool IsPidItsOwn => true;
 
+    /// <summary>The process id that the commands of users' own faults get.</summary>
+    int PidForUsers => Pid;
+
     /// <summary>Sets <see cref="INodeProcess.ServerPid"/>. Called when the node has become ready.</summary>
     /// <param name="port">A port on which the server listens.</param>
     Task FindServerAsync(IKernel kernel, int port, CancellationToken cancellation) => Task.CompletedTask;

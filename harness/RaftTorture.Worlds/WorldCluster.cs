@@ -238,7 +238,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         foreach (var family in WorldInjectors.All.Where(family => options.Abilities.Of(family.Kind) is { Works: true }))
             _injectors[family.Kind] = world.InjectorOf(family.Kind) ?? family.Create(context);
         _injectors[FaultKind.Custom] = new CustomInjector(
-            [.. system.Faults, .. options.Faults], id => new FaultedNode(_nodes[id].Endpoint, _nodes[id].Process?.Pid ?? 0, world.Endpoints));
+            [.. system.Faults, .. options.Faults],
+            id => new FaultedNode(_nodes[id].Endpoint, _nodes[id].Process?.PidForUsers ?? 0, world.Endpoints));
         return context;
     }
 

@@ -203,6 +203,9 @@ internal sealed class HostProcess : IWorldProcess
     /// <summary>In the PID namespace of the agent.</summary>
     public int Pid { get; }
 
+    /// <summary>An id that no process has, because outside that namespace <see cref="Pid"/> is another process.</summary>
+    public int PidForUsers => int.MaxValue;
+
     public string DataPath { get; }
 
     public string NetworkNamespace => SshCluster.OwnNetwork;
