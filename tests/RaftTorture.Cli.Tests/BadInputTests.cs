@@ -39,6 +39,9 @@ public class BadInputTests
         + "hashicorp-raft, kommander, mongodb, nats, ovsdb, pysyncobj, rabbitmq, tiny-raft, vault, or name a target file (.yaml)")]
     [TestCase("run --system etcd --system-option reads=fast", "etcd does not know 'reads=fast': write reads=linearizable|serializable")]
     [TestCase("run --system etcd --system-option speed=high", "etcd has no option 'speed=high': there are reads=linearizable|serializable")]
+    [TestCase("run --system etcd --nemesis defrag", "unknown nemesis 'defrag': choose from defragment, paced, ")]
+    [TestCase("run --nemesis custom", "reference has no custom faults")]
+    [TestCase("run --queue-guarantees order", "queue guarantees are for the workload queue, not for mixed")]
     [TestCase("run --system etcd --world local --workload append", "the append workload needs append, which etcd does not support")]
     [TestCase("run --system etcd --world local --nemesis partition",
         "the local world cannot do partition here: processes on loopback have no network, clock or disk of their own: use --world netns")]

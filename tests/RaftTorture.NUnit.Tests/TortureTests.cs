@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.NetworkInformation;
 using DotNet.Testcontainers.Builders;
@@ -6,6 +7,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Client;
 using RaftTorture.Kv;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
 using RaftTorture.Testing;
 using RaftTorture.TestKit;
 
@@ -40,6 +42,28 @@ public sealed class TortureTests
     }
 
     [Test]
+    public async Task A_test_brings_its_own_fault_and_checker_and_a_target_file_and_aims_at_the_leader()
+    {
+        var file = Path.Combine(Directory.CreateTempSubdirectory("raft-torture-own-").FullName, "more.yaml");
+        File.WriteAllText(file, "resources: {memory-mib: 100000}");
+        var marked = new ConcurrentDictionary<string, bool>();
+        var mark = new CustomFault("mark", (node, _) => MarkAsync(node, true), (node, _) => Task.FromResult(marked[node.Endpoint.Node]))
+        {
+            Heal = (node, _) => MarkAsync(node, false),
+        };
+        var test = new TortureTest(Raft(targetFile: file, reportsLeader: true)) { Faults = [mark], Checkers = [new StatsChecker()] };
+
+        var verdict = await Torture.RunAsync(test, Plan with { Nemesis = [], NodeTargets = ["primary"] });
+
+        Directory.Delete(Path.GetDirectoryName(file)!, recursive: true);
+        Assert.That(verdict, Is.Valid);
+        Assert.That(verdict.Parts.Select(part => part.Checker), Is.SupersetOf(new[] { "resources", "custom:stats" }));
+        Assert.That(marked.Values, Is.Not.Empty.And.All.False);
+
+        Task MarkAsync(FaultedNode node, bool isMarked) => Task.FromResult(marked[node.Endpoint.Node] = isMarked);
+    }
+
+    [Test]
     public void A_system_that_uses_variables_of_its_test_cannot_be_made_in_another_process()
     {
         var raft = Raft();
@@ -52,7 +76,7 @@ public sealed class TortureTests
     {
         var raft = new ProgramSystem("dotnet", Node, "--peers", "{other}") { Read = (_, _, _) => Task.FromResult<string?>(null), Write = (_, _, _, _) => Task.CompletedTask };
 
-        Assert.That(() => Torture.RunAsync(raft, Plan), Throws.TypeOf<PlanException>().With.Message.StartsWith("{other} is unknown: there are {data} ").And.Message.Contains("{others}"));
+        Assert.That(() => Torture.RunAsync(raft, Plan), Throws.TypeOf<PlanException>().With.Message.StartsWith("{other} is unknown: there are {config} ").And.Message.Contains("{others}"));
     }
 
     [Test]
@@ -90,14 +114,22 @@ public sealed class TortureTests
     }
 
     private static ProgramSystem Raft(
-        ContainerBuilder? container = null, Func<NodePlace, string, CancellationToken, Task<string?>>? read = null) =>
+        ContainerBuilder? container = null,
+        Func<NodePlace, string, CancellationToken, Task<string?>>? read = null,
+        string? targetFile = null,
+        bool reportsLeader = false) =>
         new("dotnet", Node, "--id", "{node}", "--bind", "{ip}", "--client-port", "{port.client}", "--peer-port", "{port.peer}", "--data", "{data}")
         {
             Container = container,
+            TargetFile = targetFile,
+            IsLeader = reportsLeader ? IsLeaderAsync : null,
             ForEachOther = ["--peer", "{peer}"],
             Read = read ?? (async (node, key, late) => Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Get(key), late))),
             Write = async (node, key, value, late) => Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Put(key, value), late)),
         };
+
+    private static async Task<bool> IsLeaderAsync(NodePlace node, CancellationToken cancellationToken) =>
+        (await Http.GetStringAsync($"http://{node.Address}/status", cancellationToken)).Contains("\"role\":\"leader\"");
 
     private static bool IsListening(string address) =>
         IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == IPEndPoint.Parse(address).Port);

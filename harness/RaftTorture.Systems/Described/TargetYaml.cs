@@ -92,7 +92,7 @@ internal static class TargetYaml
         };
         if (inCode is null)
             Demand(fields, target);
-        ValidateReferences(fields, target, root);
+        ValidateReferences(fields, target, path, root);
         words.DemandFilled(path, root);
         return target with { Warnings = [.. forms.Warnings.Distinct()] };
     }
@@ -110,7 +110,7 @@ internal static class TargetYaml
             : throw fields!.Refusal(name, "needs a program"));
 
     /// <summary>Refuses a placeholder whose value nothing in the file provides.</summary>
-    private static void ValidateReferences(YamlFieldReader fields, TargetFile target, YamlNode root)
+    private static void ValidateReferences(YamlFieldReader fields, TargetFile target, string path, YamlNode root)
     {
         var consume = target.WorkloadOperations.FirstOrDefault(each => each.Syntax.F == Functions.Consume).Form;
         var read = target.Operations.GetValueOrDefault(Functions.Read);
@@ -118,8 +118,8 @@ internal static class TargetYaml
             throw fields.Refusal(Functions.Cas, "has {revision}: add 'revision' to each rule of 'read' that has 'then: ok'");
         if (target.WorkloadOperations.Any(each => each.Form?.Uses("tag") == true) && !HasReference(consume))
             throw fields.Refusal("workloads", "has {tag}: add 'tag' to each rule of 'consume' that has 'then: ok'");
-        if (target.ConfigFiles.IsEmpty && root.AllNodes.OfType<YamlScalarNode>().Any(text => Uses(text, "config")))
-            throw fields.Refusal("{config} is the directory of 'config-files', but there are none");
+        if (target.ConfigFiles.IsEmpty && root.AllNodes.OfType<YamlScalarNode>().FirstOrDefault(text => Uses(text, "config")) is { } user)
+            throw YamlFieldReader.Refusal(path, user, "{config} is the directory of 'config-files', but there are none");
         if (!target.Saved.IsEmpty && target.FirstStarted.IsEmpty && target.ForEachStarted.IsEmpty && target.OnceStarted.IsEmpty)
             throw fields.Refusal("after-start", "has 'save', but no 'first', 'each' or 'once' whose output could have the values");
         if (OperatorCommands.WhyIncomplete(target) is { } missing)

@@ -90,6 +90,18 @@ public sealed class DescribedWorkloadTests : IDisposable
         Assert.That(_store.CheckAgain().Verdict.Summary, Is.EqualTo(failed.Summary));
     }
 
+    [TestCase("watch", "in order and without gaps")]
+    [TestCase("lock", "linearizable")]
+    public async Task Etcd_has_watches_and_locks_of_its_own(string workload, string summary)
+    {
+        BeyondSdk.Need(() => File.Exists("/usr/bin/etcd"), "etcd", "apt-get install etcd-server");
+
+        var run = await RunAsync(Plan with { System = "etcd", Workload = workload }, Kill);
+
+        Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Valid), run.Verdict.Summary);
+        Assert.That(run.Verdict.Summary, Does.Contain(summary));
+    }
+
     [Test]
     public void A_fault_that_the_file_lacks_is_refused_with_those_that_it_has() => Assert.That(
         () => RunAsync(Plan with { Nemesis = ["custom"], CustomFaults = ["sael"] }, Kill),

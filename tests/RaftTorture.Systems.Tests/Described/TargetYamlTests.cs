@@ -142,10 +142,10 @@ public sealed class TargetYamlTests
     [TestCase("ports: {client: 80, peer: 81}", "ports: {peer: 81}", "line 3: ports needs a 'client'")]
     [TestCase("ports: {client: 80, peer: 81}", "ports: {client: many}", "line 3: client must be a whole number, not many")]
     [TestCase("ports:", "port:", "line 3: a target file has no 'port': did you mean ports?")]
-    [TestCase("{data}", "{date}", "line 4: DATA has an unknown {date}: there are {data} {first.ip}")]
+    [TestCase("{data}", "{date}", "line 4: DATA has an unknown {date}: there are {config} {count} {data} {first.ip}")]
     [TestCase("GET /{key}", "/{key}", "line 5: request is a method and a path")]
     [TestCase("GET /{key}", "GET /{value}", "line 5: request has an unknown {value}")]
-    [TestCase("then: ok}]}\nwrite", "then: fine}]}\nwrite", "line 5: then must be one of absent, fail, info, miss, ok, redirect, not fine")]
+    [TestCase("then: ok}]}\nwrite", "then: fine}]}\nwrite", "line 5: then must be one of absent, compacted, fail, info, miss, ok, redirect, not fine")]
     [TestCase("status: 200, then: ok}]}\nwrite", "matches: '(', then: ok}]}\nwrite", "line 5: matches is not a regular expression")]
     [TestCase("status: 200, then: ok}]}\nwrite", "json: role, then: ok}]}\nwrite", "line 5: json is a JSON pointer, which begins with a slash: not role")]
     [TestCase("status: 200, then: ok}]}\nwrite", "status: 200, is: fine, then: ok}]}\nwrite",
