@@ -1,6 +1,6 @@
 # The key-value engine (version 2) of Vault on its integrated Raft storage, without TLS. Tried with 2.0.1.
 name: vault
-install: micromamba install -c conda-forge vault
+install: micromamba install -c conda-forge vault curl
 version-command: [vault, version]
 command: [vault, server, -config, "{config}/vault.hcl"]
 directory: "{data}"
@@ -35,10 +35,10 @@ after-start:
     - sh
     - -c
     - >-
-      export VAULT_ADDR="$1"; vault status && exit;
-      vault operator unseal "$2" || exit;
-      until vault status; do
-        if [ "{option:unseal=once|repeatedly}" = once ]; then sleep 0.3; else vault operator unseal "$2"; fi;
+      unseal() { curl --silent --show-error --fail --request PUT --data "{\"key\": \"$2\"}" "$1/v1/sys/unseal"; };
+      unseal "$@" || exit;
+      until curl --silent "$1/v1/sys/seal-status" | grep -q '"sealed":false'; do
+        sleep 0.1; if [ "{option:unseal=once|repeatedly}" = repeatedly ]; then unseal "$@"; fi;
       done
     - unseal
     - http://{ip}:{port.client}
