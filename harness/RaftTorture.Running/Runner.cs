@@ -164,7 +164,8 @@ internal sealed class Runner : IDisposable
             return new Verdict(LivenessVerdict.Name, Validity.Unknown, "not tested, because the rate is 0");
         var unserved = _finalReads.HasStalled ? _cluster.Nodes : _clientsServedCheck.Unserved;
         var verdict = LivenessVerdict.Of(
-            _plan.LivenessSeconds, _nemesis.View.InForce.IsEmpty, _catchUpCheck.Behind, unserved, _finalReads.UnreadKeys(), _cluster.UnexpectedExits);
+            _plan.LivenessSeconds, _nemesis.View.InForce.IsEmpty, _catchUpCheck.Behind, unserved,
+            _finalReads.UnreadKeys(), _cluster.UnexpectedExits);
         if (unserved.Count > 0)
             verdict = LivenessVerdict.WithError(verdict, _clientsServedCheck.LastError);
         verdict = _catchUpCheck.HasSeenStatus ? verdict : LivenessVerdict.ByClientsAlone(verdict);

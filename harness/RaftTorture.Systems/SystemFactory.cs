@@ -86,7 +86,8 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
         if (unknown is not null && known.Count > 0)
             throw new PlanException($"unknown nemesis '{unknown}': choose from {string.Join(", ", known.Concat(NemesisCatalog.Names))}");
         if (known.Count == 0 && plan.Nemesis.Contains(NemesisCatalog.Custom))
-            throw new PlanException($"{Name} has no custom faults: describe 'faults' in a target file, or leave out {NemesisCatalog.Custom}");
+            throw new PlanException(
+                $"{Name} has no custom faults: describe 'faults' in a target file, or leave out {NemesisCatalog.Custom}");
         return known.Count == 0 ? plan : plan with
         {
             Nemesis = [.. plan.Nemesis.Except(named).Union([NemesisCatalog.Custom])],

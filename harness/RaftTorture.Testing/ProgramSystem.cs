@@ -111,7 +111,9 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
     public void Dispose() => _nodes?.Dispose();
 
     /// <summary>The system as a run takes it: like that of a target file, with the functions of this one.</summary>
-    /// <exception cref="PlanException">The target file or a placeholder is wrong, or the plan sets an option that the file lacks.</exception>
+    /// <exception cref="PlanException">
+    /// The target file or a placeholder is wrong, or the plan sets an option that the file lacks.
+    /// </exception>
     internal SystemFactory ToFactory(Plan plan)
     {
         var target = Described(plan);
@@ -138,7 +140,8 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
     {
         string?[] functions = [HasRead ? Functions.Read : null, HasWrite ? Functions.Write : null, Cas is null ? null : Functions.Cas];
         var hasClient = Perform is not null || functions.Any(f => f is not null);
-        var system = DescribedSystem.Create(hasClient ? target with { Client = [], Operations = target.Operations.Clear() } : target, context);
+        var system =
+            DescribedSystem.Create(hasClient ? target with { Client = [], Operations = target.Operations.Clear() } : target, context);
         system.Hooks = new CodeHooks(
             [.. functions.OfType<string>(), .. Operations],
             hasClient ? (home, all) => new ProgramClient(this, PlaceOf(home, all)) : null,

@@ -91,7 +91,9 @@ public static class Torture
             Seed = SeedOfEnvironment() ?? plan.Seed,
             System = Own,
             Name = Plan.UsualName(test.System.Name, test.Workload?.Name ?? plan.Workload),
-            World = plan.World == WorldCatalog.Local && test.System is ProgramSystem { Container: not null } ? WorldCatalog.Docker : plan.World,
+            World = plan.World == WorldCatalog.Local && test.System is ProgramSystem { Container: not null }
+                ? WorldCatalog.Docker
+                : plan.World,
         };
         if (!test.Faults.IsEmpty && !test.Faults.Any(fault => plan.Nemesis.Contains(fault.Name)))
             plan = plan with { Nemesis = [.. plan.Nemesis.Remove("none").Union([NemesisCatalog.Custom])] };
@@ -104,7 +106,11 @@ public static class Torture
     private static SystemFactory FactoryOf(TortureTest test, Plan plan)
     {
         var factory = test.System is ProgramSystem program ? program.ToFactory(plan) : SystemFactory.Of(test.System);
-        return factory with { Faults = test.Faults, Checkers = (run, directory) => [.. factory.Checkers(run, directory), .. test.Checkers] };
+        return factory with
+        {
+            Faults = test.Faults,
+            Checkers = (run, directory) => [.. factory.Checkers(run, directory), .. test.Checkers],
+        };
     }
 
     private static long? SeedOfEnvironment() => Environment.GetEnvironmentVariable(FailedRun.SeedVariable) switch

@@ -76,7 +76,8 @@ public sealed class TortureTests
     {
         var raft = new ProgramSystem("dotnet", Node, "--peers", "{other}") { Read = (_, _, _) => Task.FromResult<string?>(null), Write = (_, _, _, _) => Task.CompletedTask };
 
-        Assert.That(() => Torture.RunAsync(raft, Plan), Throws.TypeOf<PlanException>().With.Message.StartsWith("{other} is unknown: there are {config} ").And.Message.Contains("{others}"));
+        Assert.That(() => Torture.RunAsync(raft, Plan), Throws.TypeOf<PlanException>().With.Message.StartsWith(
+            "{other} is unknown: there are {config} ").And.Message.Contains("{others}"));
     }
 
     [Test]

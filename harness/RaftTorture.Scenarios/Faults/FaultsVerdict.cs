@@ -100,7 +100,8 @@ public static class FaultsVerdict
     /// </summary>
     private static bool IsLateHeal(Receipt receipt, IReadOnlyList<Receipt> receipts) =>
         receipt is { Confirmed: false, IsHeal: true }
-        && receipt.Kind is FaultKind.Kill or FaultKind.Power or FaultKind.Pause or FaultKind.Packet or FaultKind.Partition or FaultKind.Custom
+        && receipt.Kind is FaultKind.Kill or FaultKind.Power or FaultKind.Pause or FaultKind.Packet or FaultKind.Partition
+            or FaultKind.Custom
         && receipts.Any(later =>
             later.Confirmed && later.StartNs > receipt.StartNs && later.F == receipt.F && later.Description == receipt.Description);
 
@@ -145,5 +146,6 @@ public sealed record RequiredReceipt(ImmutableArray<string> Causes, string WhyUn
     /// <summary>The name of a fault whose confirmed receipt is enough, whatever its cause; null for none.</summary>
     public string? F { get; init; }
 
-    public bool IsSeenIn(Receipt receipt) => receipt.Confirmed && (receipt.F == F || (receipt.Cause is { } cause && Causes.Contains(cause)));
+    public bool IsSeenIn(Receipt receipt) =>
+        receipt.Confirmed && (receipt.F == F || (receipt.Cause is { } cause && Causes.Contains(cause)));
 }

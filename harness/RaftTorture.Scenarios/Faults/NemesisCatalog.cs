@@ -37,7 +37,9 @@ public static class NemesisCatalog
 
     /// <summary>The values of <c>--nemesis</c>: <c>paced</c>, the families, the fault sequences, <c>none</c> and <c>all</c>.</summary>
     public static ImmutableArray<string> Names { get; } =
-        [PacedRun.Name, .. Families.Select(each => each.Name), .. FaultSequenceCatalog.All.Select(each => each.Name), Custom, "none", "all"];
+    [
+        PacedRun.Name, .. Families.Select(each => each.Name), .. FaultSequenceCatalog.All.Select(each => each.Name), Custom, "none", "all",
+    ];
 
     public static bool Knows(string name) => Names.Contains(name) || FaultSequenceCatalog.All.Any(sequence => sequence.OldName == name);
 

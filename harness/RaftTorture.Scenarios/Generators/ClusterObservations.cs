@@ -54,7 +54,8 @@ public sealed record ClusterView(string? Leader, ImmutableArray<Fault> InForce)
     /// <remarks>A leader that was just stopped may still be the last known one.</remarks>
     public bool IsLeaderless
     {
-        get => field || (Leader is not null && InForce.Any(fault => fault is Fault.Kill or Fault.CutPower or Fault.StrikePoint or Fault.Pause && fault.Holds.Contains(Leader)));
+        get => field || (Leader is not null && InForce.Any(
+            fault => fault is Fault.Kill or Fault.CutPower or Fault.StrikePoint or Fault.Pause && fault.Holds.Contains(Leader)));
         init;
     }
 

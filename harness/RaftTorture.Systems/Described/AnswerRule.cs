@@ -111,7 +111,8 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
 
     private static Completion CompletionOf(AnswerRule rule, Operation operation, HttpOutcome.Answered answer, string words) => rule.Then switch
     {
-        Meaning.Ok when operation.F == Functions.Txn => (rule.Value ?? new Extraction(null, null, false)).From(answer) is { } text && TransactionJson.Read(text, operation.Value) is { } result
+        Meaning.Ok when operation.F == Functions.Txn => (rule.Value ?? new Extraction(null, null, false)).From(answer) is { } text
+            && TransactionJson.Read(text, operation.Value) is { } result
             ? new Completion.Ok(result)
             : Unclear(operation, $"no transaction in the answer {words}"),
         Meaning.Ok when operation.F != Functions.Read => new Completion.Ok(operation.Value),
@@ -119,7 +120,8 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
             ? new Completion.Ok(ValueText.Read(value, ValueShape.Scalar))
             : Unclear(operation, $"no value in the answer {words}"),
         Meaning.Absent => new Completion.Ok(Value.Absent),
-        Meaning.Miss => new Completion.Fail(HistoryEvent.CasMiss, rule.Value?.From(answer) is { } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
+        Meaning.Miss => new Completion.Fail(
+            HistoryEvent.CasMiss, rule.Value?.From(answer) is { } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
         Meaning.Fail => new Completion.Fail(words),
         Meaning.Info => Unclear(operation, words),
         _ => throw new UnreachableException($"{rule.Then}"),

@@ -206,13 +206,15 @@ internal static class ClientProgramProtocol
 
     /// <summary>Parses an answer. An invalid answer leaves the outcome unknown.</summary>
     /// <param name="syntax">Null for the operations of registers and transactions.</param>
-    public static Completion Completion(Operation operation, string line, OperationSyntax? syntax = null) => line.Trim().Split(' ', 2) switch
+    public static Completion Completion(Operation operation, string line, OperationSyntax? syntax = null) => WordsOf(line) switch
     {
         ["FAIL", .. var why] => new Completion.Fail(why is [var words] ? words : "failed"),
         ["INFO", .. var why] => OperationSyntax.Unclear(operation, why is [var words] ? words : "unknown"),
         var words => (syntax is null ? RegisterResult(operation, words) : Result(operation, words, syntax))
             ?? OperationSyntax.Unclear(operation, $"the client program answered '{line}', which is not valid in the protocol"),
     };
+
+    private static string[] WordsOf(string line) => line.Trim().Split(' ', 2);
 
     private static Completion? RegisterResult(Operation operation, string[] words) => (operation.F, words) switch
     {

@@ -77,7 +77,9 @@ internal sealed class ProgramChecker(string name, ImmutableArray<string> command
             each.Key, [.. NodeWords.Fill(each.Value, target, node, [node]), history], TimeSpan.FromSeconds(plan.CheckSeconds)));
     }
 
-    /// <remarks>A program that crashes or prints something else has decided nothing. Only <c>valid</c> also needs the exit code 0.</remarks>
+    /// <remarks>
+    /// A program that crashes or prints something else has decided nothing. Only <c>valid</c> also needs the exit code 0.
+    /// </remarks>
     public Verdict Check(IReadOnlyList<HistoryEvent> history, CheckLimits limits)
     {
         var result = OperatorCommands.RunAsync(command, timeout, CancellationToken.None).GetAwaiter().GetResult();
@@ -91,7 +93,8 @@ internal sealed class ProgramChecker(string name, ImmutableArray<string> command
             ("unknown", _) => new Verdict(name, Validity.Unknown, summary),
             ("valid", null) => new Verdict(name, Validity.Valid, summary),
             (_, { } why) => new Verdict(name, Validity.Unknown, $"the checker {name} gave no verdict: {why}"),
-            _ => new Verdict(name, Validity.Unknown, $"the checker {name} ended with the line '{line}', not with valid, invalid or unknown"),
+            _ => new Verdict(
+                name, Validity.Unknown, $"the checker {name} ended with the line '{line}', not with valid, invalid or unknown"),
         };
         return verdict with { Facts = [new("program", string.Join(' ', command.SkipLast(1)))] };
     }

@@ -297,7 +297,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private static string Located(string program) => program.Contains('/') && File.Exists(program) ? Path.GetFullPath(program) : program;
 
     private RoleQuery RoleQueryOf(NodeEndpoint endpoint) =>
-        new([.. NodeWords.Fill(target.Client, target, endpoint, _all ?? [endpoint], ("process", "status"))], endpoint.Node, _clientErrorOutput)
+        new([.. NodeWords.Fill(target.Client, target, endpoint, _all ?? [endpoint], ("process", "status"))],
+            endpoint.Node, _clientErrorOutput)
         {
             ProgramTimeout = ReadyPatience,
         };

@@ -13,7 +13,12 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
 
     /// <summary>The operations, with the placeholders that their texts may use.</summary>
     private static readonly ImmutableArray<(string F, string[] Words)> Known =
-        [(Functions.Read, ["key"]), (Functions.Write, ["key", "value"]), (Functions.Cas, ["key", "value", "expected", "revision"]), (Functions.Txn, ["value"])];
+    [
+        (Functions.Read, ["key"]),
+        (Functions.Write, ["key", "value"]),
+        (Functions.Cas, ["key", "value", "expected", "revision"]),
+        (Functions.Txn, ["value"]),
+    ];
 
     private static readonly ImmutableSortedDictionary<string, Meaning> Meanings =
         Enum.GetValues<Meaning>().ToImmutableSortedDictionary(meaning => $"{meaning}".ToLowerInvariant(), meaning => meaning);
@@ -28,7 +33,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         .ToImmutableSortedDictionary(each => each.F, each => Operation(each.F, fields.Fields(each.F)!, each.Words));
 
     /// <summary>
-    /// Parses <c>workloads</c>: for HTTP a mapping from each workload to its requests; for a client program a list of workloads, or a mapping
+    /// Parses <c>workloads</c>: for HTTP a mapping from each workload to its requests; for a client program a list of workloads, or a
+    /// mapping
     /// to lists of their operations.
     /// </summary>
     /// <exception cref="PlanException">A workload is unknown, or lacks an operation.</exception>
@@ -59,7 +65,9 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     }
 
     public static IEnumerable<string> WorkloadNames(YamlFieldReader root) =>
-        root.Has("client") && root.Find("workloads") is not YamlMappingNode ? root.Texts("workloads") : root.Fields("workloads")?.Names ?? [];
+        root.Has("client") && root.Find("workloads") is not YamlMappingNode
+            ? root.Texts("workloads")
+            : root.Fields("workloads")?.Names ?? [];
 
     /// <summary>Parses the locations of the values that commands yield, by name.</summary>
     /// <exception cref="PlanException">A name cannot be part of a placeholder, or a location is invalid.</exception>
@@ -130,7 +138,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     /// <param name="syntax">Null for the operations of registers and transactions.</param>
     private OperationForm Operation(string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null)
     {
-        fields.Only(["request", "port", "headers", "body", "answers", "answered-by", .. f == Functions.Cas ? ["keys"] : Array.Empty<string>()]);
+        string[] ofCas = f == Functions.Cas ? ["keys"] : [];
+        fields.Only(["request", "port", "headers", "body", "answers", "answered-by", .. ofCas]);
         var (method, path) = fields.Demand("request").Split(' ', 2) is [var verb, var rest] && rest.StartsWith('/')
             ? (verb, rest)
             : throw fields.Refusal("request", "is a method and a path, such as GET /keys/{key}");
@@ -162,13 +171,15 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         {
             var why = form.Answers.Take(index).FirstOrDefault(earlier => earlier.When.Covers(rule.When)) is { } cover
                 ? $"the rule in line {cover.Line} matches all its answers first: swap them"
-                : rule.When.Statuses is [_, ..] statuses && statuses.All(status => status is < 100 or > 599) ? "there is no such HTTP status"
+                : rule.When.Statuses is [_, ..] codes && codes.All(code => code is < 100 or > 599) ? "there is no such HTTP status"
                 : null;
             canSucceed |= why is null && rule.Then == Meaning.Ok;
             if (why is not null)
             {
                 var mistake = answers[index].Refusal($"this rule never applies, because {why}");
-                Warnings.Add(rule.Then == Meaning.Ok && form.Answers.Count(each => each.Then == Meaning.Ok) == 1 ? throw mistake : mistake.Message);
+                if (rule.Then == Meaning.Ok && form.Answers.Count(each => each.Then == Meaning.Ok) == 1)
+                    throw mistake;
+                Warnings.Add(mistake.Message);
             }
         }
 

@@ -72,7 +72,8 @@ internal sealed record TargetFile
     public ImmutableSortedDictionary<string, Extraction> Saved { get; init; } = ImmutableSortedDictionary<string, Extraction>.Empty;
 
     /// <summary>The files that are written to <c>{config}</c> before each start of a node, by name.</summary>
-    public ImmutableSortedDictionary<string, TextTemplate> ConfigFiles { get; init; } = ImmutableSortedDictionary<string, TextTemplate>.Empty;
+    public ImmutableSortedDictionary<string, TextTemplate> ConfigFiles { get; init; } =
+        ImmutableSortedDictionary<string, TextTemplate>.Empty;
 
     /// <summary>Whether some text needs <c>{shared}</c> or <c>{config}</c>.</summary>
     public bool UsesSharedDirectory { get; init; }
@@ -212,7 +213,8 @@ internal sealed record ClockReadingForm(int Port, TextTemplate Path, Extraction?
     private const decimal MostSeconds = 1e11m;
 
     /// <summary>The time in an answer; null if there is none.</summary>
-    public DateTimeOffset? Read(HttpOutcome.Answered answer) => Time is null ? answer.Date : Time.From(answer) is { } text ? Parse(text) : null;
+    public DateTimeOffset? Read(HttpOutcome.Answered answer) =>
+        Time is null ? answer.Date : Time.From(answer) is { } text ? Parse(text) : null;
 
     /// <summary>Parses ISO 8601, or a number of seconds, milliseconds, microseconds or nanoseconds since 1970. The magnitude tells which.</summary>
     internal static DateTimeOffset? Parse(string text)

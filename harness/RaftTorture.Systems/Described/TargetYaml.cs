@@ -125,7 +125,8 @@ internal static class TargetYaml
         if (OperatorCommands.WhyIncomplete(target) is { } missing)
             throw fields.Refusal("operator", missing);
 
-        static bool HasReference(OperationForm? form) => form?.Answers.All(rule => rule.Then != Meaning.Ok || rule.Reference is not null) == true;
+        static bool HasReference(OperationForm? form) =>
+            form?.Answers.All(rule => rule.Then != Meaning.Ok || rule.Reference is not null) == true;
     }
 
     /// <summary>A system that serves clients and peers on the same port names it only once.</summary>

@@ -30,7 +30,8 @@ internal sealed partial record TextTemplate(string Text)
 
     /// <summary>The first text in braces that would be a placeholder in lower case and without spaces; null if there is none.</summary>
     public string? Misspelled(IReadOnlyDictionary<string, string> words) => Braces().Matches(Text)
-        .FirstOrDefault(match => !Placeholder().IsMatch(match.Value) && Find(match.Value[1..^1].Trim().ToLowerInvariant(), words) is not null)
+        .FirstOrDefault(
+            match => !Placeholder().IsMatch(match.Value) && Find(match.Value[1..^1].Trim().ToLowerInvariant(), words) is not null)
         ?.Value;
 
     [GeneratedRegex(@"\{ *[\w.-]+ *\}")]

@@ -125,7 +125,8 @@ internal sealed class EtcdClient(Uri node, ValueShape shape, bool isSerializable
         ? new JsonObject { ["key"] = Encoded(key), ["target"] = "VERSION", ["result"] = "EQUAL", ["version"] = "0" }
         : new JsonObject { ["key"] = Encoded(key), ["target"] = "VALUE", ["result"] = "EQUAL", ["value"] = Encoded(ValueText.Scalar(expected)) };
 
-    internal static JsonObject Put(string key, Value value) => new() { ["key"] = Encoded(key), ["value"] = Encoded(ValueText.Scalar(value)) };
+    internal static JsonObject Put(string key, Value value) =>
+        new() { ["key"] = Encoded(key), ["value"] = Encoded(ValueText.Scalar(value)) };
 
     internal static string Encoded(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

@@ -46,7 +46,9 @@ internal sealed class EtcdLockClient(EtcdClient plain, int leaseSeconds) : IClie
         return plain.ChangeAsync(
             "/v3/kv/txn",
             new JsonObject { ["compare"] = new JsonArray(condition), ["success"] = new JsonArray(new JsonObject { [kind] = request }) },
-            body => $"{body["succeeded"]}" == "true" ? new Completion.Ok(resultOf(body)) : new Completion.Fail("the lock is not this client's"),
+            body => $"{body["succeeded"]}" == "true"
+                ? new Completion.Ok(resultOf(body))
+                : new Completion.Fail("the lock is not this client's"),
             deadline);
     }
 }

@@ -73,7 +73,8 @@ internal sealed class EtcdWatchClient(Uri node, EtcdClient plain) : IClient
 
         if (failure is not null)
             Close();
-        _next = events.Select(each => ((Value.Items)each).Content[0]).OfType<Value.Number>().Select(each => each.Content + 1).Append(from).Max();
+        var revisions = events.Select(each => ((Value.Items)each).Content[0]).OfType<Value.Number>();
+        _next = revisions.Select(revision => revision.Content + 1).Append(from).Max();
         return failure is null || events.Count > 0 ? new Completion.Ok(Value.Of(events)) : failure;
     }
 

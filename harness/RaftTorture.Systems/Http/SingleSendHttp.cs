@@ -108,7 +108,8 @@ internal abstract record HttpOutcome
             using (answer)
             {
                 var body = AnswerText.Of(await answer.Content.ReadAsByteArrayAsync(cancellation), answer.Content.Headers.ContentType?.CharSet);
-                return new Answered((int)answer.StatusCode, body, answer.Headers.Location, answer.Headers.Date) { Headers = answer.Headers };
+                var headers = answer.Headers;
+                return new Answered((int)answer.StatusCode, body, headers.Location, headers.Date) { Headers = headers };
             }
         }
     }

@@ -14,7 +14,8 @@ def connect(host: str, port: str) -> BlockingChannel:
 
 
 def declare(host: str, port: str, members: str) -> None:
-    connect(host, port).queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum", "x-quorum-initial-group-size": int(members)})
+    arguments = {"x-queue-type": "quorum", "x-quorum-initial-group-size": int(members)}
+    connect(host, port).queue_declare(QUEUE, durable=True, arguments=arguments)
 
 
 class Client:

@@ -37,7 +37,8 @@ public sealed class FamilyGroupTurnsTests
         {
             var ledger = new Ledger { ApplyNs = 4 * Second }.Play(NemesisSchedule.Create(Everything with { Seed = seed }));
 
-            Assert.That(ledger.Effective.Distinct(), Is.EquivalentTo(FaultKindExtensions.BuiltIn.Except([FaultKind.Point])), $"seed {seed}");
+            Assert.That(
+                ledger.Effective.Distinct(), Is.EquivalentTo(FaultKindExtensions.BuiltIn.Except([FaultKind.Point])), $"seed {seed}");
             Assert.That(ledger.EndNs, Is.LessThanOrEqualTo(124 * Second));
         }
     }

@@ -245,7 +245,8 @@ public sealed class NemesisTests
     [TestCase("netns")]
     [TestCase("docker")]
     public void All_are_all_that_the_world_has_but_points(string world) =>
-        Assert.That(NemesisCatalog.Kinds(Plan with { World = world }), Is.EquivalentTo(FaultKindExtensions.BuiltIn.Except([FaultKind.Point])));
+        Assert.That(
+            NemesisCatalog.Kinds(Plan with { World = world }), Is.EquivalentTo(FaultKindExtensions.BuiltIn.Except([FaultKind.Point])));
 
     [Test]
     public void An_unknown_name_is_refused_with_those_there_are()

@@ -49,7 +49,7 @@ public sealed class MessageCheckerTests
     [TestCase($"""{Puts}; watch - 1 [[1,"k",10]]; watch - 2 [[3,"k",20],[4,"k",null]]""", Valid, "3 events of 3 changes")]
     [TestCase($"""{Puts}; watch - 4 [[4,"k",null]]; watch - 1 fail; watch - 5 []""", Valid, "1 events of 3 changes")]
     [TestCase("""put k 10 info; watch - 1 [[7,"k",10]]""", Valid, "1 events of 1 changes")]
-    [TestCase($"""{Puts}; watch - 1 [[1,"k",10],[4,"k",null]]""", Invalid, "1 missed; the first: process 3 watched n1 from revision 1, and")]
+    [TestCase($"""{Puts}; watch - 1 [[1,"k",10],[4,"k",null]]""", Invalid, "1 missed; the first: process 3 watched n1 from revision 1")]
     [TestCase($"""{Puts}; watch - 2 [[4,"k",null]]""", Invalid, "received 4 without 3, the put of 20 to k")]
     [TestCase("""put k 10 info; put k 20 [2,20]; watch - 1 [[1,"k",10]]; watch - 1 [[2,"k",20]]""", Invalid, "received 2 without 1")]
     [TestCase($"""{Puts}; watch - 3 [[1,"k",10],[3,"k",20]]""", Invalid, "from revision 3, and received revision 1")]

@@ -145,7 +145,8 @@ public sealed class TargetYamlTests
     [TestCase("{data}", "{date}", "line 4: DATA has an unknown {date}: there are {config} {count} {data} {first.ip}")]
     [TestCase("GET /{key}", "/{key}", "line 5: request is a method and a path")]
     [TestCase("GET /{key}", "GET /{value}", "line 5: request has an unknown {value}")]
-    [TestCase("then: ok}]}\nwrite", "then: fine}]}\nwrite", "line 5: then must be one of absent, compacted, fail, info, miss, ok, redirect, not fine")]
+    [TestCase("then: ok}]}\nwrite", "then: fine}]}\nwrite",
+        "line 5: then must be one of absent, compacted, fail, info, miss, ok, redirect, not fine")]
     [TestCase("status: 200, then: ok}]}\nwrite", "matches: '(', then: ok}]}\nwrite", "line 5: matches is not a regular expression")]
     [TestCase("status: 200, then: ok}]}\nwrite", "json: role, then: ok}]}\nwrite", "line 5: json is a JSON pointer, which begins with a slash: not role")]
     [TestCase("status: 200, then: ok}]}\nwrite", "status: 200, is: fine, then: ok}]}\nwrite",

@@ -32,7 +32,8 @@ public sealed class WorkloadOperationTests
     [TestCase("log", "poll", "3", "POLL k 3", """OK [["a", 4]]""", "Fail")]
     [TestCase("watch", "watch", "3", "WATCH k 3", """OK [["4", "x", null]]""", "[[4 x null]]")]
     [TestCase("watch", "watch", "3", "WATCH k 3", "COMPACTED 9", "Fail 9")]
-    public void The_line_protocol_has_every_workload(string workload, string f, string argument, string request, string answer, string result)
+    public void The_line_protocol_has_every_workload(
+        string workload, string f, string argument, string request, string answer, string result)
     {
         var syntax = OperationSyntax.All.Single(each => each.Workload == workload && each.F == f);
         var operation = new Operation(f, "k", ValueText.Read(argument == "" ? null : argument, ValueShape.Scalar));
@@ -40,7 +41,8 @@ public sealed class WorkloadOperationTests
         var completion = ClientProgramProtocol.Completion(operation, answer, syntax);
 
         Assert.That(ClientProgramProtocol.Request(operation, syntax), Is.EqualTo(request));
-        var words = completion is Completion.Ok ok ? $"{ok.Value}" : $"{completion.GetType().Name} {(completion as Completion.Fail)?.Observed}";
+        var words = completion is Completion.Ok ok
+            ? $"{ok.Value}" : $"{completion.GetType().Name} {(completion as Completion.Fail)?.Observed}";
         Assert.That(words.Trim(), Is.EqualTo(result));
     }
 
@@ -64,8 +66,10 @@ public sealed class WorkloadOperationTests
     [TestCase($"workloads:\n  log: {{send: {{request: POST /, {Ok}}}}}", "line 4: log needs a 'poll'")]
     [TestCase($"{Write}read: {{request: 'GET /{{Key}}', {Ok}}}", "line 4: request has {Key}, which is not replaced: write {key}")]
     [TestCase($"{Write}read: {{request: GET /, answers: {{then: absent}}}}", "line 4: answers has no rule with 'then: ok' that can apply")]
-    [TestCase($"{Write}read: {{request: GET /, answers: {{status: 2000, then: ok}}}}", "line 4: this rule never applies, because there is no")]
-    [TestCase($"{Write}read: {{request: GET /, answers: [{{then: fail}},\n {{then: ok}}]}}", "line 5: this rule never applies, because the")]
+    [TestCase(
+        $"{Write}read: {{request: GET /, answers: {{status: 2000, then: ok}}}}", "line 4: this rule never applies, because there is no")]
+    [TestCase(
+        $"{Write}read: {{request: GET /, answers: [{{then: fail}},\n {{then: ok}}]}}", "line 5: this rule never applies, because the")]
     [TestCase($"{Write}read: {{request: GET /, answers: {{matches: '{{key}}', then: ok}}}}", "line 4: matches has {key}, which is not")]
     [TestCase($"{Registers}cas: {{request: 'PUT /?v={{revision}}', {Ok}}}", "line 5: cas has {revision}: add 'revision' to each rule")]
     [TestCase($"{Registers}config-files: {{../x: y}}", "line 5: ../x must be the name of a file")]

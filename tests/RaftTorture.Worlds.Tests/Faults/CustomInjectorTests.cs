@@ -16,7 +16,8 @@ public sealed class CustomInjectorTests
     [TestCase(true, "n1", false, "the probe still sees it on n1")]
     public async Task Only_the_probe_of_every_node_confirms(bool isHeal, string sealedNodes, bool isConfirmed, string evidence)
     {
-        var fault = new CustomFault("seal", Nothing, (node, _) => Task.FromResult(sealedNodes.Contains(node.Endpoint.Node))) { Heal = Nothing };
+        var fault =
+            new CustomFault("seal", Nothing, (node, _) => Task.FromResult(sealedNodes.Contains(node.Endpoint.Node))) { Heal = Nothing };
 
         var effect = await ApplyAsync(fault, isHeal ? Seal.Heal! : Seal);
 
