@@ -22,7 +22,7 @@ public sealed class RunDirectory
     public const string TraceName = "trace.ndjson";
 
     private static readonly Lock NextGate = new();
-    private static long _lastMs;
+    private static long LastMs;
 
     private readonly ConcurrentQueue<string> _unwritten = new();
 
@@ -81,8 +81,8 @@ public sealed class RunDirectory
     {
         lock (NextGate)
         {
-            _lastMs = Math.Max(_lastMs + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-            return Create(store, name, DateTimeOffset.FromUnixTimeMilliseconds(_lastMs));
+            LastMs = Math.Max(LastMs + 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            return Create(store, name, DateTimeOffset.FromUnixTimeMilliseconds(LastMs));
         }
     }
 
