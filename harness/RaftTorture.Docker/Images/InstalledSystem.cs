@@ -9,7 +9,9 @@ namespace RaftTorture.Docker.Images;
 /// <summary>The image of a system, made of the program that is installed here and its libraries, with the same paths.</summary>
 internal static partial class InstalledSystem
 {
-    private static readonly ImmutableArray<string> Settings = ["ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"];
+    private const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    private static readonly ImmutableArray<string> Settings = [$"ENV PATH={SearchPath}"];
 
     /// <summary>Builds the image, unless the engine has it already.</summary>
     /// <param name="builder">Builds images.</param>
@@ -34,6 +36,10 @@ internal static partial class InstalledSystem
         var files = parts.Where(File.Exists).ToArray();
         foreach (var file in files.Concat(await SharedLibraries.NeededByAsync(files, cancellation)))
             tree.AddInPlace(file);
+
+        // A program from a directory that only the user's PATH has, as conda installs them, must be found by its name too.
+        if (!program.Contains('/') && !SearchPath.Split(':').Contains(Path.GetDirectoryName(parts[0])))
+            tree.AddLink($"/usr/local/bin/{program}", parts[0]);
         return await builder.ImportAsync(KindOf(system), tree.Hash(), tree, Settings, cancellation);
     }
 

@@ -1,4 +1,4 @@
-# A replica set of MongoDB. Tried with 8.0.
+# A replica set of MongoDB. Tried with 8.3.
 # With concern=majority clients write with w: majority and read with the concern linearizable. With concern=one they use w: 1 and local.
 name: mongodb
 install: micromamba install -c conda-forge mongodb; apt-get install python3-pymongo
