@@ -32,9 +32,19 @@ internal sealed record UnmountDisk(string Target) : KernelRequest<EmptyReply>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>
+    /// Whether the empty mount point is removed too. That ends the copies of the mount in mount namespaces that were created meanwhile.
+    /// They would keep a file system alive that was shut down, and the next mount would get it again, unreadable.
+    /// </summary>
+    public bool RemovesTarget { get; init; }
+
     protected override async Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        await services.Get<DiskCleanup>().UndoAsync(DiskCleanupKind.Mount, Target);
+        var cleanup = services.Get<DiskCleanup>();
+        var wasMounted = cleanup.Contains(DiskCleanupKind.Mount, Target);
+        await cleanup.UndoAsync(DiskCleanupKind.Mount, Target);
+        if (RemovesTarget && wasMounted && !Directory.EnumerateFileSystemEntries(Target).Any())
+            Directory.Delete(Target);
         return EmptyReply.It;
     }
 

@@ -43,7 +43,8 @@ internal sealed class NetnsDisk(IKernel kernel, string directory) : INodeDisk
 
     public Task CloseAsync(CancellationToken cancellation) => Task.CompletedTask;
 
-    public Task ReleaseAsync(CancellationToken cancellation) => kernel.AskAsync(new UnmountDisk(MountPoint), cancellation);
+    public Task ReleaseAsync(CancellationToken cancellation) =>
+        kernel.AskAsync(new UnmountDisk(MountPoint) { RemovesTarget = true }, cancellation);
 
     public async Task WipeAsync(CancellationToken cancellation)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
@@ -21,6 +22,24 @@ public sealed class PowerInjectorTests
         Assert.That(effect.Evidence, Does.Contain("lost 4096 unflushed bytes").And.Contain("kept 4096 flushed"));
         Assert.That(rig.Node.Process!.IsAlive, Is.False);
         Assert.That(File.Exists(rig.PathOf("unflushed")) ? await File.ReadAllTextAsync(rig.PathOf("unflushed")) : "", Is.Empty);
+    }
+
+    [Test]
+    public async Task A_copy_of_the_mount_in_another_namespace_does_not_spoil_the_cut()
+    {
+        await using var rig = await DiskRig.StartAsync();
+        var start = new ProcessStartInfo("unshare", ["--mount", "sh", "-c", "echo copied; cat"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
+        using var other = Process.Start(start)!;
+        await other.StandardOutput.ReadLineAsync();
+
+        var effect = await ApplyAsync(rig, new Fault.CutPower(["n1"]));
+
+        other.StandardInput.Close();
+        Assert.That(effect.Confirmed, Is.True, effect.Evidence);
     }
 
     [Test]

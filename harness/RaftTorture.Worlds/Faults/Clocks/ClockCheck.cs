@@ -128,6 +128,10 @@ internal sealed class ClockCheck(ClockProbe probe, ClockRange baseline)
             rate = Narrow(rate, RateBetween(first, reading));
             if (rate.HighPpm - rate.LowPpm <= roomPpm)
                 return JudgeRate(clock, ppm, roomPpm, rate, reading.AtMs - first.AtMs);
+
+            // One slow answer at the start would otherwise limit the precision of all that follow.
+            if (reading.Ahead.WidthMs < first.Ahead.WidthMs / 4)
+                first = reading;
         }
 
         return new FaultEffect(false, first is null ? $"it does not report its {clock}" : $"a rate of {ppm:+0;-0;0} ppm cannot be measured in {RatePatience.TotalSeconds} s: between {rate.LowPpm:0} and {rate.HighPpm:0}");
