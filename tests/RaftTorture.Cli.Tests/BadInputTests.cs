@@ -42,7 +42,7 @@ public class BadInputTests
     [TestCase("run --system etcd --nemesis defrag", "unknown nemesis 'defrag': choose from defragment, paced, ")]
     [TestCase("run --nemesis custom", "reference has no custom faults")]
     [TestCase("run --queue-guarantees order", "queue guarantees are for the workload queue, not for mixed")]
-    [TestCase("run --system etcd --world local --workload append", "the append workload needs append, which etcd does not support")]
+    [TestCase("run --system etcd --world local --workload queue", "the queue workload needs publish, consume, which etcd does not support")]
     [TestCase("run --system etcd --world local --nemesis partition",
         "the local world cannot do partition here: processes on loopback have no network, clock or disk of their own: use --world netns")]
     [TestCase("run --system redis --world local --nemesis transfer", "redis has no administrative command for it")]

@@ -163,28 +163,21 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         return form;
     }
 
-    /// <summary>Refuses rules by which nothing can succeed. Other mistakes are warnings, because the file works in spite of them.</summary>
+    /// <summary>Warns of rules that never apply, or by which nothing can succeed. A run is possible in spite of them.</summary>
     private void ValidateRules(string f, OperationForm form, YamlFieldReader fields, List<YamlFieldReader> answers)
     {
-        var canSucceed = false;
         foreach (var (index, rule) in form.Answers.Index())
         {
             var why = form.Answers.Take(index).FirstOrDefault(earlier => earlier.When.Covers(rule.When)) is { } cover
                 ? $"the rule in line {cover.Line} matches all its answers first: swap them"
                 : rule.When.Statuses is [_, ..] codes && codes.All(code => code is < 100 or > 599) ? "there is no such HTTP status"
                 : null;
-            canSucceed |= why is null && rule.Then == Meaning.Ok;
             if (why is not null)
-            {
-                var mistake = answers[index].Refusal($"this rule never applies, because {why}");
-                if (rule.Then == Meaning.Ok && form.Answers.Count(each => each.Then == Meaning.Ok) == 1)
-                    throw mistake;
-                Warnings.Add(mistake.Message);
-            }
+                Warnings.Add(answers[index].Refusal($"this rule never applies, because {why}").Message);
         }
 
-        if (!canSucceed)
-            throw fields.Refusal("answers", $"has no rule with 'then: ok' that can apply, so no {f} would succeed");
+        if (form.Answers.All(rule => rule.Then is not (Meaning.Ok or Meaning.Absent)))
+            Warnings.Add(fields.Refusal("answers", $"has no rule with 'then: ok', so no {f} can succeed").Message);
     }
 
     private static AnswerRule Rule(string f, YamlFieldReader fields, OperationSyntax? syntax)

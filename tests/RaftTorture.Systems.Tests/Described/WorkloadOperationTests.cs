@@ -65,11 +65,6 @@ public sealed class WorkloadOperationTests
     [TestCase("client: c\nworkloads: {queue: [publish]}", "line 4: queue needs a 'consume'")]
     [TestCase($"workloads:\n  log: {{send: {{request: POST /, {Ok}}}}}", "line 4: log needs a 'poll'")]
     [TestCase($"{Write}read: {{request: 'GET /{{Key}}', {Ok}}}", "line 4: request has {Key}, which is not replaced: write {key}")]
-    [TestCase($"{Write}read: {{request: GET /, answers: {{then: absent}}}}", "line 4: answers has no rule with 'then: ok' that can apply")]
-    [TestCase(
-        $"{Write}read: {{request: GET /, answers: {{status: 2000, then: ok}}}}", "line 4: this rule never applies, because there is no")]
-    [TestCase(
-        $"{Write}read: {{request: GET /, answers: [{{then: fail}},\n {{then: ok}}]}}", "line 5: this rule never applies, because the")]
     [TestCase($"{Write}read: {{request: GET /, answers: {{matches: '{{key}}', then: ok}}}}", "line 4: matches has {key}, which is not")]
     [TestCase($"{Registers}cas: {{request: 'PUT /?v={{revision}}', {Ok}}}", "line 5: cas has {revision}: add 'revision' to each rule")]
     [TestCase($"{Registers}config-files: {{../x: y}}", "line 5: ../x must be the name of a file")]
@@ -80,13 +75,12 @@ public sealed class WorkloadOperationTests
         () => TargetYaml.Parse(Start + fields, "t.yaml"),
         Throws.TypeOf<PlanException>().With.Message.StartsWith($"t.yaml, {message}").And.Message.Not.Contains("\n"));
 
-    [Test]
-    public void A_needless_rule_is_only_a_warning()
-    {
-        var read = "read: {request: GET /, answers: [{status: 200, then: ok},\n {status: 200, matches: none, then: absent}]}";
-
-        Assert.That(TargetYaml.Parse(Start + Write + read, "t.yaml").Warnings.Single(), Does.StartWith("t.yaml, line 5: this rule never"));
-    }
+    [TestCase("{then: fail}", "line 4: answers has no rule with 'then: ok', so no read can succeed")]
+    [TestCase("{status: 2000, then: ok}", "line 4: this rule never applies, because there is no such HTTP status")]
+    [TestCase("[{status: 200, then: ok},\n {status: 200, matches: none, then: absent}]", "line 5: this rule never applies, because the")]
+    public void A_rule_that_cannot_work_gets_a_warning_with_its_place(string answers, string message) => Assert.That(
+        TargetYaml.Parse($"{Start}{Write}read: {{request: GET /, answers: {answers}}}", "t.yaml").Warnings.Single(),
+        Does.StartWith($"t.yaml, {message}"));
 
     [TestCase("echo working; echo valid: all is well", Validity.Valid, "all is well")]
     [TestCase("echo INVALID 3 lost; exit 1", Validity.Invalid, "3 lost")]
