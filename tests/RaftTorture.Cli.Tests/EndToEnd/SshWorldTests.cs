@@ -66,7 +66,9 @@ public sealed class SshWorldTests
 
         Assert.That(exitCode, Is.EqualTo(expected), output + error);
         Assert.That(File.ReadAllText($"{run.RunDirectory}/nodes/n3/node.log"), Does.Contain("raft"));
-        Assert.That($"{run.RunDirectory}/nodes/n3/data/etcd/member/snap/db", Does.Exist);
+
+        // etcd preallocates so much that a valid run deletes what has come back.
+        Assert.That($"{run.RunDirectory}/nodes/{(reads == "linearizable" ? "deleted.txt" : "n3/data/etcd/member/snap/db")}", Does.Exist);
     }
 
     private sealed class Hosts : IDisposable
