@@ -73,10 +73,10 @@ internal sealed class PlanArgumentParser
         var file = path is null ? null : YamlFile.RootOf(PlanOptions.TextOf("--plan", path), path);
         var start = file is null ? usual : PlanYaml.Parse(file, path!, usual);
         var plan = Applied(parsed, start);
-        if (SystemCatalog.ComposeNodesOf(plan) is { } services)
-            plan = Applied(parsed, start with { Nodes = services, World = WorldCatalog.Docker });
         if (FindSystem(plan) is { } system)
         {
+            if (system.ComposeNodes is { } services)
+                plan = Applied(parsed, start with { Nodes = services, World = WorldCatalog.Docker });
             var namesWorkload = parsed.GetResult("--workload") is not null || file?.Children.ContainsKey("workload") == true;
             plan = system.WithCustomFaults(namesWorkload ? plan : SystemCatalog.WithSupportedWorkload(plan, system));
         }

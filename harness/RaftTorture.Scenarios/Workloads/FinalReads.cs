@@ -12,8 +12,6 @@ public static class FinalReads
     /// <summary>The argument of a read that must see all changes.</summary>
     private static readonly Value Mark = Value.Of("final");
 
-    public static IGenerator<Operation> Of(IReadOnlyList<string> keys, int workers) => Of(keys, workers, key => new Operation(Functions.Read, key, Value.Absent));
-
     /// <param name="read">The operation that reads a key.</param>
     /// <param name="readers">How many workers read a key; null for three.</param>
     public static IGenerator<Operation> Of(

@@ -21,7 +21,6 @@ public static class TransactionWorkload
             Model = name,
             KeysOf = e => e.Value is Value.Items transaction ? MicroOperation.In(transaction).Select(each => each.Key) : [],
             Read = Read,
-            Final = (keys, workers) => FinalReads.Of(keys, workers, Read),
         };
 
         static Operation Read(string key) => MicroOperation.Transaction([new MicroOperation(MicroOperation.Read, key, Value.Absent)]);

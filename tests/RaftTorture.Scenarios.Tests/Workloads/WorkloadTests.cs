@@ -69,7 +69,7 @@ public sealed class WorkloadTests
     public void Final_reads_ask_each_key_of_three_workers_until_it_answers()
     {
         var refusals = new Queue<Completion>(Enumerable.Repeat(new Completion.Fail("refused"), 7));
-        var reads = FinalReads.Of(["a", "b", "c"], workers: 5);
+        var reads = FinalReads.Of(["a", "b", "c"], workers: 5, Read);
         var played = new Playback<Operation>(5, answer: _ => refusals.TryDequeue(out var no) ? no : new Completion.Ok(Value.Absent)).Take(reads, 100);
 
         Assert.That(played, Has.Count.EqualTo(3 * 3 + 7));
@@ -80,7 +80,7 @@ public sealed class WorkloadTests
     [Test]
     public void Final_reads_that_keep_failing_back_off_to_one_a_second()
     {
-        var played = new Playback<Operation>(answer: _ => new Completion.Fail("refused")).Take(FinalReads.Of(["a"], workers: 1), 10);
+        var played = new Playback<Operation>(answer: _ => new Completion.Fail("refused")).Take(FinalReads.Of(["a"], workers: 1, Read), 10);
 
         var gapsMs = played.Zip(played.Skip(1), (read, next) => (next.AtNs - read.AtNs) / 1_000_000);
         Assert.That(gapsMs, Is.EqualTo(new long[] { 20, 40, 80, 160, 320, 640, 1000, 1000, 1000 }));
@@ -89,7 +89,7 @@ public sealed class WorkloadTests
     [Test]
     public void Final_reads_of_fewer_workers_than_readers_ask_everybody()
     {
-        var played = new Playback<Operation>(2).Take(FinalReads.Of(["a", "b", "c"], workers: 2), 100);
+        var played = new Playback<Operation>(2).Take(FinalReads.Of(["a", "b", "c"], workers: 2, Read), 100);
 
         Assert.That(played, Has.Count.EqualTo(6));
     }
@@ -159,4 +159,6 @@ public sealed class WorkloadTests
             return new Completion.Ok(_values[operation.Key] = Written(operation) ?? seen);
         }
     }
+
+    private static Operation Read(string key) => new(Functions.Read, key, Value.Absent);
 }
