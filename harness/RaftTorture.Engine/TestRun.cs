@@ -146,6 +146,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         {
             Claims = [.. journal.Claims],
             Moves = [.. journal.Moves],
+            Coverage = evidence.Coverage,
         };
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, WritesReport(verdict.Validity), withScript: Program is not null, Warn);

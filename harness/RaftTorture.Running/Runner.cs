@@ -89,7 +89,10 @@ internal sealed class Runner : IDisposable
         ];
         await recorder.DisposeAsync(); // The verdict must not rest on a history that is not on the disk.
         journal.Directory.WriteLogs(runner._logs);
-        return new RunEvidence(recorder.Snapshot(), [.. journal.Receipts], [.. witnessed.OfType<Verdict>()], runner._logs);
+        return new RunEvidence(recorder.Snapshot(), [.. journal.Receipts], [.. witnessed.OfType<Verdict>()], runner._logs)
+        {
+            Coverage = runner._schedule.Coverage([.. journal.Receipts], cluster.WhyUnsupported),
+        };
     }
 
     public void Dispose() => _finalReads.Dispose();
@@ -324,4 +327,7 @@ public sealed record RunEvidence(
 
     /// <summary>The name of the witnessed verdict that says why the history could not be written. It is missing if it could.</summary>
     internal const string Store = "store";
+
+    /// <inheritdoc cref="RunRecord.Coverage"/>
+    public ImmutableArray<SituationCoverage> Coverage { get; init; } = [];
 }

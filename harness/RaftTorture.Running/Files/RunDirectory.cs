@@ -5,6 +5,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
@@ -145,6 +146,7 @@ public sealed class RunDirectory
         {
             Claims = [.. JsonLines.Read<LeaderClaims>(directory.Claims, notice)],
             Moves = [.. JsonLines.Read<LockstepMove>(directory.Moves, notice)],
+            Coverage = resultsFile.Coverage,
         };
     }
 
@@ -173,9 +175,11 @@ public sealed class RunDirectory
     }
 
     /// <summary>Writes or replaces the results.</summary>
-    public void WriteResults(RunRecord record) =>
-        TryWrite(
-            ResultsFile, [JsonSerializer.Serialize(new ResultsFile(record.Verdict, record.Phases, record.Environment), RunJson.Document)]);
+    public void WriteResults(RunRecord record)
+    {
+        var results = new ResultsFile(record.Verdict, record.Phases, record.Environment) { Coverage = Coverage.For(record) };
+        TryWrite(ResultsFile, [JsonSerializer.Serialize(results, RunJson.Document)]);
+    }
 
     /// <summary>The committed log that each node reported at the end; empty if the system reports none.</summary>
     /// <exception cref="JsonException">The file is damaged. The message has the line.</exception>
@@ -287,4 +291,7 @@ public sealed class RunDirectory
 internal sealed record ResultsFile(
     Verdict Verdict,
     ImmutableArray<PhaseStarted> Phases,
-    ImmutableArray<KeyValuePair<string, string>> Environment);
+    ImmutableArray<KeyValuePair<string, string>> Environment)
+{
+    public ImmutableArray<SituationCoverage> Coverage { get; init; } = [];
+}

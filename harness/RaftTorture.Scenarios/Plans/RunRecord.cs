@@ -46,9 +46,23 @@ public sealed record RunRecord(
     /// <summary>The moves of a trial in the <c>lockstep</c> world (<c>moves.jsonl</c>); empty for other runs.</summary>
     public ImmutableArray<LockstepMove> Moves { get; init; } = [];
 
+    /// <summary>
+    /// The situations of a paced run (<c>results.json</c>); empty for other runs and those of earlier versions. Reports ask
+    /// <c>Coverage.For</c>, which also knows the latter.
+    /// </summary>
+    public ImmutableArray<SituationCoverage> Coverage { get; init; } = [];
+
     /// <summary>The value of <see cref="ClockStart"/>; null if there is none.</summary>
     public long? ClockStartNs => long.TryParse(Environment.FirstOrDefault(entry => entry.Key == ClockStart).Value, out var ns) ? ns : null;
 }
+
+/// <summary>How often a paced run built a situation.</summary>
+/// <param name="Name">The cause in the receipts of its faults.</param>
+/// <param name="Begun">How often it began.</param>
+/// <param name="Built">How often it reached its decisive state, by confirmed faults; null if the run did not record that.</param>
+/// <param name="Rules">The names of the rules of Raft that it tests.</param>
+/// <param name="WhyNot">Why it was not built, and how to get it; null if it was, or may have been.</param>
+public sealed record SituationCoverage(string Name, int Begun, int? Built, ImmutableArray<string> Rules, string? WhyNot);
 
 /// <summary>A change of leader.</summary>
 public sealed record LeaderSeen(long TimeNs, string Node, long Term);

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Generators;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Schedules;
@@ -38,6 +39,9 @@ public sealed record ScheduleRun(IGenerator<Operation> Load, IGenerator<Fault> F
 
     /// <summary>Whether a healthy majority served whenever that was required; null if that was never required during a fault.</summary>
     public Func<Verdict?> Progress { get; init; } = () => null;
+
+    /// <summary>The situations that were built, from the run's receipts and the reasons why its world lacks families.</summary>
+    public Func<IReadOnlyList<Receipt>, Func<FaultKind, string?>, ImmutableArray<SituationCoverage>> Coverage { get; init; } = (_, _) => [];
 
     /// <summary>How the replicas are examined at the end; null if they are not.</summary>
     public ReplicaExam? Exam { get; init; }

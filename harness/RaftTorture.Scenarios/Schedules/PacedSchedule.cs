@@ -23,6 +23,7 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
         return new(scene.Load, new Script(scene, Moves(scene, random), (long)(plan.TimeLimitSeconds * 1e9)), () => scene.PollNs)
         {
             Progress = () => scene.Progress,
+            Coverage = (receipts, whyUnsupported) => Coverage.Count(scene, receipts, whyUnsupported),
             Exam = new ReplicaExam(scene, random, mayCrash: true),
         };
     }
@@ -49,7 +50,7 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
                 continue;
             }
 
-            scene.Begin(situation.Name, random.Fork(number));
+            scene.Begin(situation, random.Fork(number));
             yield return new Move.Call(situation.Moves(scene));
         }
     }
@@ -57,8 +58,8 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
     private static IEnumerable<Move> EndAbsence(Scene scene, long sinceNs, SeededRandom random)
     {
         yield return new Move.Wait(() => scene.NowNs >= sinceNs + Situations.AbsenceNs(scene), long.MaxValue);
-        scene.Begin("return", random);
-        yield return new Move.Call(Situations.EndAbsence(scene));
+        scene.Begin(Situations.Return, random);
+        yield return new Move.Call(Situations.Return.Moves(scene));
         yield return scene.HealAll();
         yield return scene.AwaitService();
     }

@@ -1,3 +1,4 @@
+using RaftTorture.Running.Files;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests.EndToEnd;
@@ -19,6 +20,8 @@ public class DefaultRunTests
         Assert.That(run.Lines("faults.jsonl")[0].GetProperty("cause").GetString(), Is.EqualTo("lost leader"));
         Assert.That($"{run.Results()}", Does.Contain("examined all 3 replicas at the end, and all 3 replicas after a restart"));
         Assert.That(output, Does.Contain("--workload mixed --nemesis paced,partition,kill,"));
+        var lost = RunDirectory.Load(run.RunDirectory).Coverage[0];
+        Assert.That((lost.Name, lost.Begun > 0, lost.Built is not null), Is.EqualTo(("lost leader", true, true)));
     }
 
     [Test]

@@ -24,10 +24,12 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
     private readonly ImmutableArray<FaultKind> _kinds = NemesisCatalog.Kinds(plan);
     private readonly List<long> _electionsNs = [];
+    private readonly List<Attempt> _attempts = [];
+    private readonly HashSet<string> _electedInSituation = [];
     private SeededRandom _random;
     private string _situation = "";
     private long _situationNs, _faultNs, _pollNs = DefaultPollNs;
-    private bool _isApplying;
+    private bool _isApplying, _mayBeBuilt;
 
     /// <summary>Whether the last fault took the leader away, and it has no successor yet.</summary>
     private bool _isDeposed;
@@ -66,6 +68,9 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
     /// <summary>How many more nodes the cluster can do without.</summary>
     public int Spare => Up.Length - Quorum;
 
+    /// <summary>The situations that have begun, in order.</summary>
+    public IReadOnlyList<Attempt> Attempts => _attempts;
+
     private long LimitNs => (long)(plan.LivenessSeconds * SecondNs);
 
     public bool Has(FaultKind kind) => _kinds.Contains(kind);
@@ -74,6 +79,8 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
     {
         _stalledNs += context.NowNs - NowNs > StallNs ? context.NowNs - NowNs : 0;
         (NowNs, View) = (context.NowNs, context.Cluster);
+        if (View.Observations.Election is { } latest && latest.AtNs > _situationNs)
+            _electedInSituation.Add(latest.Node);
 
         // A busy machine may take seconds to apply a fault, but the probes after it take a fixed time.
         if (_isApplying)
@@ -87,6 +94,28 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
     /// <summary>Each situation has its own random stream, so that it does not depend on how the ones before went.</summary>
     public void Begin(string situation, SeededRandom random) => (_situation, _situationNs, _random) = (situation, NowNs, random);
+
+    /// <summary>Begins a situation that counts for the run's <see cref="Coverage"/>.</summary>
+    public void Begin(Situation situation, SeededRandom random)
+    {
+        Begin(situation.Name, random);
+        _attempts.Add(new(situation.Name, NowNs, BuiltNs: null));
+        _electedInSituation.Clear();
+        _mayBeBuilt = situation.Leader == LeaderNeed.None || LeaderAmong(Up) is not null;
+    }
+
+    /// <summary>Notes that the situation has reached its decisive state, if the condition holds.</summary>
+    public void MarkBuilt(bool condition = true)
+    {
+        if (condition && _mayBeBuilt)
+            _attempts[^1] = _attempts[^1] with { BuiltNs = NowNs };
+    }
+
+    /// <summary>Whether another node than these has served a write that began after the last fault.</summary>
+    public bool WasServedWithout(params ImmutableArray<string> away) => load.WasServed(Up.RemoveRange(away), _faultNs);
+
+    /// <summary>Whether a node was elected in this situation.</summary>
+    public bool HasLed(string node) => _electedInSituation.Contains(node);
 
     /// <returns>What the receipt names as the cause.</returns>
     public FaultCause Applying(Fault fault)

@@ -1,23 +1,54 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Scenarios.Faults.FaultKind;
+using static RaftTorture.Scenarios.Faults.Paced.LeaderNeed;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
 
 /// <summary>A situation in which implementations of Raft break, built from what can be done to any system.</summary>
 /// <param name="Name">The cause in the receipts of its faults.</param>
-/// <param name="IsPossible">Whether the run has the faults for it.</param>
-/// <param name="Moves">Begins in a cluster that serves and can spare a node. Faults that it leaves are healed after it.</param>
-internal sealed record Situation(string Name, Func<Scene, bool> IsPossible, Func<Scene, IEnumerable<Move>> Moves)
+/// <param name="Moves">
+/// Begins in a cluster that serves and can spare a node, and calls <see cref="Scene.MarkBuilt"/> in its decisive state. Faults that it
+/// leaves are healed after it.
+/// </param>
+/// <param name="Needs">The run must have one family of each of these lists.</param>
+internal sealed record Situation(string Name, Func<Scene, IEnumerable<Move>> Moves, params FaultKind[][] Needs)
 {
     /// <summary>Whether it shows common mistakes. It then tends to come early, because a slow system gets through few situations.</summary>
     public bool IsEarly { get; init; }
+
+    /// <summary>The names of the rules of Raft that it tests whenever it is built.</summary>
+    public ImmutableArray<string> Rules { get; init; } = [];
+
+    public LeaderNeed Leader { get; init; }
+
+    /// <summary>When it may begin; null for whenever the run has what it needs.</summary>
+    public Func<Scene, bool>? BeginsIf { get; init; }
+
+    public bool IsPossible(Scene scene) =>
+        BeginsIf?.Invoke(scene) ?? (Needs.All(kinds => kinds.Any(scene.Has)) && (Leader != LeaderNeed.Required || scene.ReportsLeader));
+}
+
+/// <summary>Whether a situation must know who leads.</summary>
+internal enum LeaderNeed
+{
+    None,
+
+    /// <summary>If the leader is not known, a random node takes its place, and the situation does not count as built.</summary>
+    Guessed,
+
+    Required,
 }
 
 /// <summary>All situations. To add one, write it below and list it.</summary>
 internal static class Situations
 {
-    public static readonly Situation LostLeader = new("lost leader", scene => scene.Has(Partition) || scene.CanStop, LoseLeader);
+    private static readonly FaultKind[] Crashes = [Kill, Power], Stops = [Pause, .. Crashes], Removals = [Partition, .. Stops];
+
+    public static readonly Situation LostLeader = new("lost leader", LoseLeader, Removals) { Leader = Guessed };
+
+    /// <summary>Ends a long absence when its time is over, so it has no place in the order.</summary>
+    public static readonly Situation Return = new("return", EndAbsence, Stops);
 
     /// <summary>
     /// The families that are needed for, or have, a situation of their own. Faults of all others are applied one at a time.
@@ -27,38 +58,42 @@ internal static class Situations
     public static ImmutableArray<Situation> All { get; } =
     [
         LostLeader,
-        new("deposed leader", scene => scene.Has(Partition), DeposeLeader) { IsEarly = true },
-        new("longer old log", scene => scene.Has(Partition) && scene.ReportsLeader, FavorOldLog) { IsEarly = true },
-        new("paused leader", scene => scene.Has(Pause), PauseLeader),
-        new("short leaders", scene => scene.Has(Partition) && scene.ReportsLeader, CutOffNewLeaders),
-        new("two candidates", scene => scene.Has(Partition) && scene.Has(Pause), RaceTwoCandidates) { IsEarly = true },
-        new("restarted voters", s => s.Has(Partition) && s.Has(Pause) && s.Has(Kill) && s.ReportsLeader, RestartVoters) { IsEarly = true },
-        new("bare majority", scene => scene.Has(Partition) && scene.CanCrash, CrashBareMajority) { IsEarly = true },
-        new("blackout", scene => scene.CanCrash, Blackout) { IsEarly = true },
-        new("late requests", scene => scene.Has(Packet), DelayRequests),
-        new("late replies", scene => scene.Has(Packet) && scene.Has(Partition), DelayReplies),
-        new("lagging follower", LostLeader.IsPossible, LeaveFollowerBehind) { IsEarly = true },
-        new("long absence", scene => scene.CanStop && scene.Absence is null, BeginAbsence) { IsEarly = true },
-        new("heal without load", LostLeader.IsPossible, HealWithoutLoad),
-        new("partial partition", scene => scene.Has(Partition), PartitionPartly),
-        new("transfers", scene => scene.Has(Transfer), TransferTwice),
-        new("clock jump", scene => scene.Has(Clock), JumpClock),
-        .. FaultKindExtensions.BuiltIn.Except(Scripted).Select(kind => new Situation(kind.Word(), s => s.Has(kind), s => Single(s, kind))),
+        new("deposed leader", DeposeLeader, [Partition])
+            { IsEarly = true, Leader = Guessed, Rules = ["deposed-read", "deposed-answer", "previous-entry"] },
+        new("longer old log", FavorOldLog, [Partition]) { IsEarly = true, Leader = Required, Rules = ["up-to-date", "previous-entry"] },
+        new("paused leader", PauseLeader, [Pause]) { Leader = Guessed, Rules = ["deposed-read", "deposed-append", "old-leader"] },
+        new("short leaders", CutOffNewLeaders, [Partition]) { Leader = Required, Rules = ["previous-entry"] },
+        new("two candidates", RaceTwoCandidates, [Partition], [Pause]) { IsEarly = true, Leader = Guessed, Rules = ["one-vote"] },
+        new("restarted voters", RestartVoters, [Partition], [Pause], [Kill])
+            { IsEarly = true, Leader = Required, Rules = ["durable-vote", "durable-term"] },
+        new("bare majority", CrashBareMajority, [Partition], Crashes) { IsEarly = true, Leader = Guessed, Rules = ["durable-entry"] },
+        new("blackout", Blackout, Crashes) { IsEarly = true, Rules = ["durable-entry"] },
+        new("late requests", DelayRequests, [Packet]) { Leader = Guessed, Rules = ["old-leader"] },
+        new("late replies", DelayReplies, [Packet], [Partition]) { Leader = Guessed, Rules = ["deposed-read"] },
+        new("lagging follower", LeaveFollowerBehind, [Partition])
+            { IsEarly = true, Leader = Guessed, BeginsIf = LostLeader.IsPossible, Rules = ["up-to-date"] },
+        new("long absence", BeginAbsence, Stops) { IsEarly = true, BeginsIf = scene => scene.CanStop && scene.Absence is null },
+        new("heal without load", HealWithoutLoad, Removals) { Leader = Guessed },
+        new("partial partition", PartitionPartly, [Partition]),
+        new("transfers", TransferTwice, [Transfer]),
+        new("clock jump", JumpClock, [Clock]) { Leader = Guessed },
+        .. FaultKindExtensions.BuiltIn.Except(Scripted).Select(kind => new Situation(kind.Word(), scene => Single(scene, kind), [kind])),
     ];
 
     /// <summary>All situations, and one for each custom fault of a plan.</summary>
     public static IEnumerable<Situation> For(Plan plan) => All.Concat(NemesisCatalog.CustomFamilies(plan).Select(family =>
-        new Situation(family.Name, _ => true, scene => ApplyCustom(scene, family)) { IsEarly = true }));
+        new Situation(family.Name, scene => ApplyCustom(scene, family)) { IsEarly = true }));
 
     /// <summary>How long a node stays away in a long absence: a sixth of the run, in which the others compact their logs.</summary>
     public static long AbsenceNs(Scene scene) => (long)(scene.Plan.TimeLimitSeconds * 1e9 / 6);
 
     /// <summary>The node returns, and may need a snapshot. The leader may be lost while it sends that.</summary>
-    public static IEnumerable<Move> EndAbsence(Scene scene)
+    private static IEnumerable<Move> EndAbsence(Scene scene)
     {
         var absence = scene.Absence!;
         scene.Absence = null;
         yield return scene.Undo(absence);
+        scene.MarkBuilt();
         if (scene.OneIn(2) && scene.Spare > 0)
         {
             yield return scene.Remove(scene.Leader());
@@ -78,6 +113,7 @@ internal static class Situations
             : scene.Has(Pause) ? new Fault.Pause(side)
             : scene.Crash(side);
         yield return scene.AwaitSuccessor(side);
+        scene.MarkBuilt(scene.WasServedWithout(side));
         yield return scene.Rest(0.5);
     }
 
@@ -91,6 +127,7 @@ internal static class Situations
         yield return scene.CutOff(side);
         scene.Load.Burst = new(side, int.MaxValue);
         yield return scene.AwaitSuccessor(side);
+        scene.MarkBuilt(scene.WasServedWithout(side));
         yield return scene.Rest(0.5);
         yield return scene.Inspect(side[0]);
     }
@@ -111,6 +148,7 @@ internal static class Situations
         scene.Load.Burst = new([successor], 2);
         yield return scene.Rest(0.3);
         yield return scene.Favor(old, 2);
+        scene.MarkBuilt();
         scene.Load.IsPaused = false;
         yield return scene.CutOff(scene.Others(scene.Spare - 1, [successor, .. side]).Add(successor));
         yield return scene.AwaitService();
@@ -127,10 +165,12 @@ internal static class Situations
             yield return cut!;
         yield return pause;
         yield return scene.AwaitSuccessor(pause.Nodes);
+        var isReplaced = scene.WasServedWithout(pause.Nodes);
         if (cut is not null)
             yield return hasTail ? scene.Undo(cut) : cut;
         yield return scene.Rest(hasTail ? 0.5 : 0);
         yield return scene.Undo(pause);
+        scene.MarkBuilt(isReplaced);
         yield return scene.Rest(0.5);
     }
 
@@ -152,6 +192,7 @@ internal static class Situations
             yield return scene.AwaitLeader(scene.Up.RemoveRange(away), 4);
         }
 
+        scene.MarkBuilt(leaders.Count >= 3);
         yield return scene.Inspect(leaders.Count > 0 ? scene.Pick(leaders) : null);
     }
 
@@ -164,6 +205,7 @@ internal static class Situations
         yield return scene.Undo(pause);
         scene.Load.IsPaused = false;
         yield return scene.Rest(1.5);
+        scene.MarkBuilt(candidates.Any(scene.HasLed));
         yield return scene.Inspect(scene.Pick(candidates));
     }
 
@@ -202,6 +244,7 @@ internal static class Situations
         scene.Load.IsPaused = false;
         yield return scene.AwaitLeader(scene.Up.Remove(winner), 4);
         yield return scene.Rest(1);
+        scene.MarkBuilt(!scene.View.InForce.Contains(kill));
         yield return scene.Inspect(winner);
     }
 
@@ -239,6 +282,7 @@ internal static class Situations
         var absence = scene.Has(Pause) ? new Fault.Pause(away) : scene.CutOff(away);
         yield return absence;
         yield return scene.AwaitService();
+        var hasCommitted = scene.WasServedWithout(away);
         yield return scene.AwaitLeader(scene.Up.RemoveRange(away), 1);
         var leader = scene.LeaderAmong(scene.Up.RemoveRange(away)) ?? scene.Others(1, away)[0];
         var crash = scene.Crash(scene.Up.RemoveRange(away).Remove(leader));
@@ -249,6 +293,7 @@ internal static class Situations
         if (absence is Fault.Pause)
             yield return scene.Undo(absence);
         yield return scene.AwaitService();
+        scene.MarkBuilt(hasCommitted && scene.WasServedWithout(leader));
         yield return scene.Inspect();
     }
 
@@ -261,6 +306,7 @@ internal static class Situations
             yield return scene.CutOff(leader);
         yield return scene.Undo(crash);
         yield return scene.AwaitService();
+        scene.MarkBuilt();
         yield return scene.Inspect();
     }
 
@@ -270,6 +316,7 @@ internal static class Situations
         var leader = scene.Leader();
         yield return scene.Delay(2, link => link.From == leader);
         yield return scene.AwaitLeader(scene.Up.Remove(leader), 2);
+        scene.MarkBuilt(scene.LeaderAmong(scene.Up.Remove(leader)) is not null);
         yield return scene.Inspect();
     }
 
@@ -281,6 +328,7 @@ internal static class Situations
         yield return new Fault.Partition("one-way", PartitionShapes.Mute(scene.Plan.Nodes, leader));
         yield return scene.AwaitLeader(scene.Up.Remove(leader), 4);
         yield return scene.Rest(1);
+        scene.MarkBuilt(scene.WasServedWithout(leader));
     }
 
     /// <summary>A follower misses committed entries, and then is the only one that could be elected. It must not be.</summary>
@@ -291,10 +339,12 @@ internal static class Situations
         yield return removal;
         yield return scene.AwaitService();
         yield return scene.Rest(1);
+        var isBehind = scene.WasServedWithout(followers);
         if (scene.Has(Snapshot) && scene.OneIn(2))
             yield return new Fault.TakeSnapshot(scene.Up.RemoveRange(followers));
         if (removal is Fault.Partition && scene.ReportsLeader)
             yield return scene.Favor(followers[0], 2);
+        scene.MarkBuilt(isBehind && removal is Fault.Partition);
         yield return scene.Inspect(followers[0]);
     }
 
@@ -308,6 +358,7 @@ internal static class Situations
         if (scene.Has(Partition))
             yield return scene.CutOff(node);
         yield return scene.Absence = scene.Stop(node);
+        scene.MarkBuilt();
     }
 
     /// <summary>
@@ -320,7 +371,9 @@ internal static class Situations
         yield return removal;
         scene.Load.IsPaused = true;
         yield return scene.AwaitLeader(scene.Up.Remove(leader), 4);
+        var isReplaced = scene.LeaderAmong(scene.Up.Remove(leader)) is not null;
         yield return scene.Undo(removal);
+        scene.MarkBuilt(isReplaced);
         yield return scene.Rest(1);
         yield return scene.Read(new Audit(null, scene.NowNs - (4 * scene.ElectionNs), []), scene.ElectionNs);
     }
@@ -333,6 +386,7 @@ internal static class Situations
         if (scene.Draw(Partition, shapes) is not { } partition)
             yield break;
         yield return partition;
+        scene.MarkBuilt();
         yield return scene.Rest(3);
     }
 
@@ -341,6 +395,7 @@ internal static class Situations
         for (var left = 2; left > 0 && scene.Draw(Transfer) is { } transfer; left--)
         {
             yield return transfer;
+            scene.MarkBuilt();
             yield return scene.AwaitService();
         }
     }
@@ -356,6 +411,7 @@ internal static class Situations
         if (scene.Has(Partition))
             yield return scene.CutOff(leader);
         yield return scene.Rest(2);
+        scene.MarkBuilt();
     }
 
     /// <summary>
@@ -366,6 +422,7 @@ internal static class Situations
         if (scene.Draw(kind, "one", "primary") is not { } fault)
             yield break;
         yield return fault;
+        scene.MarkBuilt();
         yield return scene.Rest(1);
         if (fault is not Fault.BreakDisk { Trouble: DiskTrouble.Full or DiskTrouble.Failing, Nodes: [var node] })
             yield break;
@@ -381,6 +438,7 @@ internal static class Situations
         if (scene.Draw(family, "one", "primary") is not { } fault)
             yield break;
         yield return fault;
+        scene.MarkBuilt();
         yield return scene.Rest(3);
     }
 }

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Scenarios.Faults.Paced;
+
+/// <summary>What a paced run has tested: the situations that it built, and why it did not build the others.</summary>
+public static class Coverage
+{
+    /// <summary>A row for each situation that the run could have had; empty if it was not paced.</summary>
+    /// <remarks>If the run recorded none, its receipts show which situations began, but not which were built. Empty without any.</remarks>
+    public static ImmutableArray<SituationCoverage> For(RunRecord record)
+    {
+        if (!record.Coverage.IsEmpty || !record.Plan.IsPaced || record.Receipts.IsEmpty)
+            return record.Coverage;
+        string?[] causes = [.. record.Receipts.OrderBy(receipt => receipt.StartNs).Select(receipt => receipt.Cause)];
+        var begun = causes.Where((cause, index) => index == 0 || cause != causes[index - 1]).ToLookup(cause => cause);
+        var run = new Means(record.Plan, ReportsLeader: !record.Leaders.IsEmpty, WhyUnsupported: null);
+        return [.. Listed(record.Plan).Select(situation => run.Row(situation, begun[situation.Name].Count(), built: null))];
+    }
+
+    /// <summary>The names of the rules that a situation tests; empty if it tests none of them, or if there is no such situation.</summary>
+    /// <param name="situation">The <see cref="Receipt.Cause"/> of a fault.</param>
+    public static ImmutableArray<string> RulesOf(string? situation) =>
+        Situations.All.FirstOrDefault(each => each.Name == situation)?.Rules ?? [];
+
+    /// <summary>Counts the attempts of a run that has ended.</summary>
+    /// <param name="whyUnsupported">Why the world, the machine or the system lacks a family; null if they have it.</param>
+    internal static ImmutableArray<SituationCoverage> Count(
+        Scene scene, IReadOnlyList<Receipt> receipts, Func<FaultKind, string?> whyUnsupported)
+    {
+        var run = new Means(scene.Plan, scene.ReportsLeader, whyUnsupported);
+        var attempts = scene.Attempts.ToLookup(attempt => attempt.Situation);
+        return
+        [
+            .. Listed(scene.Plan).Select(situation => run.Row(
+                situation, attempts[situation.Name].Count(), attempts[situation.Name].Count(attempt => attempt.IsBuilt(receipts)))),
+        ];
+    }
+
+    private static IEnumerable<Situation> Listed(Plan plan) => Situations.For(plan).Append(Situations.Return);
+
+    /// <summary>What a run had to build situations with.</summary>
+    /// <param name="WhyUnsupported">Null if that is no longer known.</param>
+    private sealed record Means(Plan Plan, bool ReportsLeader, Func<FaultKind, string?>? WhyUnsupported)
+    {
+        private readonly ImmutableArray<FaultKind> _kinds = NemesisCatalog.Kinds(Plan);
+
+        public SituationCoverage Row(Situation situation, int begun, int? built) =>
+            new(situation.Name, begun, built, situation.Rules, (built ?? begun) > 0 ? null : WhyNot(situation, begun));
+
+        private string WhyNot(Situation situation, int begun) =>
+            situation.Needs.FirstOrDefault(kinds => !kinds.Any(_kinds.Contains)) is [var kind, ..] ? WhyMissing(kind)
+            : situation.Leader != LeaderNeed.None && !ReportsLeader ? "needs to know the leader: add 'leader' to the target file"
+            : begun > 0 ? "began, but did not reach its decisive state: increase --time-limit, or try another seed"
+            : "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
+
+        private string WhyMissing(FaultKind kind)
+        {
+            var why = !WorldCatalog.Has(Plan.World, kind) ? $"use --world {WorldCatalog.With(kind)[0]}, as root"
+                : WhyUnsupported is null ? "--nemesis did not name it, or the machine or the system lacked it"
+                : WhyUnsupported(kind) is not { } lack ? "add it to --nemesis"
+                : kind is FaultKind.Transfer or FaultKind.Snapshot ? $"add '{kind.Word()}' under 'operator' in the target file"
+                : WithoutAdviceToOmit(lack);
+            return $"needs the family {kind.Word()}: {why}";
+        }
+
+        /// <summary>A world words its reason for a plan that asks for the family, and this plan does not.</summary>
+        private static string WithoutAdviceToOmit(string reason) =>
+            Regex.Replace(reason, @"leave \w+ out of --nemesis, or |(:|, or) leave \w+ out of --nemesis$", "");
+    }
+}
+
+/// <summary>A situation that has begun.</summary>
+/// <param name="BuiltNs">When it was in its decisive state; null if it never was.</param>
+internal sealed record Attempt(string Situation, long BeganNs, long? BuiltNs)
+{
+    /// <summary>Whether it reached its decisive state by faults that were confirmed. The cluster may have refused requests.</summary>
+    public bool IsBuilt(IEnumerable<Receipt> receipts)
+    {
+        Receipt[] own = [.. receipts.Where(each => each.Cause == Situation && each.StartNs >= BeganNs && each.StartNs < BuiltNs)];
+        return own.Any(receipt => receipt.Confirmed) && own.All(receipt => receipt.Confirmed || receipt.Kind.IsAsked());
+    }
+}
