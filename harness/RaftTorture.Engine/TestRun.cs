@@ -248,8 +248,10 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     ];
 
     /// <summary>Maelstrom's programs run where the harness does, so an argument may name a file: <c>--bin python3 -- raft.py</c>.</summary>
-    private static Plan FromAnywhere(Plan plan) => plan with
+    internal static Plan FromAnywhere(Plan plan) => plan with
     {
+        SshPrivateKey = plan.SshPrivateKey is { } key ? FullPath(key) : null,
+        SshConfig = plan.SshConfig is { } config ? FullPath(config) : null,
         System = plan.Traits().SpeaksMaelstrom ? FullPath(plan.System) : SystemFromAnywhere(plan.System),
         NodeArguments = plan.Traits().SpeaksMaelstrom ? [.. plan.NodeArguments.Select(FullPath)] : plan.NodeArguments,
     };

@@ -41,6 +41,34 @@ public sealed class ShrinkingTests : IDisposable
     }
 
     [Test]
+    public async Task A_failure_that_needs_no_fault_blames_none()
+    {
+        var shrunk = await ShrinkAsync(_ => true);
+
+        Assert.That((shrunk!.Size, shrunk.Sentence), Is.EqualTo(("0 of 10 faults", "No fault is needed.")));
+        Assert.That(_tried.SelectMany(trial => Faults(trial.Plan)), Is.Empty);
+    }
+
+    [Test]
+    public async Task A_fault_that_only_makes_a_failure_more_likely_is_called_that()
+    {
+        var shrunk = await ShrinkAsync(plan => _tried.Count == 1 || Needs(plan, "pause n5"));
+
+        Assert.That(shrunk!.Sentence, Does.StartWith("Pause n5").And.EndWith("the faults only make it more likely."));
+    }
+
+    [Test]
+    public async Task The_shrunk_plan_names_its_target_file_from_any_directory()
+    {
+        var file = Path.Combine(Directory.CreateDirectory(_store.Root).FullName, "my-raft.yaml");
+        File.WriteAllText(file, "");
+
+        var shrunk = await ShrinkAsync(_ => true, system: Path.GetRelativePath(".", file));
+
+        Assert.That(PlanYaml.Parse(shrunk!.Yaml).System, Is.EqualTo(file));
+    }
+
+    [Test]
     public async Task One_failure_by_chance_is_not_a_result() => Assert.That(await ShrinkAsync(_ => _tried.Count == 1), Is.Null);
 
     [Test]
@@ -89,9 +117,10 @@ public sealed class ShrinkingTests : IDisposable
     private static IEnumerable<string> Faults(Plan plan) => ScenarioStep.FaultsOf(plan).Select(FaultText.Write);
 
     /// <summary>Shrinks a run that killed, and then paused, each of five nodes in turn.</summary>
-    private Task<ShrunkRun?> ShrinkAsync(Func<Plan, bool> fails, double secondsPerRun = 0, CancellationToken interrupt = default)
+    private Task<ShrunkRun?> ShrinkAsync(
+        Func<Plan, bool> fails, double secondsPerRun = 0, string system = Plan.ReferenceSystem, CancellationToken interrupt = default)
     {
-        var plan = PlanYaml.Parse("{seed: 1, nemesis: [paced], workload: mixed}");
+        var plan = PlanYaml.Parse("{seed: 1, nemesis: [paced], workload: mixed}") with { System = system };
         Fault[] faults = [.. plan.Nodes.Select(node => new Fault.Kill([node])), .. plan.Nodes.Select(node => new Fault.Pause([node]))];
         var receipts = faults.SelectMany(fault => (Fault[])[fault, fault.Heal!]).Select((fault, second) =>
             new Receipt(fault.Kind, fault.F, fault.Description, fault.IsHeal, true, "", second * 1_000_000_000L, second * 1_000_000_000L)

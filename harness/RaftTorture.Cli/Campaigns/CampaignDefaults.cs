@@ -38,6 +38,6 @@ internal static class CampaignDefaults
 
     /// <summary>The flags of <c>run</c> that select a system of a campaign.</summary>
     public static string[] FlagsOf(string system) => MutantCatalog.Find(system) is { } mutant
-        ? ["--node-binary", NodeBinary.LocateMutant(), MutantArgument.Flag, mutant.Id]
+        ? ["--node-binary", NodeBinary.LocateMutant(), MutantArgument.Flag, mutant.Id, "--name", mutant.Id]
         : system == Plan.ReferenceSystem ? [] : ["--system", system];
 }

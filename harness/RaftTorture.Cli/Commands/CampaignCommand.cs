@@ -98,7 +98,13 @@ public sealed class CampaignCommand
     private async Task<int> PlayAsync(ParseResult parsed, CampaignPlan plan, string? trend)
     {
         var shard = (parsed.GetValue(_shard) ?? Environment.GetEnvironmentVariable(ShardVariable)) is { Length: > 0 } part ? Shard.Parse(part) : Shard.Whole;
-        var identity = new CampaignIdentity(plan, BuildName, shard);
+
+        // Shards have no common history, and must agree on their seeds. So must the versions of a bisection.
+        var isWhole = shard == Shard.Whole && !parsed.GetValue(_bisect);
+        trend ??= isWhole && parsed.GetValue(_out) is null
+            ? Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(_store), plan.Name, TrendFile.DefaultName))
+            : null; // A part of a campaign would say that findings of other parts are gone.
+        var identity = new CampaignIdentity(isWhole && trend is not null ? TrendFile.Continue(trend, plan) : plan, BuildName, shard);
         var directory = parsed.GetValue(_out) is { } path
             ? CampaignDirectory.At(parsed.GetValue(_bisect) ? Path.Combine(path, plan.Name) : path, identity)
             : CampaignDirectory.InStore(parsed.GetRequiredValue(_store), plan.Name, identity, DateTimeOffset.UtcNow);
@@ -107,20 +113,18 @@ public sealed class CampaignCommand
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var before = directory.Journal(notice => Failure.Say(notice, error)).Results.Count;
         var resumed = before > 0 ? $", resumed after {before} runs" : "";
-        error.WriteLine($"campaign {plan.Name}{(shard == Shard.Whole ? "" : $", shard {shard}")}{resumed}, files in {directory.Path}");
+        var seeds = (shard == Shard.Whole ? "" : $", shard {shard}") + (plan.FirstSeed == 1 ? "" : $", from seed {plan.FirstSeed}")
+            + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
+        error.WriteLine($"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}");
         using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
         var run = new CampaignRun(plan, shard, directory, world => RunnerOf(world, directory, parsed), error.WriteLine);
         var isComplete = directory.IsFinished || await run.PlayAsync(interrupt.Token);
         var outcome = CampaignSummary.Of(plan, shard, directory.Journal());
         if (!isComplete)
             return CampaignResultWriter.TellInterrupted(outcome, directory.Path, output, error);
-        var exitCode = CampaignResultWriter.Write(outcome, directory.Path, trend ?? TrendOf(directory, shard, parsed), output, error);
+        var exitCode = CampaignResultWriter.Write(outcome, directory.Path, trend, output, error);
         return !parsed.GetValue(_defersVerdict) ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
     }
-
-    /// <summary>Campaigns in a store are compared with those before. A part of a campaign would say that findings of other parts are gone.</summary>
-    private string? TrendOf(CampaignDirectory directory, Shard shard, ParseResult parsed) =>
-        shard != Shard.Whole || parsed.GetValue(_bisect) || parsed.GetValue(_out) is not null ? null : directory.DefaultTrend;
 
     private ICaseRunner RunnerOf(string world, CampaignDirectory directory, ParseResult parsed)
     {

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
 using RaftTorture.Reporting.Markup;
@@ -80,8 +81,11 @@ public static class ShrinkCommand
             return ExitCode.Unknown;
         }
 
-        path ??= Path.Combine(folder, "shrunk.yaml");
+        var isInRun = path is null;
+        path ??= Path.Combine(folder, ArtifactWriter.ShrunkPlan);
         AtomicFile.Write(path, shrunk.Yaml);
+        if (isInRun)
+            ArtifactWriter.AddShrunkPlan(RunDirectory.Open(folder), failed, shrunk.Yaml, notice => Failure.Say(notice, error));
         var rate = shrunk.Rate.Runs == 0 ? "its rate was not measured" : $"{shrunk.Rate} new runs failed in the same way";
         output.WriteLine($"\nshrunk to {shrunk.Size}; {rate}{(shrinker.IsCutShort ? "; run the same command again to go on" : "")}");
         output.WriteLine(VisibleText.Of(shrunk.Sentence));

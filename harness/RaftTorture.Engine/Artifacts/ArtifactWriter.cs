@@ -11,6 +11,9 @@ namespace RaftTorture.Engine.Artifacts;
 /// <summary>Writes the report of a run, and the files that other programs read.</summary>
 public static class ArtifactWriter
 {
+    /// <summary>The result of shrinking, in the run's directory.</summary>
+    public const string ShrunkPlan = "shrunk.yaml";
+
     private const UnixFileMode ForAll = UnixFileMode.UserRead | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode Executable = ForAll | UnixFileMode.UserWrite | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
@@ -34,12 +37,40 @@ public static class ArtifactWriter
             warn(problem);
     }
 
+    /// <summary>Keeps the result of shrinking in the run's directory, and links to it from the report, if the run has one.</summary>
+    /// <inheritdoc cref="Write"/>
+    public static void AddShrunkPlan(RunDirectory directory, RunRecord record, string yaml, Action<string> warn)
+    {
+        if (directory.TryWrite(Path.Combine(directory.Path, ShrunkPlan), [yaml]) && File.Exists(directory.Report))
+            directory.TryWrite(directory.Report, [Render(directory, record)]);
+        foreach (var problem in directory.Unwritten.Distinct())
+            warn(problem);
+    }
+
+    /// <summary>A campaign keeps its runs in <c>runs/case-N/TIME</c>.</summary>
+    private static bool IsInCampaign(RunDirectory directory) => File.Exists(Path.Combine(directory.Path, "../../../campaign.json"));
+
+    private static IEnumerable<(string Address, string Text)> RelatedFiles(RunDirectory directory)
+    {
+        if (IsInCampaign(directory))
+            yield return ("../../../report.html", "Campaign");
+        if (File.Exists(Path.Combine(directory.Path, ShrunkPlan)))
+            yield return (ShrunkPlan, "Shrunk plan");
+    }
+
+    /// <summary>Earlier versions named the runs of a campaign by their number, which says nothing on a page.</summary>
+    private static RunRecord WithSystemName(RunDirectory directory, RunRecord record) =>
+        record.Plan.Name.StartsWith("case-", StringComparison.Ordinal) && IsInCampaign(directory)
+            ? record with { Plan = record.Plan with { Name = Plan.UsualName(record.Plan.System, record.Plan.Workload) } }
+            : record;
+
     private static string Render(RunDirectory directory, RunRecord record) => HtmlReport.Render(
-        record,
+        WithSystemName(directory, record),
         ReplayOf(directory, record),
         NodeLogs.Around(directory, record),
         record.ClockStartNs is { } startNs ? RepeatedLine.Find(NodeLogs.Read(directory, record.Plan.Nodes, startNs)) : [],
-        directory.ReadResources());
+        directory.ReadResources(),
+        [.. RelatedFiles(directory)]);
 
     /// <summary>Null if there are no traces, or if the replay cannot show them. The rest of the report does not need it.</summary>
     private static ReplayData? ReplayOf(RunDirectory directory, RunRecord record)

@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
 using RaftTorture.Engine.Verdicts;
@@ -28,8 +29,10 @@ public sealed class RealCases(
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
         var files = RunDirectory.CreateNext(directory.In("runs"), NameOf(each));
-        var run = await ChildRun.RunAsync([.. program, .. Arguments(each)], plan: null, files, interrupt);
-        if (run.IsRefused)
+        var run = each.Known is { Plan: { } shrunk } known
+            ? await ChildRun.RunAsync([.. program, "run", .. known.Flags], ReplayPlan(each, shrunk), files, interrupt)
+            : await ChildRun.RunAsync([.. program, .. Arguments(each)], plan: null, files, interrupt);
+        if (run.IsRefused && each.Known is null) // The plan of a known finding may be outdated, which must not end the campaign.
             throw new PlanException($"{each} cannot be run: {run.Problem}");
         var result = ResultOf(each, run, files) with { Seconds = run.Seconds };
         return !interrupt.IsCancellationRequested ? (result, run.Record.ToOverload())
@@ -47,7 +50,10 @@ public sealed class RealCases(
         var trials = new ShrinkTrials(failed, directory.In(run), program, jobs);
         var shrunk = await new RunShrinker(failed, trials, report)
             .ShrinkAsync(budget < RunShrinker.DefaultBudget ? budget : RunShrinker.DefaultBudget, interrupt);
-        return shrunk is null ? null : new(bug.First.Number, shrunk.Size, shrunk.IsSmallest, [shrunk.Sentence], shrunk.Yaml, Symptoms: [])
+        if (shrunk is null)
+            return null;
+        ArtifactWriter.AddShrunkPlan(RunDirectory.Open(directory.In(run)), failed, shrunk.Yaml, report);
+        return new(bug.First.Number, shrunk.Size, shrunk.IsSmallest, [shrunk.Sentence], shrunk.Yaml, Symptoms: [])
         {
             Rate = shrunk.Rate,
             Flags = failed.ProgramFlags,
@@ -56,9 +62,13 @@ public sealed class RealCases(
 
     private static string NameOf(CampaignCase each) => $"case-{each.Number}";
 
+    /// <summary>The system is named as in this campaign, because its files may have moved since the plan was written.</summary>
+    private static Plan ReplayPlan(CampaignCase each, string yaml) =>
+        PlanYaml.Parse(yaml) is var shrunk && shrunk.System == Plan.ReferenceSystem ? shrunk : shrunk with { System = each.System };
+
     private IEnumerable<string> Arguments(CampaignCase each) =>
     [
-        "run", .. each.Flags(), "--name", NameOf(each),
+        "run", .. each.Flags(),
         .. flagsOf(each.System),
         .. each.NodesIn(plan) is { } nodes && SystemCatalog.ComposeNodesOf(new Plan { Seed = 0, System = each.System }) is null
             ? ["--node-count", $"{nodes}"]

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Engine.Campaigns;
 
@@ -9,6 +10,25 @@ public static class TrendFile
 {
     /// <summary>The name of the file beside the campaigns of one name in a store.</summary>
     public const string DefaultName = "trend.jsonl";
+
+    /// <summary>A finding runs again for so many campaigns after the last that found it, because one valid run does not show a fix.</summary>
+    private const int ReplayedFor = 7;
+
+    /// <summary>The plan of the campaign that follows those of its name in the file; see <see cref="CampaignPlan.ContinueAt"/>.</summary>
+    public static CampaignPlan Continue(string path, CampaignPlan plan)
+    {
+        try
+        {
+            TrendPoint[] before = [.. JsonLines.Read<TrendPoint>(path, notice: null).Where(campaign => campaign.Name == plan.Name)];
+            var known = before.TakeLast(ReplayedFor).Reverse().SelectMany(campaign => campaign.Replays)
+                .DistinctBy(finding => (finding.World, finding.System, finding.Signature));
+            return before.Max(campaign => campaign.NextSeed) is { } seed ? plan.ContinueAt(seed, known) : plan;
+        }
+        catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return plan; // Add reports that when the campaign ends.
+        }
+    }
 
     /// <summary>Adds a campaign, unless the file has it already: a finished campaign may be run again.</summary>
     /// <param name="path">The file. The chart has the same name with <c>.svg</c>, and the badge with <c>.badge.svg</c>.</param>

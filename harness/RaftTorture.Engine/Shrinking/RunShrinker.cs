@@ -12,6 +12,7 @@ namespace RaftTorture.Engine.Shrinking;
 /// <summary>Finds a small scenario that fails as a real run did, and measures how often it does.</summary>
 /// <remarks>
 /// <list type="number">
+/// <item>Run without any fault. If that fails, no fault is to blame.</item>
 /// <item>Replay the 1, 2, 4, ... faults that were nearest to the violation, until some fail. Few faults make short runs.</item>
 /// <item>Remove faults from those, by delta debugging.</item>
 /// <item>Shorten the run, and drop clients and keys, as long as it fails every time.</item>
@@ -35,6 +36,7 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
     private TimeSpan _budget;
     private CancellationToken _interrupt;
     private Candidate? _best;
+    private bool _hasFailedWithoutFaults;
 
     /// <summary>Decides on a candidate by the outcomes of its runs; null while more are needed.</summary>
     private delegate bool? Rule(bool[] outcomes);
@@ -67,7 +69,11 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
             (best, rate) = (robust, longer);
         }
 
-        return new ShrunkRun(PlanOf(best), best.Faults.Length, _recorded.Faults.Length, rate, isSmallest, failed.Verdict.Summary);
+        var plan = TestRun.FromAnywhere(PlanOf(best));
+        return new ShrunkRun(plan, best.Faults.Length, _recorded.Faults.Length, rate, isSmallest, failed.Verdict.Summary)
+        {
+            HasFailedWithoutFaults = _hasFailedWithoutFaults,
+        };
     }
 
     /// <summary>Accepts two failures in four runs, but gives up if the first two have none.</summary>
@@ -86,10 +92,14 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
         var suspects = _recorded.Suspects(momentsNs);
         var sizes = Enumerable.Range(0, 31).Select(power => Math.Min(1 << power, suspects.Length)).Distinct();
         var untilFailure = Math.Ceiling(Math.Min(momentsNs.Max() / 1e9, failed.Plan.TimeLimitSeconds));
+        var start = new Candidate([], FirstRepeatSeconds, WaitFactor: 1, failed.Plan.Concurrency, failed.Plan.KeyCount);
+        var faultless = start with { RepeatSeconds = Math.Clamp(untilFailure, FirstRepeatSeconds, MaxRepeatSeconds) };
+        if (await AcceptFirstAsync([faultless], FailsOften))
+            return true;
         foreach (var seconds in (double[])[FirstRepeatSeconds, Math.Max(3 * FirstRepeatSeconds, untilFailure)])
         {
-            var start = new Candidate([], seconds, WaitFactor: 1, failed.Plan.Concurrency, failed.Plan.KeyCount);
-            if (await AcceptFirstAsync([.. sizes.Select(size => start with { Faults = suspects[..size] })], FailsOften))
+            if (await AcceptFirstAsync(
+                [.. sizes.Select(size => start with { Faults = suspects[..size], RepeatSeconds = seconds })], FailsOften))
                 return true;
         }
 
@@ -127,6 +137,7 @@ public sealed class RunShrinker(RunRecord failed, ShrinkTrials trials, Action<st
         (Candidate Candidate, Trial Trial)[] all = [.. candidates.Select(each => (each, new Trial(PlanOf(each), IsMeasurement: false)))];
         await trials.RunAsync(Next, trial => Report("trying", all.First(each => each.Trial.Key == trial.Key).Candidate, trial), _interrupt);
         IsCutShort |= Undecided().Any();
+        _hasFailedWithoutFaults |= all.Any(each => each.Candidate.Faults.IsEmpty && trials.OutcomesOf(each.Trial.Key).Contains(true));
         if (all.FirstOrDefault(each => Decision(each.Trial) is true) is not ({ } accepted, var acceptedTrial))
             return false;
 
@@ -231,7 +242,11 @@ public sealed record ShrunkRun(Plan Plan, int Faults, int FaultsBefore, FailureR
 {
     public string Size => $"{Faults} of {Count(FaultsBefore)}";
 
-    public string Sentence => ScenarioSentence.Of(Plan);
+    /// <summary>Whether a run without any fault has failed in the same way. Faults in the plan then only make that more likely.</summary>
+    public bool HasFailedWithoutFaults { get; init; }
+
+    public string Sentence => ScenarioSentence.Of(Plan)
+        + (HasFailedWithoutFaults && Faults > 0 ? " A run without any fault failed too: the faults only make it more likely." : "");
 
     /// <summary>The plan file, with the sentence and the rate as comments.</summary>
     public string Yaml => string.Concat(

@@ -71,7 +71,11 @@ internal static class FindingsSection
         if (life is { Campaigns: > 1 })
             yield return ("first seen", Html.Of($"{life.FirstSeen:yyyy-MM-dd}; found by {life.Campaigns} campaigns"));
         if (bug.Result.Directory is not null)
-            yield return ("report", CampaignPage.RunLink(plan, bug.Result, $"{first.Workload} · {first.Nemesis} · seed {first.Seed}"));
+        {
+            var run = first.Known is { Plan: not null } ? "the plan of the known finding" : $"{first.Nemesis} · seed {first.Seed}";
+            yield return ("report", CampaignPage.RunLink(plan, bug.Result, $"{first.Workload} · {run}"));
+        }
+
         yield return ("smallest plan", bug.Story is { } story ? Smallest(bug, story) : Html.Of($"not shrunk"));
     }
 

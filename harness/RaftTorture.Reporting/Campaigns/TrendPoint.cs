@@ -11,6 +11,12 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     /// <summary>What was found, besides controls; null in lines of earlier versions.</summary>
     public IReadOnlyList<CampaignFinding>? Findings { get; init; }
 
+    /// <summary>The seed after the last one that ran; null in lines of earlier versions.</summary>
+    public long? NextSeed { get; init; }
+
+    /// <summary>How later campaigns run its findings again.</summary>
+    public IReadOnlyList<KnownFinding> Replays { get; init; } = [];
+
     /// <summary>When it ended, to the minute.</summary>
     internal string Time => $"{At.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
 
@@ -18,6 +24,8 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
         new(now, outcome.Plan.Name, [.. outcome.Systems.Where(system => system.Played > 0).Select(SystemTrendPoint.Of)])
         {
             Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl).Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Signature))],
+            NextSeed = outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
+            Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome.Plan))],
         };
 
     /// <summary>Also compares durations: no two campaigns take the same time to the microsecond.</summary>

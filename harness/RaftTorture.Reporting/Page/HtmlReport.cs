@@ -21,15 +21,17 @@ public static class HtmlReport
     /// <param name="logs">What the nodes wrote around the first violation; null for nothing.</param>
     /// <param name="repeats">The lines that nodes logged again and again; null for none.</param>
     /// <param name="resources">What the nodes used; null if it was not sampled.</param>
+    /// <param name="related">Links to other files, such as the page of its campaign; null for none.</param>
     public static string Render(
         RunRecord record,
         ReplayData? replayData = null,
         IReadOnlyList<LogExcerpt>? logs = null,
         IReadOnlyList<RepeatedLine>? repeats = null,
-        IReadOnlyList<ResourceSample>? resources = null)
+        IReadOnlyList<ResourceSample>? resources = null,
+        IReadOnlyList<(string Address, string Text)>? related = null)
     {
         if (RuleRow.AllIn(record.Verdict) is [_, ..] rules)
-            return RulesPage.Render(record, rules);
+            return RulesPage.Render(record, rules, related ?? []);
         var summary = RunSummary.Of(record);
         var moment = ViolationContext.PlaceOf(record.Verdict);
         logs = moment is null ? [] : logs ?? [];
@@ -44,6 +46,7 @@ public static class HtmlReport
             "script-hash" => Html.Trusted(script.Hash),
             "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("replay.css")),
             "verdict" => VerdictSection.Render(summary, hasReplay: replayData is not null, hasLogs: logs.Count > 0),
+            "related" => Html.Concat([.. (related ?? []).Select(link => Html.Of($"""<a href="{link.Address}"><b>{link.Text}</b></a> """))]),
             "facts" => FactsSection.Render(summary),
             "story-link" => record.Moves.IsEmpty ? Html.Empty : Html.Of($"""<a href="#story">Story</a> """),
             "story" => StorySection.Render(record),

@@ -69,10 +69,10 @@ internal static class RulesSummary
 /// <summary><c>report.html</c> of a test of rules. It links to the reports of the trials that were kept.</summary>
 internal static class RulesPage
 {
-    public static string Render(RunRecord record, IReadOnlyList<RuleRow> rows)
+    public static string Render(RunRecord record, IReadOnlyList<RuleRow> rows, IReadOnlyList<(string Address, string Text)> related)
     {
         var validity = record.Verdict.Validity;
-        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {record.Plan.Name}", [("#rules", "Rules")], Html.Of(
+        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {record.Plan.Name}", [.. related, ("#rules", "Rules")], Html.Of(
             $"""
             <header class="verdict {VerdictWords.Word(validity)}">
               <p class="eyebrow">{record.Plan.Name}</p>

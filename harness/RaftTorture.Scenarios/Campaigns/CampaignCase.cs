@@ -17,8 +17,12 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// </summary>
     public int Turn { get; init; }
 
+    /// <summary>The finding of an earlier campaign that it runs again; null for a new seed.</summary>
+    public KnownFinding? Known { get; init; }
+
     /// <summary>
     /// All cases, grouped by world. Seeds are the outer loop, so that every system has had the same number of runs whenever the time is up.
+    /// Known findings come first, so that the time limit never makes one look gone.
     /// </summary>
     public static IReadOnlyList<CampaignCase> Of(CampaignPlan plan)
     {
@@ -32,7 +36,9 @@ public sealed record CampaignCase(int Number, string World, string System, strin
             {
                 Turn = seed + kind.Index,
             };
-        return [.. cases.Select((each, number) => each with { Number = number })];
+        var known = (plan.Known ?? []).Select(finding =>
+            new CampaignCase(0, finding.World, finding.System, finding.Workload, finding.Nemesis, finding.Seed) { Known = finding });
+        return [.. known.Concat(cases).Select((each, number) => each with { Number = number })];
     }
 
     /// <summary>
@@ -45,7 +51,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     public int? NodesIn(CampaignPlan plan) =>
         Nemesis?.Split(',', StringSplitOptions.TrimEntries).Contains(PlanDefaults.Paced) is true
         && !plan.RunFlags.Any(flag => flag.Split('=')[0] is "--node-count" or "--nodes" or "--nodes-file" or "--node" or "-n" or "--plan")
-            ? NodesInTurn(Seed - plan.FirstSeed).Length
+            ? (Known is null ? NodesInTurn(Seed - plan.FirstSeed).Length : Known.Nodes)
             : null;
 
     /// <summary>The flags of <c>run</c> for its world, seed, workload and nemesis.</summary>
@@ -60,5 +66,6 @@ public sealed record CampaignCase(int Number, string World, string System, strin
         plan.Workloads.DefaultIfEmpty().SelectMany(workload => plan.Nemeses.DefaultIfEmpty().Select(nemesis => (workload, nemesis)));
 
     public override string ToString() =>
-        $"{World} {System}{(Workload is null ? "" : $" {Workload}")}{(Nemesis is null ? "" : $" {Nemesis}")} seed {Seed}";
+        $"{World} {System}{(Workload is null ? "" : $" {Workload}")}{(Nemesis is null ? "" : $" {Nemesis}")} seed {Seed}"
+        + (Known is null ? "" : " (a known finding)");
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Campaigns;
@@ -13,11 +14,13 @@ public sealed record CampaignPlan
 
     /// <summary>Null while the file does not name them.</summary>
     private readonly ImmutableArray<string>? _worlds, _workloads, _nemeses;
+    private readonly long? _firstSeed;
+    private readonly IReadOnlyList<KnownFinding>? _known;
 
     /// <summary>The folder of the campaign in the store.</summary>
     public string Name { get; init; } = "campaign";
 
-    public long FirstSeed { get; init; } = 1;
+    public long FirstSeed { get => _firstSeed ?? Defaults?.FirstSeed ?? 1; init => _firstSeed = value; }
 
     /// <summary>The maximum number of seeds. The time may be up earlier.</summary>
     public int Seeds { get; init; } = 100;
@@ -52,7 +55,12 @@ public sealed record CampaignPlan
     /// <summary>Flags of <c>run</c> for real worlds, such as <c>--time-limit=30</c>.</summary>
     public ImmutableArray<string> RunFlags { get; init; } = [];
 
-    /// <summary>Has the worlds, workloads and nemeses that this plan does not name: those of its runs, or of its beginning.</summary>
+    /// <summary>The findings of earlier campaigns, which run again before the new seeds; null for none. A file cannot name them.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
+
+    /// <summary>Has the worlds, workloads, nemeses and seeds that this plan does not name: those of its runs, or of its beginning.</summary>
     internal CampaignPlan? Defaults { get; init; }
 
     /// <summary>Which of these the plan names.</summary>
@@ -64,6 +72,14 @@ public sealed record CampaignPlan
         Systems = [.. Systems.SelectMany(system => Versions.Select(version => $"{system}@{version}"))],
         Versions = [],
     };
+
+    /// <summary>The plan of the next night: new seeds, and the known findings of its systems. Unchanged if it names its first seed.</summary>
+    public CampaignPlan ContinueAt(long seed, IEnumerable<KnownFinding> findings)
+    {
+        KnownFinding[] known = [.. findings.Where(finding => Worlds.Contains(finding.World) && Systems.Contains(finding.System))];
+        var defaults = (Defaults ?? new()) with { FirstSeed = seed, Known = known.Length == 0 ? null : known };
+        return _firstSeed is null ? this with { Defaults = defaults } : this;
+    }
 
     /// <summary>Whether the system is a control.</summary>
     public bool IsControl(string system) => Controls.Contains(system);
@@ -89,5 +105,35 @@ public sealed record CampaignPlan
             yield return $"the system {twice.Key} is named twice";
         foreach (var world in Worlds.Where(world => world != SimulatedWorld && !WorldCatalog.Names.Contains(world)))
             yield return $"unknown world '{world}': choose one of {SimulatedWorld}, {string.Join(", ", WorldCatalog.Names)}";
+    }
+}
+
+/// <summary>How to run a finding again: the case that first showed it, and the shrunk plan of a real run.</summary>
+public sealed record KnownFinding(string World, string System, string Signature, long Seed)
+{
+    public string? Workload { get; init; }
+
+    public string? Nemesis { get; init; }
+
+    /// <summary>See <see cref="CampaignCase.NodesIn"/>.</summary>
+    public int? Nodes { get; init; }
+
+    /// <summary>The text of the shrunk plan; null if the case itself runs again.</summary>
+    public string? Plan { get; init; }
+
+    /// <summary>See <see cref="ShrunkFailure.Flags"/>.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+
+    public static KnownFinding Create(FoundBug bug, CampaignPlan plan)
+    {
+        var (first, shrunk) = (bug.First, bug.Story is { Rate: not null } story ? story : null);
+        return new(first.World, first.System, bug.Signature, first.Seed)
+        {
+            Workload = first.Workload,
+            Nemesis = first.Nemesis,
+            Nodes = first.NodesIn(plan),
+            Plan = shrunk?.Plan ?? first.Known?.Plan,
+            Flags = shrunk?.Flags ?? first.Known?.Flags ?? [],
+        };
     }
 }

@@ -22,7 +22,10 @@ public sealed record CampaignSummary(
         // An earlier version may have given the shard other cases.
         var cases = CampaignCase.Of(plan).Where(each => shard.Has(each) || verdicts.ContainsKey(each.Number));
         (CampaignCase Case, CaseResult? Result)[] all = [.. cases.Select(each => (each, verdicts.GetValueOrDefault(each.Number)))];
-        var systems = all.GroupBy(each => (each.Case.World, each.Case.System)).ToArray();
+        var systems = all.GroupBy(each => (each.Case.World, each.Case.System))
+            .OrderBy(system => plan.Worlds.IndexOf(system.Key.World))
+            .ThenBy(system => plan.Systems.AddRange(plan.Controls).IndexOf(system.Key.System))
+            .ToArray();
         return new CampaignSummary(
             plan,
             shard,

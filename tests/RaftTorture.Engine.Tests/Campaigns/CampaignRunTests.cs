@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Campaigns;
 using static RaftTorture.Engine.Tests.Campaigns.ScriptedPlayer;
 
@@ -113,6 +114,26 @@ public class CampaignRunTests
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
         Assert.That(outcome.Reservations, Is.EqualTo(new[] { "no run was played" }));
+    }
+
+    [Test]
+    public async Task The_next_night_runs_the_known_finding_and_then_new_seeds()
+    {
+        var shrunk = new ShrunkFailure(1, "1 fault", true, ["Kill."], "the plan", []) { Rate = new(9, 10) };
+        var night = await PlayAsync(new ScriptedPlayer((each, _) => each.Seed == 2 ? Invalid(each) : Valid(each), () => shrunk));
+        TrendFile.Add(In("trend.jsonl"), TrendPoint.Of(night, DateTimeOffset.UnixEpoch), Assert.Fail);
+
+        CampaignDirectory.At(In("next"), new(TrendFile.Continue(In("trend.jsonl"), Plan), "", Shard.Whole));
+
+        var resumed = CampaignCase.Of(CampaignDirectory.At(In("next"), new(Plan, "", Shard.Whole)).Identity.Plan);
+        Assert.That(resumed.Select(each => each.Seed), Is.EqualTo(new long[] { 2, 5, 6, 7, 8 }));
+        Assert.That(resumed.Select(each => each.Known?.Plan), Is.EqualTo(new[] { "the plan", null, null, null, null }));
+        Assert.That(SeedsAfter(Plan with { FirstSeed = 1 }), Is.EqualTo(new long[] { 1, 2, 3, 4 }), "the file fixes them");
+        Assert.That(SeedsAfter(Plan with { Name = "other" }), Is.EqualTo(new long[] { 1, 2, 3, 4 }));
+        Assert.That(SeedsAfter(Plan with { Systems = ["etcd"] }), Is.EqualTo(new long[] { 5, 6, 7, 8 }));
+
+        IEnumerable<long> SeedsAfter(CampaignPlan plan) =>
+            CampaignCase.Of(TrendFile.Continue(In("trend.jsonl"), plan)).Select(each => each.Seed);
     }
 
     private async Task<CampaignSummary> PlayAsync(ScriptedPlayer player, string name = "campaign", Action<string>? tell = null)
