@@ -229,7 +229,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 
     private static Workload WorkloadOf(Plan plan, ICluster? cluster) => WorkloadCatalog.Create(
         plan,
-        plan.Traits().SpeaksMaelstrom ? new NumberedTestData() : new ReadableTestData(plan.Seed),
+        plan.Traits().SpeaksMaelstrom ? new NumberedTestData()
+        : new ReadableTestData(plan.Seed) { MaxValueBytes = cluster?.MaxValueBytes },
         cluster?.Operations ?? []);
 
     /// <summary>What may matter to somebody who repeats the run.</summary>

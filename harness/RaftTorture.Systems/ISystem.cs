@@ -69,6 +69,9 @@ public interface ISystem
     /// <summary>How many of the nodes vote, if the others only stand by; null if all do.</summary>
     int? Voters => null;
 
+    /// <summary>The size of the largest value that may be written; null for no limit.</summary>
+    internal int? MaxValueBytes => null;
+
     /// <summary>Whether nodes can be read locally. If false, <see cref="OpenLocalClient"/> is never called.</summary>
     bool HasLocalReads => false;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
@@ -152,6 +153,9 @@ public sealed record SystemContext(Plan Plan)
 
     /// <summary>Values that the set-up has yielded. Both versions of a system in one cluster share them.</summary>
     internal ConcurrentDictionary<string, string> Saved { get; } = new();
+
+    /// <summary>The number of the last request of each process, shared in the same way.</summary>
+    internal ConcurrentDictionary<ProcessId, long> Requests { get; } = new();
 
     /// <summary>What the plan's workload stores in a key.</summary>
     public ValueShape ValueShape => WorkloadValueShapes.Of(Plan.Workload);

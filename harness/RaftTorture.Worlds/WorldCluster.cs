@@ -45,6 +45,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
 
     public int? Voters => system.Voters;
 
+    public int? MaxValueBytes => system.MaxValueBytes;
+
     public bool HasLocalReads => system.HasLocalReads;
 
     public bool HasDigests => system.HasDigests;

@@ -25,6 +25,9 @@ public interface ICluster : IAsyncDisposable
     /// <summary>How many of its nodes vote; null if all do.</summary>
     int? Voters => null;
 
+    /// <summary>The size of the largest value that may be written; null for no limit.</summary>
+    internal int? MaxValueBytes => null;
+
     /// <summary>Whether <see cref="OpenLocalClient"/> can be called.</summary>
     bool HasLocalReads => false;
 

@@ -39,7 +39,10 @@ internal sealed class LockstepRunner : ILockstepCluster, IDisposable
         _clients = new LockstepClients(cluster, _world, recorder, journal);
         Abilities = new LockstepAbilities(
             cluster.TellsStatus, cluster.WhyUnsupported(FaultKind.Kill), cluster.WhyUnsupported(FaultKind.Power), _world.OwnsClocks,
-            MaxOpenRequests: 300, cluster.Voters);
+            MaxOpenRequests: 300, cluster.Voters)
+        {
+            MaxValueBytes = cluster.MaxValueBytes,
+        };
     }
 
     public ISteppedNodes Nodes => _world;

@@ -23,6 +23,11 @@ public sealed class ReadableTestData : ITestData
         _nouns = Words(() => faker.Hacker.Noun());
     }
 
+    /// <inheritdoc cref="ITestData.MaxValueBytes"/>
+    internal int? MaxValueBytes { get; init; }
+
+    int? ITestData.MaxValueBytes => MaxValueBytes;
+
     /// <summary>The number makes the key unique; the words make it readable.</summary>
     public string Key(long number) => $"{At(_colours, number)}-{At(_nouns, number)}-{number}";
 

@@ -257,6 +257,7 @@ internal sealed partial class Conductor
     private Request Send(Member node, string key, int bytes = 0, bool isSlow = false)
     {
         const string letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+        bytes = Math.Min(bytes, (Abilities.MaxValueBytes ?? int.MaxValue) - $"v{_writes + 1}".Length);
         var padding = string.Concat(Enumerable.Range(0, bytes).Select(_ => letters[_random.Below(letters.Length)]));
         return Send(node, new Operation(Functions.Write, key, Value.Of($"v{++_writes}{padding}")), isSlow);
     }

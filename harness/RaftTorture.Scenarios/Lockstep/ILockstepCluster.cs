@@ -70,7 +70,11 @@ internal interface ILockstepCluster
 /// <param name="MaxOpenRequests">Each open request of a client program is a process.</param>
 /// <param name="Voters">Null if all nodes vote.</param>
 internal sealed record LockstepAbilities(
-    bool ReportsLeader, string? WhyNoRestart, string? WhyNoPowerCut, bool OwnsClocks, int MaxOpenRequests, int? Voters);
+    bool ReportsLeader, string? WhyNoRestart, string? WhyNoPowerCut, bool OwnsClocks, int MaxOpenRequests, int? Voters)
+{
+    /// <summary>Null if values may have any size.</summary>
+    public int? MaxValueBytes { get; init; }
+}
 
 /// <param name="Term">0 if it is not reported.</param>
 /// <param name="Applied">Null if it is not reported.</param>

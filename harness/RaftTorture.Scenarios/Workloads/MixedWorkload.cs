@@ -34,16 +34,20 @@ public static class MixedWorkload
             Final = (keys, workers) => FinalReads.Of(keys, workers, registers.Read, key => IsWrittenOnce(key) ? 1 : FinalReads.Readers),
         };
 
-        Operation WriteOnce(long serial) => new(Functions.Write, $"{OncePrefix}{serial}", Sized(data.Value(serial), serial));
+        Operation WriteOnce(long serial) => new(Functions.Write, $"{OncePrefix}{serial}", Sized(data, serial));
     }
+
+    /// <summary>A value of the largest size that the workload writes.</summary>
+    internal static Value LargestValue(ITestData data) => Sized(data, Sizes[0].OneIn - 1);
 
     /// <summary>Whether a key is one of those that are written once.</summary>
     public static bool IsWrittenOnce(string key) => key.StartsWith(OncePrefix, StringComparison.Ordinal);
 
     /// <summary>Repeats the value, so that a part of one value cannot pass for a part of another.</summary>
-    private static Value Sized(Value value, long serial)
+    private static Value Sized(ITestData data, long serial)
     {
-        var (text, bytes) = ($"{value}", Sizes.FirstOrDefault(size => serial % size.OneIn == size.OneIn - 1).Bytes);
+        var (value, size) = (data.Value(serial), Sizes.FirstOrDefault(size => serial % size.OneIn == size.OneIn - 1));
+        var (text, bytes) = ($"{value}", Math.Min(size.Bytes, data.MaxValueBytes ?? int.MaxValue));
         return bytes == 0 ? value : Value.Of(string.Join('-', Enumerable.Repeat(text, bytes / (text.Length + 1))));
     }
 

@@ -69,4 +69,7 @@ public interface ITestData
 
     /// <summary>A payload for one written value: letters, digits and dashes.</summary>
     Value Value(long number);
+
+    /// <summary>The size that a workload may give to a value at most; null for no limit.</summary>
+    internal int? MaxValueBytes => null;
 }

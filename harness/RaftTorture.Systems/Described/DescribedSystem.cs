@@ -95,6 +95,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public int? Voters => target.Voters;
 
+    public int? MaxValueBytes => target.MaxValueBytes;
+
     /// <remarks>A local read returns a register. It says nothing about a workload with operations of its own.</remarks>
     public bool HasLocalReads =>
         target.LocalRead is not null && target.WorkloadOperations.All(each => each.Syntax.Workload != target.Run.Workload);
@@ -267,6 +269,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         Workload = context.Plan.Workload,
         SharedDirectory = context.RunDirectory is { } run ? Path.Combine(run, "shared") : null,
         Saved = context.Saved,
+        Requests = context.Requests,
     };
 
     /// <summary>Repeats a command until it succeeds, and saves the values in its output that are still missing.</summary>

@@ -56,6 +56,8 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
     private async Task<Completion> SendAsync(OperationForm form, Operation operation, CancellationToken deadline)
     {
         var (node, words) = (home, WordsOf(operation, form.Syntax));
+        if (form.Uses("request")) // A redirected request keeps its number: it is the same request.
+            words = NodeWords.With(words, "request", $"{target.Run.Requests.AddOrUpdate(Process, 1, (_, last) => last + 1)}");
         for (var redirects = 0; ; redirects++)
         {
             AnsweredBy = node.Node;

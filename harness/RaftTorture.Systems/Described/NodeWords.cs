@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Systems.Described;
 
@@ -23,7 +24,8 @@ internal static class NodeWords
             words[$"saved.{name}"] = target.Run.Saved.GetValueOrDefault(name, "");
         return words;
 
-        string Joined(IEnumerable<NodeEndpoint> members) => string.Join(',', members.Select(member => Written(endpoint, target, member, all)));
+        string Joined(IEnumerable<NodeEndpoint> members) =>
+            string.Join(target.PeerSeparator, members.Select(member => Written(endpoint, target, member, all)));
     }
 
     /// <summary>Fills in arguments. Those for every other node are repeated accordingly.</summary>
@@ -52,6 +54,7 @@ internal static class NodeWords
             ["member"] = member,
             ["member.ip"] = own["ip"],
             ["member.number"] = own["number"],
+            ["member.index"] = own["index"],
             ["member.peer"] = Written(endpoint, target, site, all),
         };
         return arguments.SelectMany(argument => argument.Words.Select(word => word.Fill(words)));
@@ -67,10 +70,12 @@ internal static class NodeWords
     /// <summary>The values of a node as another one needs them, because it may reach the peer port through a proxy.</summary>
     private static Dictionary<string, string> AsSeenBy(NodeEndpoint viewer, TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all)
     {
+        var index = all.TakeWhile(other => other.Node != endpoint.Node).Count();
         var words = new Dictionary<string, string>
         {
             ["node"] = endpoint.Node,
-            ["number"] = $"{all.TakeWhile(other => other.Node != endpoint.Node).Count() + 1}",
+            ["number"] = $"{index + 1}",
+            ["index"] = $"{index}",
             ["ip"] = $"{endpoint.Address}",
             ["data"] = endpoint.DataDirectory,
             ["here"] = target.Here,
@@ -91,4 +96,7 @@ internal sealed record RunWords
 
     /// <summary>What the commands after the start have yielded so far, by name.</summary>
     public ConcurrentDictionary<string, string> Saved { get; init; } = new();
+
+    /// <summary>The last <c>{request}</c> of each process. Its clients of all nodes count together.</summary>
+    public ConcurrentDictionary<ProcessId, long> Requests { get; init; } = new();
 }

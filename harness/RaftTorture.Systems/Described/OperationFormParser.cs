@@ -146,7 +146,7 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         var answers = fields.List("answers").Select(answer => fields.FieldsOf(answer, "an answer")).ToList();
         if (answers.Count == 0)
             throw fields.Refusal("there are no 'answers': nothing would ever be ok");
-        own = [.. own, "process"];
+        own = [.. own, "process", "request"];
         var form = new OperationForm(
             new HttpMethod(method.ToUpperInvariant()),
             Port(fields),

@@ -22,7 +22,7 @@ internal static class OperatorCommands
     private static readonly string[] Names = [Transfer, Snapshot, Add, MemberChange.Promote, MemberChange.Remove, Join];
 
     /// <summary>The placeholders for the member that a request is about.</summary>
-    private static readonly string[] MemberWords = ["member", "member.ip", "member.number", "member.peer"];
+    private static readonly string[] MemberWords = ["member", "member.ip", "member.number", "member.index", "member.peer"];
 
     /// <exception cref="Scenarios.Plans.PlanException">There is no such request, or an unknown placeholder.</exception>
     public static ImmutableSortedDictionary<string, ImmutableArray<Argument>> Read(YamlFieldReader? fields, TemplateParser words) =>

@@ -41,6 +41,12 @@ internal sealed record TargetFile
     /// <summary>How <c>{peer}</c>, <c>{peers}</c> and <c>{others}</c> denote a node.</summary>
     public TextTemplate Peer { get; init; } = "{ip}:{port.peer}";
 
+    /// <summary>What stands between the nodes in <c>{peers}</c> and <c>{others}</c>.</summary>
+    public string PeerSeparator { get; init; } = ",";
+
+    /// <inheritdoc cref="ISystem.MaxValueBytes"/>
+    public int? MaxValueBytes { get; init; }
+
     public ImmutableSortedDictionary<string, TextTemplate> Environment { get; init; } = ImmutableSortedDictionary<string, TextTemplate>.Empty;
 
     /// <summary>By name.</summary>

@@ -13,12 +13,15 @@ internal static class TargetYaml
 {
     private const string Data = "{data}/";
 
+    /// <summary>Short values, such as <c>1234567-mint-green</c>, must fit.</summary>
+    private const int MinValueBytes = 32;
+
     private static readonly string[] Known =
     [
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers",
-        "user", "data", "compose",
+        "user", "data", "compose", "peer-separator", "max-value-bytes",
     ];
 
     /// <param name="yaml">The content of the file.</param>
@@ -43,6 +46,10 @@ internal static class TargetYaml
             Here = Path.GetDirectoryName(Path.GetFullPath(path))!,
             Ports = ports,
             Peer = fields.Text("peer") ?? inCode?.Peer ?? "{ip}:{port.peer}",
+            PeerSeparator = fields.Text("peer-separator") ?? ",",
+            MaxValueBytes = fields.Number("max-value-bytes") is < MinValueBytes
+                ? throw fields.Refusal("max-value-bytes", $"must be at least {MinValueBytes}")
+                : fields.Number("max-value-bytes"),
             Saved = OperationFormParser.Saved(steps?.Fields("save")),
             UsesSharedDirectory = fields.Has("config-files") || root.AllNodes.OfType<YamlScalarNode>().Any(text => Uses(text, "shared")),
             Image = fields.Text("image"),

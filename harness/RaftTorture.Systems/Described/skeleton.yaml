@@ -5,6 +5,7 @@
 #
 # Texts in this file can contain these placeholders. Put such texts in quotes.
 #   {node} {number}     the node's name, such as n1, and its number, such as 1
+#   {index}             the node's index, from 0
 #   {ip} {port.client}  the node's address, and the ports below by name
 #   {data}              the node's data directory, which is kept across restarts
 #   {peers} {others}    all nodes, separated by commas, in the format of `peer`; the same without this node
@@ -26,6 +27,7 @@ directory: "{data}"
 # nodes; leave it out if it is the same port. You can add others.
 ports: {client: 8000, peer: 8001}
 
+# peer-separator: " "                         # between the nodes in {peers} and {others}, instead of a comma
 # environment: {LOG_LEVEL: debug}
 # join: [--join, "{first.ip}:{port.peer}"]    # additional arguments for all nodes except the first
 # start: in-order                             # start each node when the previous one is ready; by default all start together
@@ -84,6 +86,8 @@ ports: {client: 8000, peer: 8001}
 
 # --- How to read and write -----------------------------------------------------------------------------------------
 # {key} and {value} are strings such as amber-otter-17. {value.base64}, {value.json} and {key.url} are encoded forms.
+# {process} and {request} are the numbers of the client and of its request. Some values have 6,000 bytes, unless you limit them:
+# max-value-bytes: 1000
 #
 # The first matching answer applies. Conditions:
 #   status: 200             or a list of status codes

@@ -3,6 +3,7 @@ name: my-raft
 command: [my-raft, --id, "{node}", --heartbeat-ms, 50, [--peer, "{peer}"]]
 ports: {client: 8000, peer: 8001, admin: 8002}
 peer: "{node}={ip}:{port.peer}"
+peer-separator: ";"
 directory: "{data}"
 environment: {LOG_LEVEL: debug, THREADS: 2}
 join: [--join, "{first.ip}"]
@@ -54,6 +55,7 @@ leader:
   learners: /learners
 voters: 3
 durable: false
+max-value-bytes: 100
 clock: {port: admin, path: /status, time: /now}
 operator:
   transfer: [ctl, lead, "{member}"]
