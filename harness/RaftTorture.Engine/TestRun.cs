@@ -4,6 +4,7 @@ using DotNet.Testcontainers.Builders;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
@@ -145,9 +146,11 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
             Plan, evidence.History, evidence.Receipts, [.. journal.Leaders], [.. journal.Phases], verdict, [.. environment])
         {
             Claims = [.. journal.Claims],
+            Statuses = directory.ReadStatuses(),
             Moves = [.. journal.Moves],
             Coverage = evidence.Coverage,
         };
+        record = Diagnosis.Add(record);
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, WritesReport(verdict.Validity), withScript: Program is not null, Warn);
         if (verdict.Validity == Validity.Valid)
@@ -187,7 +190,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         var traceFile = recorded.Verdict.Parts.Any(part => part.Checker == TraceVerdictBuilder.Checker) ? RunDirectory.TraceName : null;
         var checker = WorkloadOf(plan, cluster: null).Checker;
         var schedule = new ResolvedPlan(plan, System: null).Schedule;
-        var record = recorded with { Verdict = RunVerdict.Decide(plan, schedule, checker, evidence, directory, traceFile) };
+        var verdict = RunVerdict.Decide(plan, schedule, checker, evidence, directory, traceFile);
+        var record = Diagnosis.Add(recorded with { Verdict = verdict, Incidents = [] });
         directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, withReport: true, withScript: true, warn);
         return record;

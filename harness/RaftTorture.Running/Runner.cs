@@ -288,6 +288,8 @@ internal sealed class Runner : IDisposable
     {
         _writes.Ended(completedOperation.Invocation);
         _journal.Completed(completedOperation.Invocation, completedOperation.Completed);
+        if (completedOperation.Completion is Completion.Ok { AbsentAnswer: { } answer })
+            _journal.ReadAsAbsent(completedOperation.Completed, answer);
         _clientsServedCheck.Saw(completedOperation);
         _finalReads.Saw(completedOperation);
         _stopped.Saw(completedOperation);

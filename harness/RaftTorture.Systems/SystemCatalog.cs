@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Described;
@@ -118,6 +119,8 @@ internal sealed record BuiltInSystem(string Name, string Program, string Hint, F
 {
     public ImmutableArray<SystemOption> Options { get; init; } = [];
 
+    public NodeChecks Checks { get; init; } = new();
+
     /// <summary>The command that prints the version of a program.</summary>
     public Func<string, ImmutableArray<string>> VersionCommand { get; init; } = program => [program, "--version"];
 
@@ -131,6 +134,11 @@ internal sealed record BuiltInSystem(string Name, string Program, string Hint, F
         var versioned = Program.Insert(Program.Length - Path.GetExtension(Program).Length, $"-{version}");
         var program = isPath ? version! : version is not null && ExternalProgram.Locate(versioned) is not null ? versioned : Program;
         var installation = new Installation(Name, [program], VersionCommand(program), Hint) { Expected = isPath ? null : version };
-        return new SystemFactory(Name, context => Make(context, program)) { Options = Options, Installation = _ => installation };
+        return new SystemFactory(Name, context => Make(context, program))
+        {
+            Options = Options,
+            Checks = _ => Checks,
+            Installation = _ => installation,
+        };
     }
 }

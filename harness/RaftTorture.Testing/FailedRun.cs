@@ -45,7 +45,8 @@ internal sealed record FailedRun(Plan Plan, RunDirectory Directory, IReadOnlyLis
     public Verdict Explain(RunRecord record)
     {
         var headline = $"{Headline.Create(record.Verdict, record.Plan)}";
-        string?[] sentences = [$"{headline.TrimEnd('.')}.", ViolationContext.Of(RunSummary.Of(record)), Footer];
+        var cause = record.Incidents is [{ Cause: { } likely }, ..] ? $"Likely cause: {likely.Sentence} {likely.Evidence}" : null;
+        string?[] sentences = [$"{headline.TrimEnd('.')}.", ViolationContext.Of(RunSummary.Of(record)), cause, Footer];
         return record.Verdict with
         {
             Summary = string.Join(' ', sentences.OfType<string>()),

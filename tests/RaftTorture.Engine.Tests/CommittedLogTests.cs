@@ -43,6 +43,18 @@ public sealed class CommittedLogTests
     }
 
     [Test]
+    public async Task Logs_of_one_length_with_different_entries_make_the_run_invalid()
+    {
+        var run = await _store.RunAsync(Store.Quick, new MemoryCluster
+        {
+            Tell = (node, log) => new CommittedLog(node, [log[0] with { Value = node == "n2" ? "other" : log[0].Value }, .. log.Skip(1)]),
+        });
+
+        Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Invalid));
+        Assert.That(run.Verdict.Summary, Does.Contain("committed entry").And.Contain("= other by n2"));
+    }
+
+    [Test]
     public async Task A_node_that_hears_of_the_last_entries_later_is_waited_for()
     {
         var asked = 0;

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Tests;
 
@@ -33,6 +34,43 @@ public partial class CampaignPageTests
         ];
         var start = new DateTimeOffset(2026, 1, 1, 3, 0, 0, TimeSpan.Zero);
         return CampaignPage.Render(nights[^1], [.. nights.Select((night, day) => TrendPoint.Of(night, start.AddDays(day)))]);
+    }
+
+    [Test]
+    public void Findings_are_told_apart_by_their_likely_cause()
+    {
+        CaseResult Failed(int number, string signature, string? cause) => new(number, Validity.Invalid)
+        {
+            Signature = signature,
+            Cause = cause is null ? null : new LikelyCause(cause, $"Sentence of {cause}.", "", ""),
+        };
+        CaseResult[] results =
+        [
+            Failed(0, "linearizable StaleRead", "deposed-read"), Failed(1, "linearizable StaleRead", "missing-flush"),
+            Failed(2, "processes", "missing-flush"), Failed(3, "processes", null), Failed(4, "logs", null),
+        ];
+
+        var summary = CampaignSummary.Of(Plan, Shard.Whole, new(results, [], []));
+
+        Assert.That(summary.Mistakes.Select(bug => $"{bug.Id}: {bug.Seeds.Count}"), Is.EqualTo(new[]
+        {
+            "likely cause deposed-read: 1", "likely cause missing-flush: 3", "logs: 1",
+        }));
+        Assert.That(CampaignPage.Render(summary, []), Does.Contain("Sentence of missing-flush."));
+    }
+
+    [Test]
+    public void The_situations_of_all_runs_are_added_up()
+    {
+        CaseResult Valid(int number, int blackouts) => new(number, Validity.Valid)
+        {
+            Coverage = [new("blackout", 2, blackouts, ["durable-entry"], blackouts > 0 ? null : "too slow"), new("clock jump", 0, 0, [], "needs root")],
+        };
+
+        var page = CampaignPage.Render(CampaignSummary.Of(Plan, Shard.Whole, new([Valid(0, 0), Valid(1, 1), Valid(2, 2)], [], [])), []);
+
+        Assert.That(page, Does.Contain("3 runs built 1 of 2 situations").And.Contain("<td>blackout</td><td>3</td>"));
+        Assert.That(page, Does.Contain("needs root").And.Not.Contain("too slow"));
     }
 
     [Test]

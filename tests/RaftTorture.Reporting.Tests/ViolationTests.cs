@@ -48,6 +48,7 @@ public class ViolationTests
         var lines = Written();
 
         Assert.That(lines, Has.One.Contains("process 1001 wrote 17, and later process 1004 read 17, so the value was 17 all that time"));
+        Assert.That(lines, Has.One.Contains("but within that time, process 1002 completed write 21"));
         Assert.That(lines, Has.One.Match("k-atomicity +at least 2"));
         Assert.That(lines, Has.One.Match("staleness +3 ms"));
         Assert.That(lines, Has.One.Match("longest order +4 operations"));
@@ -139,8 +140,8 @@ public class ViolationTests
     }
 
     /// <summary>n2 led first, and n3 since 5 s before the wrong answer of n2.</summary>
-    [TestCase("n2 n3", ExpectedResult = "n2, while n2 and n3 both claimed to lead")]
-    [TestCase("n1 n3 n4", ExpectedResult = "n2, a follower, while n1, n3 and n4 all claimed to lead")]
+    [TestCase("n2 n3", ExpectedResult = "n2, while n2 (term 1) and n3 (term 2) both claimed to lead")]
+    [TestCase("n1 n3 n4", ExpectedResult = "n2, a follower, while n1, n3 (term 2) and n4 all claimed to lead")]
     [TestCase("n3", ExpectedResult = "n2, a follower; n3 was the leader")]
     [TestCase("n2", ExpectedResult = "n2, which claimed to lead")]
     [TestCase("", ExpectedResult = "n2, a follower; the last leader was n3")]
@@ -247,7 +248,7 @@ public class ViolationTests
         var run = SyntheticRun.Of(operations: 50) with { Verdict = Verdict.Compose("run", [ProcessesVerdict.Of([exit], startNs: 1_000_000_000)]) };
 
         Assert.That(ViolationContext.Of(RunSummary.Of(run)), Does.StartWith("n4 ended at 8.500 s; the last known leader was n1. At that moment n1 was cut off from n2 and n3"));
-        Assert.That(HtmlReport.Render(run), Does.Contain("ended by itself with code 70</p><pre class=\"tail\">leads\nfatal: no &lt;disk&gt;\n</pre>"));
+        Assert.That(HtmlReport.Render(run), Does.Contain("code 70</p>").And.Contain(">leads\n<b>fatal: no &lt;disk&gt;</b>\n</pre>"));
     }
 
     [Test]

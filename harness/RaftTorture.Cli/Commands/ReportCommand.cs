@@ -3,6 +3,7 @@ using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Incidents;
 using RaftTorture.Running.Files;
 
 namespace RaftTorture.Cli.Commands;
@@ -25,7 +26,7 @@ public static class ReportCommand
             if (CampaignDirectory.Exists(parsed.GetRequiredValue(path)))
                 return WritePage(CampaignDirectory.Open(parsed.GetRequiredValue(path)), parsed.InvocationConfiguration.Output);
             var directory = RunDirectory.Open(parsed.GetRequiredValue(path));
-            var record = RunDirectory.Load(directory.Path, parsed.InvocationConfiguration.Error.WriteLine);
+            var record = Diagnosis.Add(RunDirectory.Load(directory.Path, parsed.InvocationConfiguration.Error.WriteLine));
             var problems = new RunProblems(parsed.InvocationConfiguration.Error);
             ArtifactWriter.Write(directory, record, withReport: true, withScript: true, problems.Warn);
             CiJobOutput.Summarize(record, problems.Warn);

@@ -23,7 +23,7 @@ internal static class NodeLogs
     public static IReadOnlyList<LogExcerpt> Around(RunDirectory directory, RunRecord record)
     {
         var nodes = Path.Combine(directory.Path, "nodes");
-        if (ViolationContext.PlaceOf(record.Verdict) is not var (atNs, _) || record.ClockStartNs is not { } startNs || !Directory.Exists(nodes))
+        if (ViolationContext.PlaceOf(record) is not var (atNs, _) || record.ClockStartNs is not { } startNs || !Directory.Exists(nodes))
             return [];
         return [.. record.Plan.Nodes.Select(node => Around(directory.Path, node, startNs + atNs)).OfType<LogExcerpt>()];
     }

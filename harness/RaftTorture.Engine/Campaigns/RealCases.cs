@@ -81,7 +81,9 @@ public sealed class RealCases(
             ? new(each.Number, record.Verdict.Validity)
             {
                 Signature = record.Verdict.Validity == Validity.Invalid ? RunVerdict.SignatureOf(record.Verdict) : null,
-                Sentence = $"{Headline.Create(record.Verdict, record.Plan)}",
+                Cause = record.Incidents.FirstOrDefault()?.Cause,
+                Coverage = record.Coverage.IsEmpty ? null : record.Coverage,
+                Sentence = $"{Headline.Create(record)}",
                 Faults = record.Receipts.Count(receipt => receipt is { IsHeal: false, Confirmed: true }),
                 Operations = record.History.Count(e => e.Type == EventType.Invoke && !e.Process.IsNemesis),
                 Directory = $"runs/{NameOf(each)}/{Path.GetFileName(files.Path)}",

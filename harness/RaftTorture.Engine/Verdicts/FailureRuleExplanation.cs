@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
+using RaftTorture.Reporting.Incidents;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
@@ -9,8 +10,8 @@ using RaftTorture.Systems.Described;
 namespace RaftTorture.Engine.Verdicts;
 
 /// <summary>
-/// Adds the rule of the target file to the explanation of a violation that a failed operation may have caused. A wrong rule makes a correct system
-/// look broken.
+/// Adds the rule of the target file to the explanation of a violation that rests on a failed operation or an absent key. A wrong
+/// rule makes a correct system look broken.
 /// </summary>
 internal static class FailureRuleExplanation
 {
@@ -21,7 +22,28 @@ internal static class FailureRuleExplanation
         var name = SystemName.Parse(plan.System);
         var file = SystemCatalog.TargetFileOf(name.Name) ?? (SystemCatalog.Names.Contains(name.Name) ? null : name.Name);
         var path = file is null ? null : Array.Find([file, Path.Combine(directory.Path, file)], File.Exists);
-        return path is null ? verdict : Add(verdict, new TargetSource(path, name.Versions.FirstOrDefault()));
+        if (path is null)
+            return verdict;
+        var source = new TargetSource(path, name.Versions.FirstOrDefault());
+        return AddAbsentRule(Add(verdict, source), source, directory);
+    }
+
+    /// <summary>A read that found nothing rests on a rule too. Only the first violation gets it, because there may be thousands.</summary>
+    private static Verdict AddAbsentRule(Verdict verdict, TargetSource source, RunDirectory directory)
+    {
+        if (verdict.Violation is not { FirstImpossible: var read })
+        {
+            var first = verdict.Parts.FirstOrDefault(part => part.Violations().Any());
+            return verdict with
+            {
+                Parts = [.. verdict.Parts.Select(part => ReferenceEquals(part, first) ? AddAbsentRule(part, source, directory) : part)],
+            };
+        }
+
+        if (directory.ReadAbsentAnswer(read.Index) is not { } answer || AppliedRuleFinder.Find(source, read with { Error = answer }) is not var (line, text))
+            return verdict;
+        var rule = $"line {line} of {Path.GetFileName(source.File)} takes the answer \"{answer}\" for an absent key: {text}";
+        return verdict with { Facts = [.. verdict.Facts, new(Diagnosis.TargetRuleFact, rule), new(Diagnosis.RawAnswerFact, answer)] };
     }
 
     /// <summary>The summary of an invalid verdict is about its first violation.</summary>

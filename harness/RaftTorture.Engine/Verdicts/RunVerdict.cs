@@ -45,7 +45,9 @@ internal static class RunVerdict
     {
         var (history, limits) = (evidence.History, Limits(plan));
         var seen = FailureRuleExplanation.Add(workload.Check(history, limits), plan, directory);
+        var checks = directory.ReadChecks();
         var logHint = evidence.Logs.Count > 0 ? LogHint.Of(evidence.Logs, history, seen) : null;
+        var mustAgree = checks?.Skipped.Contains(StatusVerdict.SameLog) != true;
         seen = logHint?.Seen ?? seen;
         var isTrial = plan.Traits().IsStepped; // Most of its operations are meant to fail, and its situation says whether it ended.
         var lost = evidence.Witnessed.FirstOrDefault(part => part.Checker is RunEvidence.Hosts or RunEvidence.Store);
@@ -56,8 +58,9 @@ internal static class RunVerdict
             plan.Availability == 0 || lost is not null ? null : AvailabilityVerdict.Of(plan.Availability, history),
             schedule.Judge(evidence.Receipts),
             .. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history)),
-            .. lost?.Checker == RunEvidence.Store ? [] : CheckNodes(plan, directory), // Nodes may have had their data on the full disk.
-            logHint?.Log,
+            .. lost?.Checker == RunEvidence.Store ? [] : CheckNodes(plan, checks, directory), // Their data may be on the full disk.
+            checks is null ? null : StatusVerdict.Check(checks, directory.ReadStatuses(), history, evidence.Receipts),
+            logHint is { HasDiverged: true } && mustAgree ? logHint.Log with { Validity = Validity.Invalid } : logHint?.Log,
             TraceVerdictBuilder.Check(plan, directory, traceFile),
         ];
         var own = (custom ?? []).Select(checker => CheckCustom(checker, history, limits));
@@ -106,7 +109,7 @@ internal static class RunVerdict
         checker.Check(history, limits).UnknownIfUntested() with { Checker = $"{CustomPrefix}{checker.Name}" };
 
     /// <summary>The verdicts on the nodes' own logs and on their resources.</summary>
-    private static Verdict?[] CheckNodes(Plan plan, RunDirectory directory) => directory.ReadChecks() is not { } checks ? [] :
+    private static Verdict?[] CheckNodes(Plan plan, NodeChecks? checks, RunDirectory directory) => checks is null ? [] :
     [
         LogsVerdict.Check(checks, NodeLogs.Read(directory, plan.Nodes, checks.ClockStartNs)),
         plan.Traits().IsStepped ? null : ResourcesVerdict.Check(checks.Bounds, plan.Nodes, directory.ReadResources()),
@@ -132,9 +135,20 @@ internal static class RunVerdict
             (LivenessVerdict.ProgressName, common ?? progress),
             (LivenessVerdict.Name, endedEarly),
             (ReplicaCheck.Name, common ?? replicas),
+            (StatusVerdict.Name, WhyNoStatus(plan, directory)),
             (LogsVerdict.Name, directory.ReadChecks() is { DefaultPatterns: true } ? "no node logged anything" : null),
             (TraceVerdictBuilder.Checker, traceFile is not null || TraceVerdictBuilder.IsAskedFor(plan) ? "nodes keep damaged files" : null),
         ];
+    }
+
+    private static string? WhyNoStatus(Plan plan, RunDirectory directory)
+    {
+        if (plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses)))
+            return null;
+        return directory.ReadChecks()?.Skipped is { } off && off.Contains(StatusVerdict.OneLeader) && off.Contains(StatusVerdict.RisingTerms)
+            ? "it is switched off for this system"
+            : directory.ReadStatuses().Any(span => span.Term > 0) ? "no leader was seen for long enough"
+            : "the nodes report no term: it needs 'term' under 'leader' in a target file";
     }
 
     private static Verdict Interrupted(Verdict verdict) => verdict with

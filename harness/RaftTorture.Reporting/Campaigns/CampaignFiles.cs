@@ -50,7 +50,7 @@ public static class CampaignMarkdown
             .Append(FindingLife.Markdown(lives));
         foreach (var mistake in outcome.Mistakes.Where(mistake => !mistake.IsControl))
         {
-            text.Append($"\n#### {MarkdownText.Of($"{mistake.SystemName}: {mistake.Signature}")}\n\n")
+            text.Append($"\n#### {MarkdownText.Of($"{mistake.SystemName}: {mistake.Id}")}\n\n")
                 .Append($"{MarkdownText.Of(mistake.Result.Sentence)}\n\n")
                 .Append(MarkdownText.Fenced("", string.Join('\n', FoundBugText.Of(mistake))));
         }
@@ -87,7 +87,7 @@ public static class CampaignTrials
     }
 
     private static Trial OfMistake(FoundBug foundBug, string campaign) =>
-        new(campaign, $"{foundBug.SystemName}: {foundBug.Signature}", Validity.Invalid, foundBug.Signature, foundBug.Result.Sentence)
+        new(campaign, $"{foundBug.SystemName}: {foundBug.Id}", Validity.Invalid, foundBug.Signature, foundBug.Result.Sentence)
         {
             Details = string.Join('\n', FoundBugText.Of(foundBug)),
             File = foundBug.Story is null ? $"{foundBug.Result.Directory}/history.jsonl" : $"{CampaignFiles.Stories}/{foundBug.FileName}.yaml",

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -40,7 +41,8 @@ public static class CampaignJson
         foundBug.Story is null ? null : $"{CampaignFiles.Stories}/{foundBug.FileName}.yaml",
         foundBug.Story?.Size,
         foundBug.Story?.IsSmallest,
-        foundBug.Story?.Rate?.ToString());
+        foundBug.Story?.Rate?.ToString(),
+        foundBug.Cause);
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes);
@@ -59,5 +61,6 @@ public static class CampaignJson
         string? Story,
         string? StorySize,
         bool? StoryIsSmallest,
-        string? StoryRate);
+        string? StoryRate,
+        LikelyCause? Cause);
 }

@@ -56,10 +56,11 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
             ? ViolationWords.Name(Enum.Parse<ViolationClass>(name)) + (checker == "linearizable" ? "" : $" in {checker}")
             : InWords(signature);
 
-    internal bool IsOf(FoundBug bug) => System == bug.SystemName && Signature == bug.Signature;
+    internal bool IsOf(FoundBug bug) => System == bug.SystemName && Signature == bug.Id;
 
     private static string InWords(string signature) => signature switch
     {
+        StatusVerdict.Name => "nodes reported terms that contradict each other",
         ProcessesVerdict.Name => "a node ended by itself",
         LivenessVerdict.Name => "the cluster did not recover",
         LogsVerdict.Name => "a node logged a failure",

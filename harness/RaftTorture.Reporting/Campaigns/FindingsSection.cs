@@ -45,7 +45,7 @@ internal static class FindingsSection
     private static Html Finding(CampaignPlan plan, FoundBug bug, FindingLife? life) => Html.Of(
         $"""
         <article class="finding">
-          <h3>{(life is null ? Html.Empty : Status(life))} {FindingLife.TitleOf(bug.Signature)} <small>{bug.SystemName}</small></h3>
+          <h3>{(life is null ? Html.Empty : Status(life))} {FindingLife.TitleOf(bug.Id)} <small>{bug.SystemName}</small></h3>
           <p>{Sentence(bug)}</p>
           <table class="pairs"><tbody>
             {Facts(plan, bug, life).Select(fact => Html.Of($"<tr><th>{fact.Name}</th><td>{fact.Value}</td></tr>"))}
@@ -64,6 +64,12 @@ internal static class FindingsSection
 
     private static IEnumerable<(string Name, Html Value)> Facts(CampaignPlan plan, FoundBug bug, FindingLife? life)
     {
+        if (bug.Cause is { } cause)
+        {
+            yield return ("likely cause", Html.Of($"{cause.Sentence}"));
+            yield return ("rule", Html.Of($"{cause.Rule}"));
+        }
+
         yield return ("rate", Html.Of($"{FoundBugText.Rate(bug)}"));
         var (first, others) = (bug.First, bug.Seen.Skip(1).Select(seen => FindingLife.TitleOf(seen.Signature)));
         if (bug.Seen.Count > 1)

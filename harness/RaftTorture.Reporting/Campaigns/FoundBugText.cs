@@ -15,7 +15,13 @@ public static class FoundBugText
     /// <param name="foundBug">The bug.</param>
     /// <param name="directory">The campaign's directory, for readers elsewhere; null if the text is in one of its files.</param>
     public static IEnumerable<string> Of(FoundBug foundBug, string? directory = null) =>
-        [Rate(foundBug), .. foundBug.Seen.Skip(1).Select(Other), .. Story(foundBug.Story), $"repeat: {CommandOf(foundBug, directory)}"];
+    [
+        .. foundBug.Cause is { } cause ? [$"likely cause: {cause.Sentence}"] : Array.Empty<string>(),
+        Rate(foundBug),
+        .. foundBug.Seen.Skip(1).Select(Other),
+        .. Story(foundBug.Story),
+        $"repeat: {CommandOf(foundBug, directory)}",
+    ];
 
     public static string Rate(FoundBug foundBug)
     {

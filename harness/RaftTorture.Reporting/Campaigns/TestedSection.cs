@@ -3,10 +3,11 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>How much a campaign tested: totals, and a grid of systems by workloads and faults.</summary>
+/// <summary>How much a campaign tested: totals, a grid of systems by workloads and faults, and the situations.</summary>
 internal static class TestedSection
 {
     public static Html Render(CampaignSummary outcome)
@@ -22,6 +23,7 @@ internal static class TestedSection
                 <thead><tr><th></th>{loads.Select(Heading)}</tr></thead>
                 <tbody>{outcome.Systems.Select(Row)}</tbody>
               </table></div>
+              {outcome.Systems.Where(system => !system.IsControl).Select(system => Situations(outcome, system))}
             </section>
 
             """);
@@ -31,6 +33,22 @@ internal static class TestedSection
             var row = loads.Select(load => Cell(outcome.Plan, system, load, [.. cells[(system.World, system.System, load)]]));
             return Html.Of($"<tr><th scope=\"row\">{system.Name}</th>{row}</tr>\n");
         }
+    }
+
+    /// <summary>The sum over the paced runs of a system; open if the campaign has only that system.</summary>
+    private static Html Situations(CampaignSummary outcome, SystemCount system)
+    {
+        var runs = outcome.Cases.Where(each => (each.Case.World, each.Case.System) == (system.World, system.System))
+            .Select(each => each.Result?.Coverage).OfType<IReadOnlyList<SituationCoverage>>().ToList();
+        var tested = TestedSituations.Sum(runs.SelectMany(run => run));
+        var isOnly = outcome.Systems.Count(each => !each.IsControl) == 1;
+        return tested.IsEmpty ? Html.Empty : Html.Of(
+            $"""
+            <details class="more"{Html.Trusted(isOnly ? " open" : "")}>
+              <summary>{system.Name} <small>{CampaignSummary.Runs(runs.Count)} {tested.Sentence()}</small></summary>
+              {tested.Render()}
+            </details>
+            """);
     }
 
     private static Html Heading(Load load) => Html.Of($"<th scope=\"col\"><b>{load.Workload}</b>{load.Faults}</th>");

@@ -23,7 +23,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     public static TrendPoint Of(CampaignSummary outcome, DateTimeOffset now) =>
         new(now, outcome.Plan.Name, [.. outcome.Systems.Where(system => system.Played > 0).Select(SystemTrendPoint.Of)])
         {
-            Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl).Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Signature))],
+            Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl).Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
             NextSeed = outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
             Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome.Plan))],
         };
@@ -33,6 +33,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
 }
 
 /// <summary>A bug that a campaign found.</summary>
+/// <param name="Signature">Its <see cref="FoundBug.Id"/>.</param>
 public sealed record CampaignFinding(string System, string Signature);
 
 /// <summary>The figures of a system in one campaign.</summary>

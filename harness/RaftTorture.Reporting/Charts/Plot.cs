@@ -46,7 +46,7 @@ public static class FaultBands
     [
         .. summary.Faults.Select(fault => Band(fault, time)),
         .. summary.Record.Leaders.Skip(1).Select(leader => Line("leader", time.X(leader.TimeNs))),
-        ViolationContext.PlaceOf(summary.Record.Verdict) is var (atNs, _) ? Line("wrong", time.X(atNs)) : Html.Empty,
+        ViolationContext.PlaceOf(summary.Record) is var (atNs, _) ? Line("wrong", time.X(atNs)) : Html.Empty,
     ]);
 
     private static Html Band(FaultPeriod fault, TimeAxis time)

@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Formats.Edn;
 using RaftTorture.Checking.Results;
+using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
@@ -39,15 +40,15 @@ public static class RunMarkdown
     public static string Render(RunRecord record)
     {
         var (verdict, plan, summary) = (record.Verdict, record.Plan, RunSummary.Of(record));
-        var (total, moment) = (summary.Total, ViolationContext.Of(summary));
-        var headline = Headline.Create(verdict, plan);
+        var (total, moment) = (summary.Total, record.Incidents.IsEmpty ? ViolationContext.Of(summary) : null);
+        var headline = Headline.Create(record);
         var operations = RuleRow.AllIn(record.Verdict) is [_, ..]
             ? ""
             : $"{total.Total:N0} operations: {total.Ok:N0} ok, {total.Fail:N0} fail, {total.Info:N0} info. ";
         return $"""
             ### {Words(verdict.Validity)}: {MarkdownText.Of(plan.Name)}, seed {plan.Seed}
 
-            {MarkdownText.Of(moment is null ? $"{headline}" : $"{headline}. {moment}")}
+            {MarkdownText.Of(moment is null ? $"{headline}" : $"{headline}. {moment}")}{Details(record)}
 
             | checker | verdict | why |
             |---|---|---|
@@ -59,9 +60,21 @@ public static class RunMarkdown
             """.ReplaceLineEndings("\n") + "\n";
     }
 
+    /// <summary>The first incident, or what a valid run has tested.</summary>
+    private static string Details(RunRecord record)
+    {
+        if (record.Incidents is [var first, ..])
+            return $"\n\n{IncidentViews.Markdown(first)}";
+        if (record.Verdict.Validity != Validity.Valid || TestedSituations.Create(record) is not { IsEmpty: false } tested)
+            return "";
+        var lines = tested.Lines().Select(line => $"\n- {line.Name}: {MarkdownText.Of(line.Text)}");
+        var noCrash = TestedSituations.HadNoCrash(record) ? $" {TestedSituations.NoCrash}" : "";
+        return $"\n\nThe run {tested.Sentence()}.{noCrash}\n{string.Concat(lines)}";
+    }
+
     private static string Row(Verdict part, Verdict whole) =>
         $"| {MarkdownText.Of(part.Checker)} | {Words(part.Validity)} "
-        + $"| {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(part.Summary))} |";
+        + $"| {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(Headline.WithErrorLine(part.Summary)))} |";
 
     private static string Words(Validity validity) => $"{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}";
 }

@@ -33,7 +33,7 @@ public static class HtmlReport
         if (RuleRow.AllIn(record.Verdict) is [_, ..] rules)
             return RulesPage.Render(record, rules, related ?? []);
         var summary = RunSummary.Of(record);
-        var moment = ViolationContext.PlaceOf(record.Verdict);
+        var moment = ViolationContext.PlaceOf(record);
         logs = moment is null ? [] : logs ?? [];
         var (charts, timeline) = (Html.Empty, Html.Empty);
 

@@ -37,7 +37,7 @@ public static class ChartsSection
     /// <summary>The legend of what all charts have behind their data.</summary>
     private static Html Marks(RunSummary summary) => Html.Concat(
     [
-        ViolationContext.PlaceOf(summary.Record.Verdict) is null ? Html.Empty : Html.Of($"""<span class="key wrong"></span>violation """),
+        ViolationContext.PlaceOf(summary.Record) is null ? Html.Empty : Html.Of($"""<span class="key wrong"></span>violation """),
         summary.HasRun ? Html.Of($"""<span class="key leader"></span>new leader; shaded: active faults""") : Html.Empty,
     ]);
 

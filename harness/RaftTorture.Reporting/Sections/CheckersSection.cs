@@ -48,15 +48,16 @@ public static class CheckersSection
 
         """);
 
-    /// <summary>Worst verdicts first. Many valid ones, such as one for each key, are folded together, so that they do not hide the others.</summary>
+    /// <summary>Worst verdicts first. Many parts, such as one for each key, are folded together, so that they do not hide the rest.</summary>
     private static Html Children(Verdict verdict, RunSummary summary, bool isWhole = false)
     {
-        const int manyValid = 8;
+        const int manyValid = 8, manyInvalid = 3;
         var valid = verdict.Parts.Where(part => part.Validity == Validity.Valid).ToList();
         var others = verdict.Parts.Where(part => part.Validity != Validity.Valid).OrderByDescending(part => part.Validity).ToList();
-        return isWhole || valid.Count < manyValid
-            ? Html.Of($"{others.Select(Child)}{valid.Select(Child)}")
-            : Html.Of($"{others.Select(Child)}{Folded(valid)}");
+        var failed = isWhole || others.Count <= manyInvalid
+            ? Html.Concat(others.Select(Child))
+            : Html.Of($"{Child(others[0])}{Folded(others.Count - 1, others[1].Validity, others.Skip(1).Select(Child))}");
+        return Html.Of($"{failed}{(isWhole || valid.Count < manyValid ? Html.Concat(valid.Select(Child)) : Folded(valid))}");
 
         Html Child(Verdict part) =>
             Node(part, summary, isOpen: part.Validity != Validity.Valid && (isWhole || part == others[0]), above: verdict);
@@ -67,6 +68,15 @@ public static class CheckersSection
         ? EvidenceTable.Render(verdict.Evidence)
         : Html.Of(
             $"""<details class="order"><summary>Events, with whole values</summary>{EvidenceTable.Render(verdict.Evidence)}</details>""");
+
+    private static Html Folded(int count, Validity worst, IEnumerable<Html> parts) => Html.Of(
+        $"""
+        <details class="checker {VerdictWords.Word(worst)}">
+          <summary>{Badge(worst)} <b>{count:N0} others</b> <span>are not valid either</span></summary>
+          <div class="inside">{parts}</div>
+        </details>
+
+        """);
 
     private static Html Folded(List<Verdict> valid) => Html.Of(
         $"""

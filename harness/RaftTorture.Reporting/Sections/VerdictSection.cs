@@ -1,27 +1,30 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 
 namespace RaftTorture.Reporting.Sections;
 
-/// <summary>The header of the report: the verdict as a symbol, a word and a sentence.</summary>
+/// <summary>The header of the report: the verdict, and then the first incident or what was tested.</summary>
 public static class VerdictSection
 {
     public static Html Render(RunSummary summary, bool hasReplay, bool hasLogs)
     {
         var verdict = summary.Record.Verdict;
+        var (headline, incidents) = (Headline.Create(summary.Record), summary.Record.Incidents);
         var word = VerdictWords.Word(verdict.Validity);
         return Html.Of(
             $"""
             <header class="verdict {word}">
               <p class="eyebrow">{Eyebrow(summary)}</p>
               <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(verdict.Validity)}</span> {word}</h1>
-              {Sentences(Headline.Create(verdict, summary.Record.Plan))}
-              {(ViolationContext.Of(summary) is { } moment ? Html.Of($"<p class=\"moment\">{moment}</p>") : Html.Empty)}
+              <p class="sentence">{headline.Lead}</p>
+              {(incidents is [var first, ..] ? IncidentViews.Page(first, Example(headline)) : Moment(summary, headline))}
               {Links(verdict, hasReplay, hasLogs)}
+              {IncidentViews.Later(incidents)}
             </header>
-
+            {(verdict.Validity == Validity.Valid ? Tested(summary) : Html.Empty)}
             """);
     }
 
@@ -34,14 +37,31 @@ public static class VerdictSection
     }
 
     /// <summary>A crash is told with the last lines of the node's log, which are easier to read below each other.</summary>
-    private static Html Sentences(Headline headline) => Html.Concat(
+    private static Html Example(Headline headline) => Html.Concat(
     [
-        Html.Of($"<p class=\"sentence\">{headline.Lead}</p>"),
         headline.Example is var (which, sentence) ? Html.Of($"<p class=\"example\"><b>{which}:</b> {sentence}</p>") : Html.Empty,
         headline.LogTail.Count == 0
             ? Html.Empty
-            : Html.Of($"<pre class=\"tail\">{headline.LogTail.Select(line => Html.Of($"{line}\n"))}</pre>"),
+            : Html.Of($"<pre class=\"tail\">{headline.LogTail.Select(line => LogLine(line, headline))}</pre>"),
     ]);
+
+    private static Html LogLine(string line, Headline headline) =>
+        line == headline.ErrorLine ? Html.Of($"<b>{line}</b>\n") : Html.Of($"{line}\n");
+
+    private static Html Moment(RunSummary summary, Headline headline) => Html.Concat(
+        [Example(headline), ViolationContext.Of(summary) is { } moment ? Html.Of($"<p class=\"moment\">{moment}</p>") : Html.Empty]);
+
+    private static Html Tested(RunSummary summary) => TestedSituations.Create(summary.Record) is { IsEmpty: false } tested
+        ? Html.Of(
+            $"""
+            <section id="tested">
+              <h2>What was tested</h2>
+              <p>The run {tested.Sentence()}. <b>{(TestedSituations.HadNoCrash(summary.Record) ? TestedSituations.NoCrash : "")}</b></p>
+              {tested.Render()}
+            </section>
+
+            """)
+        : Html.Empty;
 
     /// <summary>An event of each operation of the contradiction, the wrong one first.</summary>
     private static string EventsOf(Verdict verdict, WrongAnswer wrong)

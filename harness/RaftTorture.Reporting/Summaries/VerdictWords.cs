@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Summaries;
 
@@ -26,12 +28,17 @@ public static class VerdictWords
         _ => throw new UnreachableException(),
     };
 
-    /// <summary>The last line of a run. For valid and invalid the sentences are Jepsen's, because scripts search for them.</summary>
+    /// <summary>The last line of a run. One that should have killed nodes and did not must not sound complete.</summary>
+    public static string LastLine(RunRecord run) => run.Verdict.Validity == Validity.Valid && TestedSituations.HadNoCrash(run)
+        ? "No violation was found, but no node was killed under load."
+        : LastLine(run.Verdict);
+
+    /// <summary>The last line of a check. For valid and invalid the sentences are Jepsen's, because scripts search for them.</summary>
     public static string LastLine(Verdict verdict) => verdict.Validity switch
     {
         Validity.Valid => "Everything looks good!",
         Validity.Unknown when verdict.Facts.Any(fact => fact.Key == Interrupted) => "Undecided: the run was interrupted.",
-        Validity.Unknown => $"Undecided: {VisibleText.Sentence(verdict.Summary).TrimEnd('.')}.",
+        Validity.Unknown => $"Undecided: {VisibleText.Sentence(Headline.WithErrorLine(verdict.Summary)).TrimEnd('.')}.",
         Validity.Invalid => "Analysis invalid!",
         _ => throw new UnreachableException(),
     };

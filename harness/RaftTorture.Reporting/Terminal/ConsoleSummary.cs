@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
@@ -27,38 +28,63 @@ public static class ConsoleSummary
 
         var summary = RunSummary.Of(record);
         WriteCheckers(console, record.Verdict, summary);
+        if (record.Verdict.Validity == Validity.Valid)
+            WriteTested(console, TestedSituations.Create(record));
         RulesSummary.WriteStory(console, Story.Sentences(record));
         console.Write(OutcomeTable(summary));
         foreach (var (name, text) in Facts(summary, runDirectory, hasReport))
             WriteFact(console, name, text);
-        WriteLastLine(console, record.Verdict);
+        WriteLastLine(console, record.Verdict, VerdictWords.LastLine(record));
     }
 
     /// <summary>The summary of a history that was not recorded by <c>run</c>: only the verdict.</summary>
     public static void WriteVerdict(IAnsiConsole console, Verdict verdict)
     {
         WriteCheckers(console, verdict, summary: null);
-        WriteLastLine(console, verdict);
+        WriteLastLine(console, verdict, VerdictWords.LastLine(verdict));
     }
 
     private static void WriteCheckers(IAnsiConsole console, Verdict verdict, RunSummary? summary)
     {
         console.WriteLine();
-        console.Write(VerdictLine(verdict, summary?.Record.Plan));
+        var headline = summary is null ? Headline.Create(verdict, plan: null) : Headline.Create(summary.Record);
+        if (summary?.Record.Incidents is [_, ..] incidents)
+        {
+            console.Write(VerdictLine(verdict, headline.Lead));
+            console.WriteLine();
+            var log = headline.LogTail.Select((line, i) => (i == 0 ? "its log ends" : "", line));
+            IncidentViews.Write(console, incidents, headline.Example is { } example ? log.Prepend(example) : log);
+        }
+        else
+        {
+            console.Write(VerdictLine(verdict, $"{headline}"));
+        }
+
         console.Write(CheckerTable(verdict));
         ViolationSummary.Write(console, verdict, summary);
     }
 
-    private static void WriteLastLine(IAnsiConsole console, Verdict verdict)
+    private static void WriteTested(IAnsiConsole console, TestedSituations tested)
+    {
+        if (tested.IsEmpty)
+            return;
+        var lines = new Grid().AddColumn(new GridColumn().NoWrap().PadLeft(2).PadRight(2)).AddColumn();
+        foreach (var (name, text) in tested.Lines())
+            lines.AddRow(new Text(name, Dim), Words(text));
+        console.Write(new Text($"  The run {tested.Sentence()}.\n"));
+        console.Write(lines);
+    }
+
+    private static void WriteLastLine(IAnsiConsole console, Verdict verdict, string line)
     {
         console.WriteLine();
-        console.Write(new Text(VerdictWords.LastLine(verdict), StyleOf(verdict.Validity)));
+        console.Write(new Text(line, StyleOf(verdict.Validity)));
         console.WriteLine();
     }
 
-    private static Paragraph VerdictLine(Verdict verdict, Plan? plan) => new Paragraph()
+    private static Paragraph VerdictLine(Verdict verdict, string headline) => new Paragraph()
         .Append($"{VerdictWords.Symbol(verdict.Validity)} {VerdictWords.Word(verdict.Validity)}", StyleOf(verdict.Validity))
-        .Append($"  {VisibleText.Sentence($"{Headline.Create(verdict, plan)}")}\n");
+        .Append($"  {VisibleText.Sentence(headline)}\n");
 
     private static Table CheckerTable(Verdict verdict)
     {
@@ -66,7 +92,7 @@ public static class ConsoleSummary
         foreach (var part in verdict.Parts.Count == 0 ? [verdict] : verdict.Parts)
         {
             var word = $"{VerdictWords.Symbol(part.Validity)} {VerdictWords.Word(part.Validity)}";
-            var why = Headline.Repeats(part, verdict) ? "see above" : part.Summary;
+            var why = Headline.Repeats(part, verdict) ? "see above" : Headline.WithErrorLine(part.Summary);
             table.AddRow(Words(part.Checker), new Text(word, StyleOf(part.Validity)), Words(why));
         }
 
@@ -87,11 +113,12 @@ public static class ConsoleSummary
 
     private static IEnumerable<(string Name, string Text)> Facts(RunSummary summary, string runDirectory, bool hasReport) =>
     [
-        ("leader", summary.Record.Leaders.IsEmpty ? "none was seen" : summary.LeaderChanges == 1 ? "1 change" : $"{summary.LeaderChanges} changes"),
+        ("leader", LeaderLine(summary)),
         ("faults", FaultLine(summary)),
         ("history", Path.Combine(runDirectory, "history.jsonl")),
         .. hasReport ? [("report", Path.Combine(runDirectory, "report.html"))] : Array.Empty<(string, string)>(),
         ("repeat", RepeatCommand.For(summary.Record)),
+        .. summary.Record.Incidents is [{ Cause.Command: { } command }, ..] ? [("rule", command)] : Array.Empty<(string, string)>(),
     ];
 
     /// <summary>Writes past the renderer, which would wrap paths and commands so that they could not be copied.</summary>
@@ -100,6 +127,11 @@ public static class ConsoleSummary
         console.Write(new Text($"  {name,-9}", Dim));
         console.Profile.Out.Writer.WriteLine(VisibleText.Of(text));
     }
+
+    private static string LeaderLine(RunSummary summary) =>
+        !summary.ReportsLeader ? "not reported by the nodes"
+        : summary.Record.Leaders.IsEmpty ? "none was seen"
+        : summary.LeaderChanges == 1 ? "1 change" : $"{summary.LeaderChanges} changes";
 
     private static string FaultLine(RunSummary summary)
     {

@@ -10,7 +10,7 @@ namespace RaftTorture.Reporting.Terminal;
 /// <summary>Explains violations on the terminal: the class and a sentence, the operations that contradict each other, and figures.</summary>
 internal static class ViolationSummary
 {
-    /// <summary>The maximum number of violations to explain.</summary>
+    /// <summary>The maximum number of violations to explain, unless an incident stands for them.</summary>
     private const int MostShown = 3;
 
     /// <summary>The first violation is shown however large it is. Other large ones would only bury it.</summary>
@@ -27,20 +27,22 @@ internal static class ViolationSummary
     public static void Write(IAnsiConsole console, Verdict verdict, RunSummary? summary)
     {
         var violations = verdict.Violations().ToArray();
-        foreach (var (index, violation) in violations.Take(MostShown).Index())
+        var hasStory = summary?.Record.Incidents is [_, ..];
+        var shown = hasStory ? 1 : MostShown;
+        foreach (var (index, violation) in violations.Take(shown).Index())
         {
             var rows = CoreRow.Of(violation);
             if (index == 0 || rows.Count <= MostOfOthers)
-                Write(console, verdict, violation, rows, summary is null ? null : ViolationContext.Of(summary, violation));
+                Write(console, verdict, violation, rows, summary is null || hasStory ? null : ViolationContext.Of(summary, violation));
             else
                 console.Write(new Paragraph().Append(ViolationWords.Name(violation.Class), Wrong).Append($"  {rows.Count} operations show it; results.json and the report have them\n\n"));
         }
 
         // Not every checker explains what is wrong, but when it was and under which faults is known.
-        if (violations.Length == 0 && summary is not null && ViolationContext.Of(summary) is { } moment)
+        if (violations.Length == 0 && !hasStory && summary is not null && ViolationContext.Of(summary) is { } moment)
             console.Write(new Text($"  {VisibleText.Sentence(moment)}\n\n"));
-        if (violations.Length > MostShown)
-            console.Write(new Text($"  and {violations.Length - MostShown} more in results.json and in the report\n", Dim));
+        if (violations.Length > shown)
+            console.Write(new Text($"  and {violations.Length - shown} more in results.json and in the report\n", Dim));
     }
 
     private static void Write(IAnsiConsole console, Verdict verdict, Violation violation, IReadOnlyList<CoreRow> rows, string? moment)

@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Transactions;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Violations;
@@ -16,17 +17,35 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     private const string NoKey = "the only key: ";
     private const int MaxOptionsLength = 200;
 
+    /// <summary>The line of <see cref="LogTail"/> that most likely has the error; null if none looks like one.</summary>
+    public string? ErrorLine => LogTail.Where(line => LogPatterns.ReasonRank(line) > 0).Reverse().MaxBy(LogPatterns.ReasonRank);
+
     /// <param name="plan">Null for a history without a run.</param>
     public static Headline Create(Verdict verdict, Plan? plan)
     {
-        // The arguments of a program for Maelstrom are usually its script, and no options.
-        var arguments = plan is null || plan.Traits().SpeaksMaelstrom ? [] : plan.NodeArguments;
-        var options = string.Join(' ', [.. plan?.SystemOptions ?? [], .. arguments]);
-        var with = options.Length == 0 ? "" : $" (with {VisibleText.Of(options, MaxOptionsLength)})";
         var parts = verdict.Summary.Split(LogEnds, 2);
         var (lead, example) = Split(parts[0], Deciding(verdict));
-        return new Headline(lead + with, example, parts is [_, var tail] ? tail.Split(" | ") : []);
+        return new Headline(lead + Options(plan), example, parts is [_, var tail] ? tail.Split(" | ") : []);
     }
+
+    /// <summary>That of the first incident, if the run has one. Its size takes the place of the totals of keys.</summary>
+    public static Headline Create(RunRecord run)
+    {
+        var headline = Create(run.Verdict, run.Plan);
+        if (run.Incidents is not [var first, ..])
+            return headline;
+        var example = ViolationContext.InHeadline(run.Verdict) is { } violation
+            ? ("example", headline.Example?.Sentence ?? violation.Sentence)
+            : ((string, string)?)null;
+        var totals = first.Keys.IsEmpty || Deciding(run.Verdict).Any(part => part.Summary.Contains($"; {FirstViolation}: ", StringComparison.Ordinal));
+        return totals && headline.Example is not null
+            ? headline
+            : headline with { Lead = first.Title + Options(run.Plan), Example = example };
+    }
+
+    /// <summary>The summary of a verdict with the line of the log that has the error, in place of all its last lines.</summary>
+    public static string WithErrorLine(string summary) =>
+        summary.Split(LogEnds, 2) is [var sentence, var tail] ? $"{new Headline(sentence, null, tail.Split(" | "))}" : summary;
 
     /// <summary>The sentence of a verdict without the last lines of a log.</summary>
     public static string WithoutLog(string summary) => summary.Split(LogEnds)[0];
@@ -38,12 +57,21 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     /// <summary>The same in one line.</summary>
     public override string ToString() =>
         Lead + (Example is var (which, sentence) ? $"; {which}: {sentence}" : "")
-        + (LogTail.Count == 0 ? "" : LogEnds + string.Join(" | ", LogTail));
+        + (LogTail.Count > 1 && ErrorLine is { } error ? $"; it logged: {error}"
+            : LogTail.Count == 0 ? "" : LogEnds + string.Join(" | ", LogTail));
 
-    /// <summary>An invalid verdict, its first invalid part, that of the part, and so on. The summary comes from the last one.</summary>
+    /// <summary>An invalid verdict, the invalid part whose summary it has or else the first, that of the part, and so on.</summary>
     internal static Verdict[] Deciding(Verdict verdict) => verdict.Validity != Validity.Invalid
         ? []
-        : [verdict, .. verdict.Parts.FirstOrDefault(IsInvalid) is { } part ? Deciding(part) : []];
+        : [verdict, .. verdict.Parts.Where(IsInvalid).MinBy(part => part.Summary != verdict.Summary) is { } part ? Deciding(part) : []];
+
+    /// <summary>The arguments of a program for Maelstrom are usually its script, and no options.</summary>
+    private static string Options(Plan? plan)
+    {
+        var arguments = plan is null || plan.Traits().SpeaksMaelstrom ? [] : plan.NodeArguments;
+        var options = string.Join(' ', [.. plan?.SystemOptions ?? [], .. arguments]);
+        return options.Length == 0 ? "" : $" (with {VisibleText.Of(options, MaxOptionsLength)})";
+    }
 
     private static bool IsInvalid(Verdict verdict) => verdict.Validity == Validity.Invalid;
 

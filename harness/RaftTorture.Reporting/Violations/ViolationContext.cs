@@ -4,6 +4,7 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Violations;
@@ -59,7 +60,8 @@ public static class ViolationContext
             return OfEvidence(summary, wrong, WrongAnswer.EvidenceOf(verdict));
         if (ProcessesVerdict.FirstCrash(verdict) is var (node, atNs))
             return Sentences(Ended(summary, node, atNs), Faults(summary, Concerned(summary, node, atNs), atNs, atNs));
-        return verdict.Parts.Any(part => part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid }) ? AfterHeal(summary)
+        return verdict.Parts.Any(part => part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid })
+            ? Sentences(AfterHeal(summary))
             : LogsVerdict.FirstMatch(verdict) is var (logger, loggedNs)
                 ? Faults(summary, Concerned(summary, logger, loggedNs), loggedNs, loggedNs)
             : null;
@@ -71,6 +73,10 @@ public static class ViolationContext
         : ProcessesVerdict.FirstCrash(verdict) is var (node, atNs) ? (atNs, node)
         : LogsVerdict.FirstMatch(verdict) is var (logger, loggedNs) ? (loggedNs, logger)
         : null;
+
+    /// <summary>That of the first incident, if a node showed it; else that of the verdict.</summary>
+    public static (long AtNs, string? Node)? PlaceOf(RunRecord run) =>
+        run.Incidents is [{ Node: not null } first, ..] ? (first.TimeNs, first.Node) : PlaceOf(run.Verdict);
 
     /// <returns>A few sentences; null if nothing was recorded besides the history.</returns>
     public static string? Of(RunSummary summary, Violation violation)
@@ -207,12 +213,13 @@ public static class ViolationContext
         (Duration.Moment(fault.StartNs), Duration.Moment(fault.EndNs)) is var (start, end) && start == end ? $"at {start}" : $"{start} to {end}";
 
     /// <summary>A cluster that did not recover: what it had to recover from, and who led then.</summary>
-    private static string AfterHeal(RunSummary summary)
+    internal static string[] AfterHeal(RunSummary summary)
     {
         if (summary.Faults.MaxBy(fault => fault.EndNs) is not { } last)
-            return "There had been no fault.";
-        var leader = summary.Record.Leaders.LastOrDefault();
-        return $"The last fault had ended at {Duration.Moment(last.EndNs)}: {FaultWords.Of(last, summary.Record.Plan.Nodes)}. "
-            + (leader is null ? "No leader was ever seen." : $"The last new leader was {leader.Node}, seen at {Duration.Moment(leader.TimeNs)}.");
+            return ["There had been no fault."];
+        var fault = $"The last fault had ended at {Duration.Moment(last.EndNs)}: {FaultWords.Of(last, summary.Record.Plan.Nodes)}.";
+        return summary.Record.Leaders.LastOrDefault() is { } leader
+            ? [fault, $"The last new leader was {leader.Node}, seen at {Duration.Moment(leader.TimeNs)}."]
+            : summary.ReportsLeader ? [fault, "No leader was ever seen."] : [fault];
     }
 }

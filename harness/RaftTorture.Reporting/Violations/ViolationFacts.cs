@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Summaries;
 
@@ -11,13 +12,15 @@ public static class ViolationFacts
     /// <summary>The maximum number of sentences. A large violation may have hundreds.</summary>
     private const int MostForced = 10;
 
-    /// <summary>Sentences on what must have been true between two operations.</summary>
+    /// <summary>Sentences on what must have been true between two operations, and on what contradicts that.</summary>
     public static IEnumerable<string> Forced(Violation violation)
     {
         foreach (var forced in violation.Forced.Take(MostForced))
             yield return forced.Sentence;
         if (violation.Forced.Count > MostForced)
             yield return $"and {violation.Forced.Count - MostForced:#,0} more";
+        if (Contradiction(violation) is { } sentence)
+            yield return sentence;
     }
 
     /// <param name="withOrder">Whether to give the length of the longest order. The page has it above the order itself.</param>
@@ -42,6 +45,25 @@ public static class ViolationFacts
                 1 => "1 operation",
                 var count => $"{count:#,0} operations",
             });
+    }
+
+    /// <summary>What breaks the intervals: an operation that lies within one and has another value, or two that overlap.</summary>
+    private static string? Contradiction(Violation violation)
+    {
+        foreach (var forced in violation.Forced.Take(MostForced))
+        {
+            var within = violation.Core.FirstOrDefault(operation => operation.Completion is { Type: EventType.Ok } done
+                && operation.Invocation.Index > (forced.From?.Index ?? -1) && done.Index < forced.Until.Index && $"{done.Value}" != forced.Value);
+            if (within is var (invocation, completion, _))
+                return $"but within that time, process {invocation.Process} completed {OperationWords.Cut(invocation, completion)}";
+        }
+
+        return violation.Forced.Count switch
+        {
+            0 => null,
+            1 => "but the other operations need another value within that time",
+            _ => "but these times overlap, or the other operations need another value within them",
+        };
     }
 
     /// <summary>A time relative to the first impossible event, such as "−1.5 ms".</summary>

@@ -10,6 +10,7 @@ namespace RaftTorture.Running.Execution;
 /// <param name="interval">The time between two polls, which may change.</param>
 internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock clock, Func<TimeSpan> interval)
 {
+    private readonly SortedDictionary<string, StatusSpanBuilder> _statuses = new(StringComparer.Ordinal);
     private volatile LeaderSeen? _last;
     private volatile bool _isLeaderless;
     private volatile string[] _primaries = [];
@@ -46,7 +47,8 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            return;
+            foreach (var node in _statuses.Values)
+                journal.Reported(node.Open!);
         }
     }
 
@@ -55,7 +57,10 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
     {
         try
         {
-            Update(await cluster.ObserveAsync(stop));
+            var askedNs = clock.NowNs;
+            var nodes = await cluster.ObserveAsync(stop);
+            RecordStatuses(nodes, askedNs, clock.NowNs);
+            Update(nodes);
         }
         catch (Exception thrown) when (!stop.IsCancellationRequested)
         {
@@ -63,6 +68,18 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
             if (thrown.Message != _problem)
                 journal.Notice($"the leader cannot be determined: {thrown.Message}");
             _problem = thrown.Message;
+        }
+    }
+
+    private void RecordStatuses(IReadOnlyList<NodeStatus> nodes, long askedNs, long answeredNs)
+    {
+        foreach (var node in nodes)
+        {
+            if (!_statuses.TryGetValue(node.Node, out var spans))
+                _statuses[node.Node] = spans = new StatusSpanBuilder(node.Node);
+            long? applied = node.AppliedIndex == long.MaxValue ? null : node.AppliedIndex;
+            if (spans.Add(node.Term, node.IsLeader, applied, askedNs, answeredNs) is { } ended)
+                journal.Reported(ended);
         }
     }
 

@@ -42,6 +42,10 @@ public sealed class RunDirectory
 
     internal string Claims => In("claims.jsonl");
 
+    internal string Statuses => In("status.jsonl");
+
+    internal string AbsentAnswers => In("absent.jsonl");
+
     internal string Moves => In("moves.jsonl");
 
     public string ResultsFile => In("results.json");
@@ -145,6 +149,8 @@ public sealed class RunDirectory
             resultsFile.Environment)
         {
             Claims = [.. JsonLines.Read<LeaderClaims>(directory.Claims, notice)],
+            Statuses = directory.ReadStatuses(notice),
+            Incidents = resultsFile.Incidents,
             Moves = [.. JsonLines.Read<LockstepMove>(directory.Moves, notice)],
             Coverage = resultsFile.Coverage,
         };
@@ -177,7 +183,11 @@ public sealed class RunDirectory
     /// <summary>Writes or replaces the results.</summary>
     public void WriteResults(RunRecord record)
     {
-        var results = new ResultsFile(record.Verdict, record.Phases, record.Environment) { Coverage = Coverage.For(record) };
+        var results = new ResultsFile(record.Verdict, record.Phases, record.Environment)
+        {
+            Coverage = Coverage.For(record),
+            Incidents = record.Incidents,
+        };
         TryWrite(ResultsFile, [JsonSerializer.Serialize(results, RunJson.Document)]);
     }
 
@@ -192,6 +202,13 @@ public sealed class RunDirectory
     /// <summary>What the run demands of logs and resources; null if it is of a version that did not check them.</summary>
     /// <exception cref="JsonException">The file is damaged. The message has the line.</exception>
     public NodeChecks? ReadChecks() => File.Exists(Checks) ? ReadDocument<NodeChecks>(Checks) : null;
+
+    internal ImmutableArray<StatusSpan> ReadStatuses(Action<string>? notice = null) =>
+        [.. JsonLines.Read<StatusSpan>(Statuses, notice).OrderBy(span => span.FirstNs)];
+
+    /// <summary>The answer that a target file has taken for an absent key; null if none was recorded for this event of the history.</summary>
+    internal string? ReadAbsentAnswer(long index) =>
+        JsonLines.Read<AbsentAnswer>(AbsentAnswers, notice: null).FirstOrDefault(answer => answer.Index == index)?.Answer;
 
     internal void WriteChecks(NodeChecks checks) => File.WriteAllText(Checks, JsonSerializer.Serialize(checks, RunJson.Document));
 
@@ -287,6 +304,9 @@ public sealed class RunDirectory
     }
 }
 
+/// <summary>A line of <c>absent.jsonl</c>: the position of a completed read in the history, and the status and body of its answer.</summary>
+internal sealed record AbsentAnswer(long Index, string Answer);
+
 /// <summary>The content of <c>results.json</c>.</summary>
 internal sealed record ResultsFile(
     Verdict Verdict,
@@ -294,4 +314,6 @@ internal sealed record ResultsFile(
     ImmutableArray<KeyValuePair<string, string>> Environment)
 {
     public ImmutableArray<SituationCoverage> Coverage { get; init; } = [];
+
+    public ImmutableArray<Incident> Incidents { get; init; } = [];
 }

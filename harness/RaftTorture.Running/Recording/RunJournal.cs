@@ -15,6 +15,8 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     private readonly JsonLineWriter<Receipt> _faults = new(directory.Faults);
     private readonly JsonLineWriter<LeaderSeen> _leaders = new(directory.Leaders);
     private readonly JsonLineWriter<LeaderClaims> _claims = new(directory.Claims);
+    private readonly JsonLineWriter<StatusSpan> _statuses = new(directory.Statuses);
+    private readonly Lazy<JsonLineWriter<AbsentAnswer>> _absent = new(() => new(directory.AbsentAnswers));
     private readonly StreamWriter _log = new(directory.Log) { AutoFlush = true };
     private readonly HashSet<string> _notices = [];
 
@@ -81,6 +83,14 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
         _claims.Append(claims);
     }
 
+    public void Reported(StatusSpan span) => _statuses.Append(span);
+
+    public void ReadAsAbsent(HistoryEvent completion, string answer)
+    {
+        lock (_gate)
+            directory.Try(directory.AbsentAnswers, () => _absent.Value.Append(new(completion.Index, answer)));
+    }
+
     public void Completed(HistoryEvent invocation, HistoryEvent completion) =>
         observer.OperationCompleted(completion.Type, completion.F, completion.TimeNs - invocation.TimeNs);
 
@@ -98,7 +108,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     }
 
     /// <summary>
-    /// Writes a line to the log only. Only this method is called from several threads; phases, faults and leaders each come from one loop.
+    /// Writes a line to the log only. It may be called from several threads; phases, faults and leaders each come from one loop.
     /// </summary>
     public void Log(string line)
     {
@@ -111,6 +121,9 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
         _faults.Dispose();
         _leaders.Dispose();
         _claims.Dispose();
+        _statuses.Dispose();
+        if (_absent.IsValueCreated)
+            _absent.Value.Dispose();
         _log.Dispose();
     }
 }

@@ -127,7 +127,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
     public static KnownFinding Create(FoundBug bug, CampaignPlan plan)
     {
         var (first, shrunk) = (bug.First, bug.Story is { Rate: not null } story ? story : null);
-        return new(first.World, first.System, bug.Signature, first.Seed)
+        return new(first.World, first.System, bug.Id, first.Seed)
         {
             Workload = first.Workload,
             Nemesis = first.Nemesis,

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Campaigns;
 
@@ -25,6 +26,12 @@ public sealed record CaseResult(int Case, Validity Validity)
 {
     /// <summary>Identifies the bug behind an invalid run. Failures of a system with the same signature count as one bug.</summary>
     public string? Signature { get; init; }
+
+    /// <summary>The likely cause of a real run's first incident; null if none is known. It tells bugs apart better than the signature.</summary>
+    public LikelyCause? Cause { get; init; }
+
+    /// <summary>The situations of a paced run; null for any other.</summary>
+    public IReadOnlyList<SituationCoverage>? Coverage { get; init; }
 
     /// <summary>What happened, in one sentence.</summary>
     public string Sentence { get; init; } = "";

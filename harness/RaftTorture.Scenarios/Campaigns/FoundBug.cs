@@ -1,9 +1,11 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Campaigns;
 
 /// <summary>
-/// Failures of a system in a world that count as one bug: they have the same signature, or one run shows several of their signatures.
+/// Failures of a system in a world that count as one bug: they have the same likely cause, or no cause and the same signature, or one run
+/// shows several of their signatures.
 /// </summary>
 /// <param name="Seen">At least one, by signature, ordered by their first case.</param>
 /// <param name="Played">The number of cases of that system and world that have run.</param>
@@ -16,6 +18,11 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
 
     public string Signature => Seen[0].Signature;
 
+    public LikelyCause? Cause => Seen.Select(seen => seen.Cause).FirstOrDefault(cause => cause is not null);
+
+    /// <summary>Names it in trends and files. One cause may show by another signature each night.</summary>
+    public string Id => Cause is null ? Signature : $"likely cause {Cause.Id}";
+
     /// <summary>The seeds of all failures, in order.</summary>
     public IReadOnlyList<long> Seeds => [.. Seen.SelectMany(failureGroup => failureGroup.Seeds).Order()];
 
@@ -26,7 +33,7 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
 
     /// <summary>The name of its files, such as <c>sim-d01-invariant-persistbeforesend</c>.</summary>
     public string FileName =>
-        string.Join('-', $"{First.World} {First.System} {Signature}".Split([.. " /\\:.,"], StringSplitOptions.RemoveEmptyEntries)).ToLowerInvariant();
+        string.Join('-', $"{First.World} {First.System} {Id}".Split([.. " /\\:.,"], StringSplitOptions.RemoveEmptyEntries)).ToLowerInvariant();
 
     /// <param name="runs">The cases of one system in one world, in the campaign's order. The result is null if the case has not run.</param>
     /// <param name="journal">Contains the reruns and the results of shrinking.</param>
@@ -34,13 +41,17 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     internal static IEnumerable<FoundBug> Among(
         IReadOnlyList<(CampaignCase Case, CaseResult? Result)> runs, CampaignResults journal, bool isControl)
     {
+        // A run without a cause joins those with its signature, if these have only one.
+        var causes = runs.Where(run => run.Result?.Cause is not null)
+            .Select(run => (run.Result!.Signature, run.Result.Cause!.Id)).Distinct().ToLookup(each => each.Signature, each => each.Id);
         var failures =
             from run in runs
             where run.Result is { Validity: Validity.Invalid }
-            group (run.Case, run.Result!) by run.Result!.Signature ?? "" into same
+            let cause = run.Result!.Cause?.Id ?? (causes[run.Result.Signature].ToArray() is [var only] ? only : null)
+            group (run.Case, run.Result!) by (Signature: run.Result!.Signature ?? "", cause) into same
             let first = same.First().Case.Number
             select new FailureGroup(
-                same.Key,
+                same.Key.Signature,
                 [.. same],
                 [.. journal.Reruns.Where(again => again.Case == first)],
                 journal.Stories.FirstOrDefault(story => story.Case == first));
@@ -59,7 +70,7 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     }
 }
 
-/// <summary>All failures of a system in a world that have the same signature.</summary>
+/// <summary>All failures of a system in a world that have the same signature and likely cause.</summary>
 /// <param name="Signature">Their common signature.</param>
 /// <param name="Runs">The failed runs, in the campaign's order.</param>
 /// <param name="Reruns">Results of repeating the first one.</param>
@@ -72,7 +83,10 @@ public sealed record FailureGroup(
 
     public IEnumerable<long> Seeds => Runs.Select(run => run.Case.Seed);
 
-    /// <summary>Whether one run shows the signatures of both.</summary>
+    internal LikelyCause? Cause => Runs.Select(run => run.Result.Cause).FirstOrDefault(cause => cause is not null);
+
+    /// <summary>Whether both have the same likely cause, or one run shows the signatures of both.</summary>
     internal bool IsSameMistakeAs(FailureGroup other) =>
-        Story?.Symptoms.Contains(other.Signature) == true || other.Story?.Symptoms.Contains(Signature) == true;
+        (Cause is not null && Cause.Id == other.Cause?.Id)
+        || Story?.Symptoms.Contains(other.Signature) == true || other.Story?.Symptoms.Contains(Signature) == true;
 }

@@ -9,6 +9,9 @@ public static class ProcessesVerdict
 {
     public const string Name = "processes";
 
+    /// <summary>Follows the name of a node that ended before it was ready again.</summary>
+    public const string NoStart = " does not start again with its data: ";
+
     private const string Ended = " ended";
 
     /// <param name="exits">Nodes that exited without a fault of the harness.</param>
@@ -29,6 +32,9 @@ public static class ProcessesVerdict
         && key.EndsWith(Ended, StringComparison.Ordinal) && double.TryParse(value.Split(' ')[0], CultureInfo.InvariantCulture, out var seconds)
             ? (key[..^Ended.Length], (long)(seconds * 1e9))
             : null;
+
+    /// <summary>Whether the first node that the verdict of this check names ended before it was ready again.</summary>
+    public static bool IsFailedStart(Verdict processes) => processes.Summary.Contains(NoStart, StringComparison.Ordinal);
 
     private static KeyValuePair<string, string> Fact(NodeExit exit, long startNs) =>
         new($"{exit.Node}{Ended}", string.Create(CultureInfo.InvariantCulture, $"{(exit.ClockNs - startNs) / 1e9:0.000} s"));

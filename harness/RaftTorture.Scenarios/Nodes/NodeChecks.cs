@@ -4,7 +4,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Nodes;
 
-/// <summary>What a run demands of the logs and resources of its nodes. It is stored, because a target file may change.</summary>
+/// <summary>What a run demands of the logs, resources and status of its nodes. It is stored, because a target file may change.</summary>
 public sealed record NodeChecks
 {
     /// <summary>Whether the built-in patterns for panics, failed assertions, race detectors and sanitizers apply.</summary>
@@ -18,6 +18,9 @@ public sealed record NodeChecks
 
     /// <summary>The most that a node may use, by <see cref="Resource.Key"/>.</summary>
     public ImmutableSortedDictionary<string, int> Bounds { get; init; } = ImmutableSortedDictionary<string, int>.Empty;
+
+    /// <summary>The checks of <see cref="StatusVerdict"/> that are switched off.</summary>
+    public ImmutableArray<string> Skipped { get; init; } = [];
 
     /// <summary>The start of the run on the machine's monotonic clock, on which the times of log lines are noted.</summary>
     public long ClockStartNs { get; init; }
@@ -51,6 +54,17 @@ public static partial class LogPatterns
     /// <summary>The start of a line, short enough for a message.</summary>
     public static string Shorten(string line) =>
         line.Length <= MaxQuoted ? line : $"{line[..(char.IsHighSurrogate(line[MaxQuoted - 1]) ? MaxQuoted - 1 : MaxQuoted)]}…";
+
+    /// <summary>How likely a line says why a node ended: 2 for a panic or the like, 1 for an error, else 0.</summary>
+    public static int ReasonRank(string line) => Fatal().IsMatch(Shorten(line)) ? 2 : Error().IsMatch(Shorten(line)) ? 1 : 0;
+
+    [GeneratedRegex(
+        @"\b(panic|panicked|fatal|unhandled exception|exception in thread|assertion|segmentation fault)\b|^[\w.]*(error|exception):|^F\d{4} ",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Fatal();
+
+    [GeneratedRegex(@"(error|exception)\b|^E\d{4} ", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex Error();
 
     /// <summary>Matches the errors that every node sees when a peer or a client is down or cut off.</summary>
     [GeneratedRegex(

@@ -43,6 +43,12 @@ public sealed record RunRecord(
     /// <summary>Who claimed to lead, in order of time (<c>claims.jsonl</c>); empty in runs of earlier versions.</summary>
     public ImmutableArray<LeaderClaims> Claims { get; init; } = [];
 
+    /// <summary>The term and role that each node reported (<c>status.jsonl</c>); empty in runs of earlier versions.</summary>
+    public ImmutableArray<StatusSpan> Statuses { get; init; } = [];
+
+    /// <summary>The failures of an invalid run, grouped and explained, the earliest first (<c>results.json</c>).</summary>
+    public ImmutableArray<Incident> Incidents { get; init; } = [];
+
     /// <summary>The moves of a trial in the <c>lockstep</c> world (<c>moves.jsonl</c>); empty for other runs.</summary>
     public ImmutableArray<LockstepMove> Moves { get; init; } = [];
 

@@ -15,6 +15,7 @@ public static class LivenessVerdict
     public const string ProgressName = "progress";
 
     private const int MaxErrorLength = 200;
+    private const string NoCatchUp = " did not catch up";
 
     /// <param name="limitSeconds">The time limit.</param>
     /// <param name="isHealed">Whether every heal was confirmed. Nodes that are still faulty may stay unavailable.</param>
@@ -46,7 +47,7 @@ public static class LivenessVerdict
             ([], [], []) => null,
             ([], [], _) => $"{Some(unreadKeys)} could not be read",
             ([], _, _) => $"clients of {string.Join(", ", silentNodes)} completed no operation",
-            _ => $"{string.Join(", ", behindNodes)} did not catch up",
+            _ => $"{string.Join(", ", behindNodes)}{NoCatchUp}",
         };
         var killed = exits.Where(exit => exit.IsFromOutside).Select(exit => exit.Node).Distinct().ToList();
         return (complaint, isHealed) switch
@@ -61,6 +62,9 @@ public static class LivenessVerdict
             (_, false) => new Verdict(Name, Validity.Unknown, $"{complaint}, but not every heal was confirmed"),
         };
     }
+
+    /// <summary>The nodes of which a verdict of this check says that they did not catch up, as text; null if it says something else.</summary>
+    public static string? Behind(Verdict liveness) => liveness.Summary.Split(NoCatchUp) is [var nodes, _] ? nodes : null;
 
     /// <summary>The verdict for a system whose nodes report no status: it does not claim that they caught up.</summary>
     public static Verdict ByClientsAlone(Verdict verdict) => verdict.Validity == Validity.Valid

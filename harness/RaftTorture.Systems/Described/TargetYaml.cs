@@ -21,7 +21,7 @@ internal static class TargetYaml
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers",
-        "user", "data", "compose", "peer-separator", "max-value-bytes",
+        "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks",
     ];
 
     /// <param name="yaml">The content of the file.</param>
@@ -175,8 +175,12 @@ internal static class TargetYaml
     {
         var patterns = fields.Fields("log-patterns")?.Only("fail", "ignore", "defaults");
         var bounds = fields.Fields("resources")?.Only([.. Resource.All.Select(resource => resource.Key)]);
+        string[] names = [StatusVerdict.OneLeader, StatusVerdict.RisingTerms, StatusVerdict.SameLog];
+        var status = fields.Fields("status-checks")?.Only(names);
+        var isDurable = fields.Boolean("durable") ?? true;
         return new NodeChecks
         {
+            Skipped = [.. names.Where(name => !(status?.Boolean(name) ?? (isDurable || name != StatusVerdict.RisingTerms)))],
             DefaultPatterns = patterns?.Boolean("defaults") ?? true,
             Fail = PatternsOf(patterns, "fail"),
             Ignore = PatternsOf(patterns, "ignore"),

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Systems.Redis;
@@ -50,6 +51,9 @@ internal sealed class RedisSentinelSystem(SystemContext setting, string program)
         new("redis", "redis-server", "apt-get install redis-server", (setting, program) => new RedisSentinelSystem(setting, program))
         {
             Options = [Writes],
+
+            // The role is the server's and the epoch its sentinel's, so an old master is seen with the new epoch until it is demoted.
+            Checks = new() { Skipped = [StatusVerdict.OneLeader, StatusVerdict.RisingTerms] },
         };
 
     public string Name => "redis";

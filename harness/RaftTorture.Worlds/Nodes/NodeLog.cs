@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Worlds.Nodes;
@@ -9,7 +10,7 @@ namespace RaftTorture.Worlds.Nodes;
 /// Lines that cannot be written, for example because the disk is full, are dropped, and the loss is reported. The node continues, and its output must still be
 /// read.
 /// </remarks>
-internal sealed class NodeLog : IDisposable
+internal sealed partial class NodeLog : IDisposable
 {
     /// <summary>How the line begins that the harness adds when a process has ended.</summary>
     public const string EndOf = "-- process ";
@@ -19,8 +20,8 @@ internal sealed class NodeLog : IDisposable
     /// <summary>How the lines begin that the harness adds.</summary>
     private static readonly string[] OwnLines = [EndOf, "-- container ", "-- the rest of the log of container "];
 
-    /// <summary>What a line with the reason of an end often has. Explanations of the usage may follow it.</summary>
-    private static readonly string[] WordsOfReasons = ["error:", "fatal:", "panic:", "unhandled exception", "exception in thread", "panicked at"];
+    /// <summary>The reason of an end is in the last lines. The usage, or the stacks of all threads, may follow it.</summary>
+    private const int MaxLinesAfterPanic = 5_000, MaxLinesAfterError = 100;
 
     /// <summary>Times are noted no more often, so that their file stays smaller than the log.</summary>
     private static readonly TimeSpan NoteInterval = TimeSpan.FromMilliseconds(10);
@@ -34,7 +35,7 @@ internal sealed class NodeLog : IDisposable
 
     /// <summary>The lines that do not count against the node: the first and last number of each range.</summary>
     private readonly Lazy<StreamWriter> _excused;
-    private string? _reason;
+    private (string? Line, int Rank, int UntilLine) _reason;
     private bool _hasEnded;
     private long _notedAt;
     private int _lines;
@@ -62,7 +63,10 @@ internal sealed class NodeLog : IDisposable
         get
         {
             lock (_gate)
-                return _tail.Count == 0 ? "its log is empty" : $"its log ends: {string.Join(" | ", _reason is null || _tail.Contains(_reason) ? _tail : [_reason, "...", .. _tail])}";
+            {
+                string[] lines = _reason.Line is { } reason && !_tail.Contains(reason) ? [reason, "...", .. _tail] : [.. _tail];
+                return lines.Length == 0 ? "its log is empty" : $"its log ends: {string.Join(" | ", lines)}";
+            }
         }
     }
 
@@ -72,13 +76,13 @@ internal sealed class NodeLog : IDisposable
         lock (_gate)
         {
             WriteToFile(line);
-            if (_hasEnded)
-                _reason = null; // That was another process.
+            if (_hasEnded || _lines > _reason.UntilLine)
+                _reason = default; // That was another process, or long ago.
             _hasEnded = line.StartsWith(EndOf, StringComparison.Ordinal);
-            if (WordsOfReasons.Any(word => line.Contains(word, StringComparison.OrdinalIgnoreCase)))
-                _reason = line;
             if (IsStackFrame(line))
                 return;
+            if (LogPatterns.ReasonRank(line) is > 0 and var rank && rank >= _reason.Rank)
+                _reason = (line, rank, _lines + (rank > 1 ? MaxLinesAfterPanic : MaxLinesAfterError));
             _tail.Enqueue(line);
             if (_tail.Count > TailLines)
                 _tail.Dequeue();
@@ -139,7 +143,11 @@ internal sealed class NodeLog : IDisposable
     }
 
     /// <summary>As .NET and Java write them.</summary>
-    private static bool IsStackFrame(string line) => line.Length > 0 && char.IsWhiteSpace(line[0]) && line.AsSpan().TrimStart().StartsWith("at ");
+    private static bool IsStackFrame(string line) => StackFrame().IsMatch(line);
+
+    /// <summary>Those of .NET, Java and Node; of Python; and of Go, which has a function on one line and its file on the next.</summary>
+    [GeneratedRegex(@"^\s+(at |File \S+, line )|^\t\S+:\d+( |$)|^(created by |goroutine \d+ )|^[\w./-]+\.\S+\(.*\)$|^panic\(|^$")]
+    private static partial Regex StackFrame();
 
     private static string TimesOf(string path) => $"{path}.times";
 

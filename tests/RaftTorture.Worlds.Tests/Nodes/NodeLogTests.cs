@@ -62,6 +62,23 @@ public sealed class NodeLogTests
         directory.Delete(recursive: true);
     }
 
+    [TestCase("""{"level":"panic","msg":"tocommit(9) is out of range"}""")]
+    [TestCase("2026-01-01 FATAL cannot open the log")]
+    [TestCase("KeyError: 'term'")]
+    public void The_line_with_the_error_is_kept_before_later_noise(string error)
+    {
+        var directory = Directory.CreateTempSubdirectory("raft-torture-log-");
+        using (var log = new NodeLog(Path.Combine(directory.FullName, "node.log")))
+        {
+            log.Write(error);
+            for (var n = 0; n < 9; n++)
+                log.Write($"[ERROR] connection {n} is closed");
+            Assert.That(log.Tail, Does.StartWith($"its log ends: {error} | ... | "));
+        }
+
+        directory.Delete(recursive: true);
+    }
+
     [Test]
     public void A_stack_trace_does_not_hide_the_exception()
     {

@@ -32,6 +32,12 @@ public sealed record LogHint(Verdict Seen, Verdict Log)
 
     private static readonly string[] Functions = ["read", "write", "cas"];
 
+    /// <summary>
+    /// Whether two nodes have different entries at one index, although all logs end at the same one. An uncommitted tail or a compacted
+    /// start, which a wrong description may let in, does not explain that.
+    /// </summary>
+    public bool HasDiverged { get; private init; }
+
     /// <param name="logs">The log of each node.</param>
     /// <param name="history">The clients' history. It must have ended before the logs were read.</param>
     /// <param name="seen">The verdict on the history without the logs.</param>
@@ -41,7 +47,11 @@ public sealed record LogHint(Verdict Seen, Verdict Log)
             return NoHelp(seen, $"entries with keys and values do not show what {other.F} does");
         var joint = JointLog.Of(logs);
         if (joint.Disagreement is { } disagreement)
-            return Contradiction(seen, "itself", new LogContradiction(disagreement));
+        {
+            var hasDiverged = CommittedLog.WhyUnsettled(logs) is null;
+            return Contradiction(seen, "itself", new LogContradiction(disagreement)) with { HasDiverged = hasDiverged };
+        }
+
         var byKey = KeyCalls.Of(history);
         KeyLogComparison[] keys = [.. byKey.Select(calls => new KeyLogComparison(calls))];
         if (keys.Select(key => key.Ambiguity).FirstOrDefault(why => why is not null) is { } ambiguity)

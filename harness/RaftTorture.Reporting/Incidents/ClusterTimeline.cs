@@ -1,0 +1,118 @@
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Incidents;
+
+/// <summary>The time in which a node claimed to lead, from the first poll that showed it until a poll or a crash ended it.</summary>
+/// <param name="Term">0 if the system reports none.</param>
+internal sealed record Reign(string Node, long Term, long StartNs, long EndNs)
+{
+    /// <summary>Such as " in term 4"; empty without terms.</summary>
+    public string InTerm => Term > 0 ? $" in term {Term}" : "";
+}
+
+/// <summary>Who led, and who could reach whom, at any moment of a recorded run.</summary>
+internal sealed class ClusterTimeline
+{
+    /// <summary>A new leader may have led for this long before a poll showed it.</summary>
+    public const long PollDelayNs = 300_000_000;
+
+    /// <summary>A follower that hears from its leader for this long has had the time to catch up.</summary>
+    public const long CatchUpNs = 300_000_000;
+
+    private const long StepNs = 10_000_000;
+
+    private readonly RunRecord _run;
+    private readonly ILookup<string, FaultPeriod> _stops;
+    private readonly ILookup<string, FaultPeriod> _cuts;
+    private readonly HashSet<(string Node, long Term)> _terms;
+
+    public ClusterTimeline(RunSummary summary)
+    {
+        _run = summary.Record;
+        _terms = [.. _run.Statuses.Select(span => (span.Node, span.Term))];
+        var confirmed = summary.Faults.Where(fault => fault.IsConfirmed).ToList();
+        Crashes = confirmed.FindAll(fault => fault.Kind is FaultKind.Kill or FaultKind.Power);
+        _stops = Crashes.Concat(confirmed.Where(fault => fault.Kind == FaultKind.Pause))
+            .SelectMany(fault => FaultWords.NodesOf(fault).Select(node => (node, fault))).ToLookup(each => each.node, each => each.fault);
+        _cuts = confirmed.Where(fault => fault.Kind == FaultKind.Partition)
+            .SelectMany(fault => fault.Description.Split(' ').Select(link => (link, fault))).ToLookup(each => each.link, each => each.fault);
+        Reigns = [.. (_run.Statuses.IsEmpty ? FromLeaders() : FromStatuses()).Select(UntilCrash).OrderBy(reign => reign.StartNs)];
+    }
+
+    /// <summary>In the order of their start.</summary>
+    public List<Reign> Reigns { get; }
+
+    /// <summary>Kills and power cuts, in the order of time.</summary>
+    public List<FaultPeriod> Crashes { get; }
+
+    /// <summary>The last leader that had been seen by then.</summary>
+    public Reign? LeaderAt(long atNs) => Reigns.FindLast(reign => reign.StartNs <= atNs);
+
+    /// <summary>The reign in which a node got or answered a request; null if it was a follower.</summary>
+    public Reign? ReignOf(string? node, long startNs, long endNs) =>
+        Reigns.FindLast(reign => reign.Node == node && reign.StartNs <= endNs + PollDelayNs && reign.EndNs >= startNs);
+
+    /// <summary>The first other node that was seen to lead after a leader, and by the given time.</summary>
+    public Reign? SuccessorOf(Reign old, long byNs) =>
+        Reigns.Find(next => next.StartNs > old.StartNs && next.StartNs <= byNs && next.Node != old.Node && next.Term >= old.Term);
+
+    /// <summary>Whether one of two nodes was stopped, or a link between them was cut, for the whole of a time.</summary>
+    public bool WereApart(string one, string other, long startNs, long endNs) =>
+        Between(one, other).Any(fault => fault.InForceNs <= startNs && fault.HealNs >= endNs);
+
+    /// <summary>The number of nodes that a node could reach during a time, with itself.</summary>
+    public int Reach(string node, long startNs, long endNs) =>
+        _run.Plan.Nodes.Count(other => other == node || !WereApart(node, other, startNs, endNs));
+
+    public bool LackedMajority(string node, long startNs, long endNs) => 2 * Reach(node, startNs, endNs) <= _run.Plan.Nodes.Length;
+
+    /// <summary>For how long a node could hear from another node that led, up to <see cref="CatchUpNs"/>.</summary>
+    public long ContactNs(string node, long startNs, long endNs)
+    {
+        var contactNs = 0L;
+        for (var atNs = startNs; atNs < endNs && contactNs < CatchUpNs; atNs += StepNs)
+        {
+            var leader = LeaderAt(atNs);
+            if (leader?.EndNs >= atNs && leader.Node != node && MayHaveFollowed(node, leader) && !CannotHear(leader.Node, atNs))
+                contactNs += StepNs;
+        }
+
+        return contactNs;
+
+        bool CannotHear(string leader, long atNs) => _stops[node].Concat(_stops[leader]).Concat(_cuts[$"{leader}>{node}"])
+            .Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs);
+    }
+
+    /// <summary>An open link proves no contact. A node that never reported a leader's term has not followed it for long.</summary>
+    private bool MayHaveFollowed(string node, Reign leader) => leader.Term == 0 || _terms.Count == 0 || _terms.Contains((node, leader.Term));
+
+    private IEnumerable<FaultPeriod> Between(string one, string other) =>
+        _stops[one].Concat(_stops[other]).Concat(_cuts[$"{one}>{other}"]).Concat(_cuts[$"{other}>{one}"]);
+
+    private IEnumerable<Reign> FromStatuses() => _run.Statuses.GroupBy(span => span.Node).SelectMany(spans => spans
+        .Zip(spans.Skip(1).Select(next => next.FirstNs).Append(long.MaxValue))
+        .Where(each => each.First.IsLeader)
+        .Select(each => new Reign(spans.Key, each.First.Term, each.First.FirstNs, each.Second)));
+
+    /// <summary>Earlier versions recorded only new leaders, and who claimed to lead. A paused node claims nothing, but may still lead.</summary>
+    private IEnumerable<Reign> FromLeaders() => _run.Leaders.Select((leader, i) => new Reign(
+        leader.Node,
+        leader.Term,
+        leader.TimeNs,
+        _run.Claims.IsEmpty ? _run.Leaders.ElementAtOrDefault(i + 1)?.TimeNs ?? long.MaxValue : EndOfClaim(leader)));
+
+    private long EndOfClaim(LeaderSeen leader)
+    {
+        var endNs = _run.Claims.FirstOrDefault(claims => claims.TimeNs > leader.TimeNs && !claims.Nodes.Contains(leader.Node))?.TimeNs;
+        var pause = _stops[leader.Node].FirstOrDefault(fault => fault.Kind == FaultKind.Pause && fault.StartNs <= endNs && endNs <= fault.EndNs);
+        return pause?.EndNs + PollDelayNs ?? endNs ?? long.MaxValue;
+    }
+
+    private Reign UntilCrash(Reign reign) =>
+        _stops[reign.Node].FirstOrDefault(fault => fault.Kind != FaultKind.Pause && fault.InForceNs > reign.StartNs) is { } crash
+            ? reign with { EndNs = Math.Min(reign.EndNs, crash.InForceNs) }
+            : reign;
+}

@@ -1,0 +1,57 @@
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Incidents;
+
+/// <summary>A mistake that implementations of Raft make, and that leaves traces which can be seen from outside.</summary>
+/// <param name="Rule">The name of the rule of <c>rules</c> that it breaks, or the text of a rule that has no scenario there.</param>
+internal sealed record Mistake(string Id, string Sentence, string Rule)
+{
+    private const string SameState = "All nodes apply the same entries in the same order (figure 3).";
+
+    public static readonly Mistake
+        SecondVote = new("second-vote", "A node voted for two candidates in one term, or a vote was counted wrongly.", "one-vote"),
+        ForgottenVote = new("forgotten-vote", "A node forgot its vote in a restart, and voted again in that term.", "durable-vote"),
+        ForgottenTerm = new("forgotten-term", "Nodes do not store their term, or do not read it when they start.", "durable-term"),
+        MissingFlush = new("missing-flush", "A flush is missing: nodes answer before their data are on the disk.", "durable-entry"),
+        LostInRestart = new("lost-in-restart", "Nodes acknowledge entries that they do not have after a restart.", "durable-entry"),
+        OldLogElected = new("old-log-elected", "Voters elected a node whose log lacked committed entries.", "up-to-date"),
+        MinorityCommit = new("minority-commit", "A leader counts an entry as committed without a majority.", "majority"),
+        KeptConflict = new("kept-conflict", "A deposed leader kept its own entries where its successor had others.", "previous-entry"),
+        DivergedReplica = new("diverged-replica", "One replica has skipped or lost an entry that the others have applied.", SameState),
+        DivergedSinceRestart = new("diverged-since-restart", "One replica differs since a restart or a snapshot.", SameState),
+        DeposedRead = new("deposed-read", "A deposed leader answered a read without a majority that confirmed its term.", "deposed-read"),
+        EarlyRead = new("early-read", "A new leader answered a read before it had applied all committed entries.", "first-read"),
+        FollowerRead = new("follower-read", "A follower answered a read from its own state.", "Only a confirmed leader reads (§8)."),
+        MismatchedAnswer = new("mismatched-answer", "Answers are matched with the wrong requests.", "deposed-answer"),
+        FailedWriteApplied = new(
+            "failed-write-applied",
+            "A node reported a failure for a write that was already in its log, or the description takes that answer for a failure.",
+            "An entry may be committed after its leader is deposed (§5.4.2)."),
+        AppliedTwice = new(
+            "applied-twice", "A command was applied twice, by a retry or a replay of the log.", "A command is executed once (§8)."),
+        ErrorAsAbsent = new(
+            "error-as-absent", "The target file takes an error for an absent key.", "Only an answer that says so means 'absent'."),
+        UnreadableData = new(
+            "unreadable-data",
+            "A node's own data keep it from starting: a write is not atomic, or files are flushed in the wrong order.",
+            "A node recovers from its stable storage after a crash (§2)."),
+        StuckReplication = new(
+            "stuck-replication",
+            "The leader does not bring a follower up to date, by entries or by a snapshot.",
+            "A leader retries until every follower has its log (§5.3, §7)."),
+        NoElection = new("no-election", "Elections do not end with a leader.", "A connected majority elects a leader (§5.2).");
+}
+
+/// <summary>A mistake that fits a failure.</summary>
+/// <param name="AtNs">When it probably acted.</param>
+internal sealed record Guess(Mistake Mistake, long AtNs, string Evidence)
+{
+    public LikelyCause ToCause(RunRecord run) => Rule.Find(Mistake.Rule) is { } rule
+        ? new(Mistake.Id, Mistake.Sentence, Evidence, $"{rule.Statement.TrimEnd('.')} ({rule.Source}).")
+        {
+            Command = RepeatCommand.ForRule(run, rule.Name),
+        }
+        : new(Mistake.Id, Mistake.Sentence, Evidence, Mistake.Rule);
+}

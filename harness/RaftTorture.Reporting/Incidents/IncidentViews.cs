@@ -1,0 +1,100 @@
+using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Plans;
+using Spectre.Console;
+
+namespace RaftTorture.Reporting.Incidents;
+
+/// <summary>Shows incidents on the page, on the terminal and in Markdown, each with the same parts in the same order.</summary>
+internal static class IncidentViews
+{
+    /// <summary>The terminal lists so many incidents after the first.</summary>
+    private const int MaxLaterLines = 5;
+
+    /// <param name="example">Stands below the size.</param>
+    public static Html Page(Incident incident, Html example) => Html.Of(
+        $"""
+        <div class="incident">
+          <div>
+            <h2>What happened{(incident.Situation is { } name ? Html.Of($" <small>in the situation “{name}”</small>") : Html.Empty)}</h2>
+            <ol>{incident.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
+            {(incident.Size.Length == 0 ? Html.Empty : Html.Of($"<p class=\"example\"><b>size:</b> {incident.Size}</p>"))}
+            {example}
+            {(incident.TargetRule is { } rule ? Html.Of($"<p class=\"example\"><b>target file:</b> {rule}</p>") : Html.Empty)}
+          </div>
+          {(incident.Cause is { } cause ? Cause(cause) : Html.Empty)}
+        </div>
+        """);
+
+    /// <summary>The incidents after the first, folded.</summary>
+    public static Html Later(IReadOnlyList<Incident> incidents) => incidents.Count < 2 ? Html.Empty : Html.Of(
+        $"""
+        <details class="more later"><summary>{LaterTitle(incidents)}</summary>
+        {incidents.Skip(1).Select(incident => Html.Of($"<details><summary>{Line(incident)}</summary>{Page(incident, Html.Empty)}</details>"))}
+        </details>
+        """);
+
+    public static string Markdown(Incident incident) => string.Join(
+        "\n\n",
+        [
+            string.Join('\n', Story(incident).Select(sentence => $"- {MarkdownText.Of(sentence)}")),
+            .. Notes(incident).Select(note => $"**{note.Name}:** {MarkdownText.Of(note.Text)}"),
+            .. incident.Cause?.Command is { } command ? [MarkdownText.Fenced("sh", command)] : Array.Empty<string>(),
+        ]);
+
+    /// <param name="example">Lines that stand below the size.</param>
+    public static void Write(IAnsiConsole console, IReadOnlyList<Incident> incidents, IEnumerable<(string Name, string Text)> example)
+    {
+        var first = incidents[0];
+        var story = new Grid().AddColumn(new GridColumn().PadLeft(2));
+        foreach (var sentence in Story(first))
+            story.AddRow(new Text(VisibleText.Sentence(sentence)));
+        console.Write(story);
+        console.WriteLine();
+        var notes = new Grid().AddColumn(new GridColumn().NoWrap().PadLeft(2).PadRight(2)).AddColumn();
+        var later = incidents.Skip(1).Take(MaxLaterLines).Select((incident, i) => (Name: i == 0 ? "Later" : "", Text: Line(incident)));
+        foreach (var (name, text) in Notes(first, example).Concat(later))
+            notes.AddRow(new Text(name.ToLowerInvariant(), new Style(decoration: Decoration.Bold)), new Text(VisibleText.Sentence(text)));
+        if (incidents.Count > MaxLaterLines + 1)
+            notes.AddRow(new Text(""), new Text($"and {incidents.Count - MaxLaterLines - 1} more in the report"));
+        console.Write(notes);
+    }
+
+    private static IEnumerable<string> Story(Incident incident) =>
+        incident.Situation is { } name ? incident.Story.Prepend($"In the situation '{name}':") : incident.Story;
+
+    private static IEnumerable<(string Name, string Text)> Notes(Incident incident, params IEnumerable<(string, string)> example)
+    {
+        (string Name, string? Text)[] notes =
+        [
+            ("Size", incident.Size),
+            .. example,
+            ("Target file", incident.TargetRule),
+            ("Likely cause", incident.Cause?.Sentence),
+            ("Evidence", incident.Cause?.Evidence),
+            ("Rule", incident.Cause?.Rule),
+        ];
+        return notes.Where(note => !string.IsNullOrEmpty(note.Text))!;
+    }
+
+    private static string LaterTitle(IReadOnlyList<Incident> incidents) =>
+        incidents.Count == 2 ? "1 later incident" : $"{incidents.Count - 1} later incidents";
+
+    private static string Line(Incident incident) =>
+        $"{Duration.Moment(incident.TimeNs)}: {incident.Title}{(incident.Cause is { } cause ? $" (likely cause: {cause.Id})" : "")}";
+
+    private static Html Cause(LikelyCause cause) => Html.Of(
+        $"""
+        <aside class="cause">
+          <h2>Likely cause</h2>
+          <p class="guess">{cause.Sentence}</p>
+          <p><b>Evidence:</b> {cause.Evidence}</p>
+          <p><b>Rule:</b> {cause.Rule}</p>
+          {(cause.Command is { } command ? Command(command) : Html.Empty)}
+        </aside>
+        """);
+
+    private static Html Command(string command) =>
+        Html.Of($"""<p class="hint">To test this rule alone:</p><pre class="command" tabindex="0"><code>{command}</code></pre>""");
+}

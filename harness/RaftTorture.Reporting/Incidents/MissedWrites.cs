@@ -1,0 +1,192 @@
+using RaftTorture.Checking.Histories;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Reporting.Incidents.ClusterTimeline;
+using static RaftTorture.Reporting.Summaries.Duration;
+
+namespace RaftTorture.Reporting.Incidents;
+
+/// <summary>
+/// Tells why a read missed a write, by three questions. Was the write acknowledged rightly? Was the read only stale, or is the write gone?
+/// If it is gone, are later writes gone too, as when a log is cut, or is there a hole, as when one replica has diverged?
+/// </summary>
+internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
+{
+    /// <summary>Less contact than this is within the error of the times of faults.</summary>
+    private const long NoContactNs = 50_000_000;
+
+    private readonly List<OperationSpan> _writes = [.. run.Spans.Where(Failure.IsAcknowledgedWrite)];
+    private readonly ILookup<string?, OperationSpan> _reads =
+        run.Spans.Where(span => span is { Outcome: Outcome.Ok, Invoke.F: Functions.Read }).ToLookup(span => span.Invoke.Key);
+
+    /// <summary>The value that an operation writes; null if it writes none.</summary>
+    public static Value? ValueOf(HistoryEvent invocation) => invocation switch
+    {
+        { F: Functions.Cas, Value: Value.Items { Content: [_, var next] } } => next,
+        { F: Functions.Write or Functions.Put or Functions.Append or Functions.Add } => invocation.Value,
+        _ => null,
+    };
+
+    /// <param name="known">The write, or a read that saw it.</param>
+    public Guess? Explain(OperationSpan known, OperationSpan read)
+    {
+        if (WrongAcknowledgement(known) is { } guess)
+            return guess;
+        if (read.Invoke.F != Functions.Read || known.Invoke.F == Functions.Txn)
+            return null;
+        var own = ReignOf(read);
+        if (own is not null && cluster.SuccessorOf(own, End(known) + PollDelayNs) is { } next && known.Completion!.Node != own.Node)
+        {
+            return new(
+                Mistake.DeposedRead, End(read), $"{own.Node} still led{own.InTerm}, and missed what {next.Node} had committed{next.InTerm}.");
+        }
+
+        if ((own ?? cluster.LeaderAt(End(read))) is not { } leader)
+            return null;
+        if (own is null && FollowerRead(known, read, leader) is { } stale)
+            return stale;
+        if (own is null && cluster.Reigns.Exists(other => other != leader && Overlaps(other, read)))
+            return null; // The follower may have passed the read on to either.
+        var isBack = ReadsIn(leader, read).Any(later => Shows(later, known));
+        if (!isBack && End(known) < leader.StartNs && Missed(leader, known) && VoterCrash(known, leader.StartNs) is null)
+            return OldLogElected(known, leader);
+        if (isBack && Start(read) < FirstCommitNs(leader) && End(known) < leader.StartNs + PollDelayNs)
+            return new(Mistake.EarlyRead, End(read), $"{leader.Node} had just been elected{leader.InTerm}. It had the write a moment later.");
+        var isGone = ReadsIn(leader, read).Any(later => Start(later) >= FirstCommitNs(leader) && !Shows(later, known)
+            && later.Completion!.Value == read.Completion!.Value);
+        return isGone && !isBack ? Loss(known, leader) : null;
+    }
+
+    /// <summary>Whether the node that won an election cannot have had a write that was acknowledged before.</summary>
+    public Guess? OfElection(Reign winner)
+    {
+        var missed = _writes.FindLast(write => End(write) < winner.StartNs && write.Completion!.Node is { } node
+            && cluster.WereApart(node, winner.Node, Start(write), End(write)));
+        return missed is not null && Missed(winner, missed) && VoterCrash(missed, winner.StartNs) is null ? OldLogElected(missed, winner) : null;
+    }
+
+    /// <summary>Whether nothing that was acknowledged in the last second before a crash was read after it.</summary>
+    public bool LostAll(FaultPeriod crash) => !_writes
+        .Where(write => End(write) < crash.StartNs && End(write) > crash.StartNs - 1_000_000_000)
+        .Any(write => _reads[write.Invoke.Key].Any(read => Start(read) > crash.HealNs && Shows(read, write)));
+
+    /// <summary>An old value also comes back if the writes after it are lost. That takes a change of the leader.</summary>
+    public bool IsExplainedByLoss(Failure failure) => cluster.LeaderAt(failure.SinceNs) != cluster.LeaderAt(failure.SeenNs + PollDelayNs);
+
+    private static long Start(OperationSpan span) => span.Invoke.TimeNs;
+
+    private static long End(OperationSpan span) => span.Completion!.TimeNs;
+
+    private static bool Overlaps(Reign reign, OperationSpan span) => reign.StartNs <= End(span) + PollDelayNs && reign.EndNs >= Start(span);
+
+    /// <summary>Whether a read returned what an operation wrote or read, or a list that has it.</summary>
+    private static bool Shows(OperationSpan read, OperationSpan known) =>
+        (ValueOf(known.Invoke) ?? known.Completion!.Value) is var value
+        && (read.Completion!.Value == value || (read.Completion.Value is Value.Items items && items.Content.Contains(value)));
+
+    private Reign? ReignOf(OperationSpan span) => cluster.ReignOf(span.Completion!.Node, Start(span), End(span));
+
+    /// <summary>A read, and the later ones of its key under the same leader.</summary>
+    private IEnumerable<OperationSpan> ReadsIn(Reign leader, OperationSpan read) =>
+        _reads[read.Invoke.Key].Where(later => Start(later) >= Start(read) && IsUnder(leader, later));
+
+    private bool IsUnder(Reign leader, OperationSpan span) => (ReignOf(span) ?? cluster.LeaderAt(End(span))) == leader;
+
+    /// <summary>When a leader had surely committed an entry of its term. One that has led for a second is taken to have.</summary>
+    private long FirstCommitNs(Reign leader) => Math.Min(
+        leader.StartNs + 1_000_000_000,
+        _writes.Find(write => End(write) >= leader.StartNs && IsUnder(leader, write)) is { } first ? End(first) : long.MaxValue);
+
+    private Guess? WrongAcknowledgement(OperationSpan write)
+    {
+        if (!Failure.IsAcknowledgedWrite(write) || cluster.ReignOf(write.Completion!.Node, Start(write), Start(write)) is not { } leader)
+            return null;
+        if (cluster.LackedMajority(leader.Node, Start(write), End(write)))
+        {
+            var reach = $"{cluster.Reach(leader.Node, Start(write), End(write))} of {run.Record.Plan.Nodes.Length} nodes";
+            return new(Mistake.MinorityCommit, End(write), $"{leader.Node} acknowledged the write while its side had {reach}.");
+        }
+
+        return cluster.SuccessorOf(leader, End(write)) is { } next && ReignOf(write) == leader && Start(write) < leader.EndNs
+            ? new(Mistake.MismatchedAnswer, End(write), $"{leader.Node} took the write as the leader{leader.InTerm}, and acknowledged it "
+                + $"after {next.Node} had replaced it. Another entry was probably applied at its index.")
+            : null;
+    }
+
+    /// <summary>A follower may have asked the leader. So the leader must have been out of its reach, or must have had the write.</summary>
+    private Guess? FollowerRead(OperationSpan known, OperationSpan read, Reign leader)
+    {
+        if (read.Completion!.Node is not { } node || cluster.ReignOf(node, Start(read) - PollDelayNs, End(read)) is not null)
+            return null;
+        var reigning = cluster.Reigns.FindAll(reign => Overlaps(reign, read));
+        if (reigning.TrueForAll(reign => cluster.WereApart(reign.Node, node, Start(read), End(read))))
+            return new(Mistake.FollowerRead, End(read), $"{node} was a follower, and could reach no leader.");
+        var isKnown = IsUnder(leader, known) || ReadsIn(leader, read).Any(later => Shows(later, known));
+        var isLasting = ReadsIn(leader, read).Any(later => ReignOf(later) == leader && later.Completion!.Value == read.Completion.Value);
+        return reigning is [_] && isKnown && !isLasting && Start(read) >= Math.Min(FirstCommitNs(leader), End(known))
+            && (IsUnder(leader, known) || Start(read) >= FirstCommitNs(leader))
+            ? new(Mistake.FollowerRead, End(read), $"{node} was a follower. The leader, {leader.Node}, had the write.")
+            : null;
+    }
+
+    /// <summary>The write is gone from the state of a leader.</summary>
+    private Guess? Loss(OperationSpan lost, Reign leader)
+    {
+        var survivor = _writes.Find(write => Start(write) > End(lost) && Start(write) < leader.EndNs && ValueOf(write.Invoke) is not null
+            && _reads[write.Invoke.Key].Any(read => End(read) >= leader.StartNs && Shows(read, write) && IsUnder(leader, read)));
+        var untilNs = Math.Min(leader.StartNs, survivor is null ? long.MaxValue : End(survivor) + PollDelayNs);
+        var elected = cluster.Reigns.FindAll(reign => reign.StartNs > End(lost) && reign.StartNs <= untilNs && !IsUnder(reign, lost));
+        if (elected.Count == 0)
+            return survivor is null ? null : Diverged(lost, leader, $"It has a write from {Of(Start(survivor) - End(lost))} later.");
+        var (stale, crash) = (elected.Find(reign => Missed(reign, lost)), VoterCrash(lost, elected[^1].StartNs));
+        if (stale is not null)
+            return VoterCrash(lost, stale.StartNs) is null ? OldLogElected(lost, stale) : null;
+        if (crash is not null)
+            return crash.StartNs < elected[0].StartNs ? LostInCrash(lost, crash) : null;
+        return WasDeposed(leader.Node, lost) && cluster.ContactNs(leader.Node, End(lost), leader.StartNs) >= CatchUpNs
+            ? Diverged(lost, leader, "It had followed another leader since.")
+            : null;
+    }
+
+    private bool Missed(Reign winner, OperationSpan write) => winner.Node != write.Completion!.Node
+        && cluster.ContactNs(winner.Node, Start(write), winner.StartNs) <= NoContactNs;
+
+    /// <summary>The first crash of a follower after a write. Without one, a majority has the write, whatever it has flushed.</summary>
+    private FaultPeriod? VoterCrash(OperationSpan write, long untilNs) => cluster.Crashes.Find(crash =>
+        crash.InForceNs >= Start(write) && crash.StartNs <= untilNs
+        && FaultWords.NodesOf(crash).Any(node => node != cluster.LeaderAt(End(write))?.Node));
+
+    private static Guess OldLogElected(OperationSpan write, Reign winner) => new(
+        Mistake.OldLogElected,
+        winner.StartNs,
+        $"{winner.Node} won{winner.InTerm}, although it had heard from no leader since a write that was acknowledged at {Moment(End(write))}.");
+
+    private Guess LostInCrash(OperationSpan lost, FaultPeriod crash)
+    {
+        var what = $"The write was acknowledged {Of(Math.Max(0, crash.InForceNs - End(lost)))} before the {CauseFinder.Name(crash)} of "
+            + $"{CauseFinder.Nodes(crash)}, and was gone after it.";
+        var hadKills = cluster.Crashes.Exists(kill => kill.Kind == FaultKind.Kill && kill.EndNs < Start(lost));
+        return crash.Kind == FaultKind.Kill
+            ? new(Mistake.LostInRestart, crash.InForceNs, what)
+            : new(Mistake.MissingFlush, crash.InForceNs, what + (hadKills ? " Earlier kills, which spare the page cache, lost nothing." : ""));
+    }
+
+    /// <summary>Whether a node was the leader before the one that committed a write, and had not yet heard of that one.</summary>
+    private bool WasDeposed(string node, OperationSpan write) =>
+        cluster.Reigns.FindLast(reign => reign.Node == node && reign.StartNs < End(write)) is { } old && !IsUnder(old, write)
+        && cluster.ContactNs(node, cluster.SuccessorOf(old, long.MaxValue)?.StartNs ?? old.EndNs, Start(write)) < CatchUpNs;
+
+    private Guess Diverged(OperationSpan lost, Reign leader, string proof)
+    {
+        var (node, lacks) = (leader.Node, $"{leader.Node} lacks a write from {Moment(End(lost))}");
+        if (WasDeposed(node, lost))
+            return new(Mistake.KeptConflict, End(lost), $"{lacks}, when it had just been replaced as the leader. {proof}");
+        var wasAway = cluster.ContactNs(node, Start(lost), End(lost) + CatchUpNs) <= NoContactNs && !IsUnder(leader, lost);
+        return wasAway && cluster.Crashes.Exists(crash => FaultWords.NodesOf(crash).Contains(node) && crash.HealNs > End(lost)
+            && crash.StartNs < End(lost) + CatchUpNs)
+            ? new(Mistake.DivergedSinceRestart, End(lost), $"{lacks}, when it was down. {proof}")
+            : new(Mistake.DivergedReplica, End(lost), $"{lacks}. {proof}");
+    }
+}

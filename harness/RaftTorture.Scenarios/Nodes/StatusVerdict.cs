@@ -1,0 +1,155 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Scenarios.Nodes;
+
+/// <summary>
+/// Checks what nodes report about themselves: a term has at most one leader (Raft, figure 3), and a node that has led a term never returns
+/// to an earlier one (figure 2).
+/// </summary>
+/// <remarks>
+/// A status is easy to misread, so only a <em>proven</em> leader counts. Two polls must agree, and the term must be the node's current one.
+/// etcd 3.4 reports the term of its last applied entry, and a deposed leader may store the new term before it changes its role. A write
+/// that the node acknowledged between the two polls excludes both. Without one, the run must have shown that terms are current, and the
+/// node must not have led just before. Terms that a node has not led are not checked, because they may have been only in memory.
+/// </remarks>
+public static class StatusVerdict
+{
+    public const string Name = "status";
+
+    /// <summary>The names of the checks in a target file.</summary>
+    public const string OneLeader = "one-leader", RisingTerms = "rising-terms", SameLog = "same-log";
+
+    /// <returns>Null if no leader was proven, or if both checks are off.</returns>
+    public static Verdict? Check(
+        NodeChecks checks, IReadOnlyList<StatusSpan> spans, IReadOnlyList<HistoryEvent> history, IReadOnlyList<Receipt> receipts)
+    {
+        var leaders = ProvenLeaders(spans, history);
+        string?[] held =
+        [
+            checks.Skipped.Contains(OneLeader) ? null : "no term had two leaders",
+            checks.Skipped.Contains(RisingTerms) ? null : "no leader went back to an earlier term",
+        ];
+        if (leaders.Count == 0 || held is [null, null])
+            return null;
+        var conflicts = Conflicts(checks, spans, leaders, receipts).ToList();
+        var terms = leaders.DistinctBy(leader => leader.Term).Count();
+        return conflicts is [var first, ..]
+            ? new Verdict(Name, Validity.Invalid, first.Sentence) { Facts = [.. conflicts.Select(conflict => conflict.ToFact())] }
+            : new Verdict(Name, Validity.Valid, $"{string.Join(", and ", held.OfType<string>())} ({terms} seen with a leader)");
+    }
+
+    /// <summary>The conflicts that the verdict of a run names, with the spans that show them; empty if it has none.</summary>
+    public static IEnumerable<StatusConflict> ConflictsOf(RunRecord run)
+    {
+        if (run.Verdict.Parts.FirstOrDefault(part => part is { Checker: Name, Validity: Validity.Invalid }) is not { } status)
+            return [];
+        return Conflicts(new NodeChecks(), run.Statuses, ProvenLeaders(run.Statuses, run.History), run.Receipts)
+            .Where(conflict => status.Facts.Any(fact => fact.Key == conflict.Check));
+    }
+
+    /// <summary>The first conflict of each check, in the order of time. Once terms have fallen, two leaders of one term are no news.</summary>
+    private static IEnumerable<StatusConflict> Conflicts(
+        NodeChecks checks, IReadOnlyList<StatusSpan> spans, List<StatusSpan> leaders, IReadOnlyList<Receipt> receipts)
+    {
+        // These faults may take a node's data, and with them its term and its vote.
+        var intactNs = receipts.FirstOrDefault(receipt => receipt.Kind is FaultKind.Corruption or FaultKind.Membership or FaultKind.Custom)
+            ?.StartNs ?? long.MaxValue;
+        leaders = leaders.FindAll(leader => leader.FirstNs < intactNs);
+        var fallen = checks.Skipped.Contains(RisingTerms) ? null : FallenTerm(spans.Where(span => span.FirstNs < intactNs), leaders);
+        var rivals = checks.Skipped.Contains(OneLeader) ? null : TwoLeaders(leaders);
+        if (rivals is not null && !(fallen?.Earlier.Term >= rivals.Later.Term && fallen.Earlier.FirstNs < rivals.Later.FirstNs))
+            yield return rivals;
+        if (fallen is not null)
+            yield return fallen;
+    }
+
+    private static StatusConflict? TwoLeaders(List<StatusSpan> leaders)
+    {
+        var firstOfTerm = new Dictionary<long, StatusSpan>();
+        return leaders.Find(leader => !firstOfTerm.TryAdd(leader.Term, leader) && firstOfTerm[leader.Term].Node != leader.Node) is { } rival
+            ? new StatusConflict(OneLeader, firstOfTerm[rival.Term], rival)
+            : null;
+    }
+
+    /// <summary>
+    /// A node that starts may report an old term until it has read its data. So the earlier term must be in use again: it has a leader
+    /// that was elected after the later one.
+    /// </summary>
+    private static StatusConflict? FallenTerm(IEnumerable<StatusSpan> spans, List<StatusSpan> leaders)
+    {
+        var (ofTerm, proven) = (leaders.ToLookup(leader => leader.Term), leaders.ToHashSet());
+        var highest = new Dictionary<string, StatusSpan>();
+        foreach (var span in spans.Where(span => span.IsStable()).OrderBy(span => span.FirstNs))
+        {
+            var led = highest.GetValueOrDefault(span.Node);
+            if (span.Term < led?.Term && ofTerm[span.Term].Any(leader => IsNew(leader, led) && leader.FirstNs <= span.LastNs))
+                return new StatusConflict(RisingTerms, led, span);
+            if (proven.Contains(span) && !(span.Term <= led?.Term))
+                highest[span.Node] = span;
+        }
+
+        return null;
+
+        static bool IsNew(StatusSpan leader, StatusSpan led) => leader.FirstNs > led.LastNs;
+    }
+
+    /// <returns>In the order of time.</returns>
+    private static List<StatusSpan> ProvenLeaders(IReadOnlyList<StatusSpan> spans, IReadOnlyList<HistoryEvent> history)
+    {
+        var areTermsCurrent = spans.Any(span => span.RoseWithoutEntry);
+        var writes = spans.Count == 0 ? [] : AcknowledgedWrites(history);
+        var (leaders, wasLeader) = (new List<StatusSpan>(), new Dictionary<string, bool>());
+        foreach (var span in spans.OrderBy(span => span.FirstNs))
+        {
+            var isCurrent = areTermsCurrent && !wasLeader.GetValueOrDefault(span.Node);
+            if (span is { IsLeader: true, Term: > 0 } && span.IsStable() && (isCurrent || HasWrite(span, writes)))
+                leaders.Add(span);
+            wasLeader[span.Node] = span.IsLeader;
+        }
+
+        return leaders;
+    }
+
+    private static bool HasWrite(StatusSpan span, List<Write> writes)
+    {
+        var first = writes.BinarySearch(new("", 0, span.FirstNs), Comparer<Write>.Create((a, b) => a.EndNs.CompareTo(b.EndNs)));
+        return writes.Skip(first < 0 ? ~first : first)
+            .TakeWhile(write => write.EndNs <= span.LastNs)
+            .Any(write => write.Node == span.Node && write.StartNs >= span.FirstNs);
+    }
+
+    /// <summary>Only operations that surely add an entry. A transaction may only read.</summary>
+    private static List<Write> AcknowledgedWrites(IReadOnlyList<HistoryEvent> history)
+    {
+        var (writes, invokedNs) = (new List<Write>(), new Dictionary<ProcessId, long>());
+        foreach (var e in history.Where(e => e.F is "write" or "cas" or "put" or "append" or "add"))
+        {
+            if (e.Type == EventType.Invoke)
+                invokedNs[e.Process] = e.TimeNs;
+            else if (e is { Type: EventType.Ok, Node: { } node } && invokedNs.TryGetValue(e.Process, out var startNs))
+                writes.Add(new(node, startNs, e.TimeNs));
+        }
+
+        return writes;
+    }
+
+    private readonly record struct Write(string Node, long StartNs, long EndNs);
+}
+
+/// <summary>Two reports of nodes that cannot both be right.</summary>
+/// <param name="Check"><see cref="StatusVerdict.OneLeader"/> or <see cref="StatusVerdict.RisingTerms"/>.</param>
+/// <param name="Earlier">A proven leader.</param>
+/// <param name="Later">Its rival in that term, or the same node in an earlier term.</param>
+public sealed record StatusConflict(string Check, StatusSpan Earlier, StatusSpan Later)
+{
+    public string Sentence => Check == StatusVerdict.OneLeader
+        ? $"term {Earlier.Term} had two leaders: {Earlier.Node} from {Seconds(Earlier)} and {Later.Node} from {Seconds(Later)}"
+        : $"{Earlier.Node} led term {Earlier.Term} at {Seconds(Earlier)}, and was back in term {Later.Term} at {Seconds(Later)}";
+
+    internal KeyValuePair<string, string> ToFact() => new(Check, Sentence);
+
+    private static string Seconds(StatusSpan span) => string.Create(null, $"{span.FirstNs / 1e9:0.000} s");
+}

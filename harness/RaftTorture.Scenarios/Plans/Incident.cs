@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+
+namespace RaftTorture.Scenarios.Plans;
+
+/// <summary>The failures of a run that go back to the same moment.</summary>
+/// <param name="TimeNs">When the first of them showed, in nanoseconds since the start.</param>
+/// <param name="Node">The node at which it showed; null if that is not known.</param>
+/// <param name="Title">What went wrong, in a few words.</param>
+/// <param name="Story">What happened, as sentences in the order of time.</param>
+/// <param name="Size">The keys and other checks that failed with it, as text.</param>
+public sealed record Incident(long TimeNs, string? Node, string Title, ImmutableArray<string> Story, string Size)
+{
+    /// <summary>The situation in which the cluster went wrong; null if it was in none.</summary>
+    public string? Situation { get; init; }
+
+    /// <summary>The checkers that it made invalid.</summary>
+    public ImmutableArray<string> Checkers { get; init; } = [];
+
+    /// <summary>The keys that it made invalid, the earliest first.</summary>
+    public ImmutableArray<string> Keys { get; init; } = [];
+
+    /// <summary>The rule of the target file by which the first wrong answer was read, with the raw answer; null if none matters.</summary>
+    public string? TargetRule { get; init; }
+
+    /// <summary>Null if the evidence fits no known cause, or several.</summary>
+    public LikelyCause? Cause { get; init; }
+}
+
+/// <summary>A guess at the bug behind an incident. It has no part in the verdict.</summary>
+/// <param name="Id">Identifies the cause in all runs, such as <c>deposed-read</c>.</param>
+/// <param name="Sentence">What the system probably did wrong.</param>
+/// <param name="Evidence">What the run shows of that.</param>
+/// <param name="Rule">The rule of Raft that this breaks, with its place in the paper.</param>
+public sealed record LikelyCause(string Id, string Sentence, string Evidence, string Rule)
+{
+    /// <summary>The command that tests this rule alone; null if <c>rules</c> has no scenario for it, or cannot run this system.</summary>
+    public string? Command { get; init; }
+}

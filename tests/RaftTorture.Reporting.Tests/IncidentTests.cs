@@ -1,0 +1,124 @@
+using System.Net;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Incidents;
+using RaftTorture.Reporting.Page;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Terminal;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+using Spectre.Console;
+
+namespace RaftTorture.Reporting.Tests;
+
+public class IncidentTests
+{
+    [Test]
+    public void The_story_has_faults_leaders_the_write_and_the_wrong_answer_in_the_order_of_time()
+    {
+        var incident = DeposedRead().Diagnosed().Incidents.Single();
+
+        Assert.That(incident.Situation, Is.EqualTo("deposed leader"));
+        Assert.That(incident.Story, Is.EqualTo(new[]
+        {
+            "At 1.000 s, n1 was seen to lead in term 1.",
+            "At 5.000 s, n1 was cut off from n2 and n3, for 4 s.",
+            "At 6.000 s, n2 was seen to lead in term 2.",
+            "At 7.010 s, n2 acknowledged write 1 on key <x>.",
+            "At 8.010 s, n1, still the leader of term 1, answered read → null on key <x>.",
+        }));
+    }
+
+    [Test]
+    public void Writes_that_were_lost_together_are_one_incident_however_late_they_are_read()
+    {
+        var run = new ScriptedRun().Leads("n1", 1, 1, 5).Fault(FaultKind.Power, "n1 n2 n3", 5, 6).Leads("n2", 2, 7);
+        for (var n = 0; n < 5; n++)
+            run.Write("n1", $"k{n}", n, 4 + (n / 10.0)).Read("n2", $"k{n}", null, 9 + (10 * n));
+        run.Write("n2", "sound", 7, 30).Write("n2", "late", 8, 40).Read("n3", "late", null, 40.1);
+
+        var incidents = run.Diagnosed().Incidents;
+
+        Assert.That(incidents.Select(incident => incident.Keys.Length), Is.EqualTo(new[] { 5, 1 }));
+        Assert.That(incidents[0].Size, Does.StartWith("5 of 7 keys: "));
+        Assert.That(HtmlReport.Render(run.Diagnosed()), Does.Contain("<b>5 others</b>").And.Contain("1 later incident"));
+    }
+
+    [Test]
+    public void A_panic_comes_before_the_outage_and_the_violations_that_follow_it()
+    {
+        var run = DeposedRead().With(new(LivenessVerdict.ProgressName, Validity.Invalid, "no client was served")).Exit("n3", 3).Diagnosed();
+
+        Assert.That(run.Incidents[0].Title, Is.EqualTo("n3 ended by itself with code 2"));
+        Assert.That($"{Headline.Create(run)}", Is.EqualTo("n3 ended by itself with code 2; it logged: panic: no such entry"));
+        Assert.That(ViolationContext.PlaceOf(run), Is.EqualTo((3_000_000_000, "n3")));
+    }
+
+    [Test]
+    public void Page_terminal_and_summary_lead_with_the_story_then_the_size_an_example_and_the_cause()
+    {
+        var run = DeposedRead().Diagnosed();
+        var page = HtmlReport.Render(run);
+        string[] parts = ["n1 was cut off", "1 of 1 keys", "had been written", "A deposed leader answered"];
+
+        Assert.That(page, Does.Not.Contain("<x>"));
+        foreach (var text in new[] { WebUtility.HtmlDecode(page), Terminal(run) })
+            Assert.That(parts.Select(part => text.IndexOf(part, StringComparison.Ordinal)), Is.Ordered.And.All.Positive);
+        Assert.That(RunMarkdown.Render(run), Does.Contain("**Likely cause:** A deposed leader"));
+    }
+
+    [Test]
+    public void A_stored_run_without_statuses_gets_its_cause_from_leaders_and_claims()
+    {
+        LeaderClaims[] claims = [new(1_000_000_000, ["n1"]), new(6_000_000_000, ["n1", "n2"]), new(9_000_000_000, ["n2"])];
+
+        var run = Diagnosis.Add(DeposedRead().Recorded() with { Statuses = [], Claims = [.. claims] });
+
+        Assert.That(run.Incidents.Single().Cause!.Id, Is.EqualTo("deposed-read"));
+        Assert.That(ViolationContext.Of(RunSummary.Of(run)), Does.Contain("n1 (term 1) and n2 (term 2) both claimed to lead"));
+    }
+
+    [Test]
+    public void Nothing_is_said_of_leaders_if_the_nodes_do_not_report_them()
+    {
+        var stuck = new Verdict(LivenessVerdict.Name, Validity.Invalid, "no write succeeded");
+        var run = new ScriptedRun().Write("n1", "x", 1, 1).Isolated("n1", 2, 3).With(stuck).Diagnosed();
+
+        Assert.That(Terminal(run), Does.Contain("not reported by the nodes").And.Not.Contain("No leader was ever seen"));
+    }
+
+    [Test]
+    public void A_valid_run_has_no_incident_and_says_what_it_tested()
+    {
+        var run = Valid(FaultKind.Kill);
+
+        Assert.That(run.Incidents, Is.Empty);
+        foreach (var text in new[] { HtmlReport.Render(run), Terminal(run), RunMarkdown.Render(run) })
+            Assert.That(text, Does.Contain("built 1 of 2 situations").And.Contain("durable-entry").And.Contain("run it as root"));
+        Assert.That(VerdictWords.LastLine(run), Is.EqualTo("Everything looks good!"));
+    }
+
+    [Test]
+    public void A_paced_run_without_a_kill_does_not_say_that_everything_looks_good() =>
+        Assert.That(Terminal(Valid(FaultKind.Pause)), Does.Contain("no node was killed").And.Not.Contain("Everything looks good"));
+
+    private static RunRecord Valid(FaultKind kind) =>
+        new ScriptedRun().Write("n1", "x", 1, 1).Fault(kind, "n1", 2, 3).Fault(FaultKind.Kill, "n1 n2 n3", 95, 96).Diagnosed() with
+        {
+            Coverage = [new("blackout", 2, 2, ["durable-entry"], null), new("clock jump", 0, 0, [], "run it as root")],
+        };
+
+    private static ScriptedRun DeposedRead() => new ScriptedRun()
+        .Leads("n1", 1, 1, 9).Isolated("n1", 5, 9).Leads("n2", 2, 6).Write("n2", "<x>", 1, 7).Read("n1", "<x>", null, 8);
+
+    private static string Terminal(RunRecord run)
+    {
+        var output = new StringWriter();
+        var console = AnsiConsole.Create(new() { Ansi = AnsiSupport.No, Out = new AnsiConsoleOutput(output) });
+        console.Profile.Width = 200;
+        ConsoleSummary.Write(console, run, "store/latest");
+        return output.ToString();
+    }
+}

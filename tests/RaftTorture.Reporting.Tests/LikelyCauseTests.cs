@@ -1,0 +1,138 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Incidents;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Reporting.Tests;
+
+public class LikelyCauseTests
+{
+    private static readonly Verdict Outage = new(LivenessVerdict.ProgressName, Validity.Invalid, "no client was served");
+
+    [Test]
+    public void Two_leaders_in_a_term_mean_a_second_vote() => Assert.That(CauseOf(TwoLeaders()), Is.EqualTo("second-vote"));
+
+    [Test]
+    public void Two_leaders_in_a_term_after_a_restart_mean_a_forgotten_vote() =>
+        Assert.That(CauseOf(TwoLeaders().Fault(FaultKind.Kill, "n3", 2, 3)), Is.EqualTo("forgotten-vote"));
+
+    [Test]
+    public void A_term_that_falls_after_a_kill_was_forgotten() => Assert.That(
+        CauseOf(new ScriptedRun().Reports("n1", 5, 1, 9, isLeader: true).Fault(FaultKind.Kill, "n1 n2 n3", 9, 10)
+            .Reports("n1", 1, 11, 20).Leads("n2", 1, 11)),
+        Is.EqualTo("forgotten-term"));
+
+    [Test]
+    public void A_cut_off_leader_that_misses_its_successors_write_was_deposed() => Assert.That(
+        CauseOf(Deposed(until: 9).Write("n2", "x", 1, 7).Read("n1", "x", null, 8)), Is.EqualTo("deposed-read"));
+
+    [Test]
+    public void A_new_leader_that_has_the_write_a_moment_later_read_too_early() => Assert.That(
+        CauseOf(Failover().Read("n2", "x", null, 6.01).Read("n2", "x", 1, 6.2)), Is.EqualTo("early-read"));
+
+    [Test]
+    public void Without_a_later_read_an_early_read_is_not_told_from_a_lost_write() =>
+        Assert.That(CauseOf(Failover().Read("n2", "x", null, 6.01)), Is.Null);
+
+    [Test]
+    public void A_follower_that_misses_its_leaders_write_answered_by_itself() => Assert.That(
+        CauseOf(new ScriptedRun().Leads("n1", 1, 1).Write("n1", "x", 1, 5).Read("n2", "x", null, 5.02)), Is.EqualTo("follower-read"));
+
+    [Test]
+    public void A_follower_may_have_asked_a_deposed_leader() =>
+        Assert.That(CauseOf(new ScriptedRun().Leads("n1", 1, 1, 9).Leads("n2", 2, 6).Write("n2", "x", 1, 7).Read("n3", "x", null, 8)), Is.Null);
+
+    [TestCase(FaultKind.Power, "missing-flush")]
+    [TestCase(FaultKind.Kill, "lost-in-restart")]
+    public void The_last_write_before_a_crash_of_all_nodes_was_not_durable(FaultKind kind, string cause) => Assert.That(
+        CauseOf(Failover().Fault(kind, "n1 n2 n3", 5, 5.5).Read("n2", "x", null, 8)), Is.EqualTo(cause));
+
+    [Test]
+    public void A_winner_that_was_cut_off_since_the_write_had_an_old_log() =>
+        Assert.That(CauseOf(Failover().Isolated("n2", 3, 5.9).Read("n2", "x", null, 8)), Is.EqualTo("old-log-elected"));
+
+    [Test]
+    public void An_old_log_may_also_win_because_the_voters_lost_theirs() => Assert.That(
+        CauseOf(Failover().Isolated("n2", 3, 5.9).Fault(FaultKind.Power, "n3", 5, 5.5).Read("n2", "x", null, 8)), Is.Null);
+
+    [Test]
+    public void A_crash_just_after_such_an_election_has_the_same_cause() =>
+        Assert.That(CauseOf(Failover().Isolated("n2", 3, 5.9).Exit("n3", 6.1)), Is.EqualTo("old-log-elected"));
+
+    [Test]
+    public void A_crash_alone_has_no_cause() => Assert.That(CauseOf(Failover().Exit("n3", 6.1)), Is.Null);
+
+    [Test]
+    public void A_leader_that_has_a_later_write_has_diverged_even_after_a_power_cut() => Assert.That(
+        CauseOf(Failover().Write("n1", "y", 2, 4.1).Fault(FaultKind.Power, "n1 n2 n3", 5, 5.5).Read("n2", "x", null, 8).Read("n2", "y", 2, 8)),
+        Is.EqualTo("diverged-replica"));
+
+    [Test]
+    public void A_deposed_leader_with_a_hole_where_its_tail_was_kept_the_conflict() => Assert.That(
+        CauseOf(Deposed(until: 9).Write("n2", "x", 1, 7).Write("n2", "y", 2, 10).Leads("n1", 3, 12)
+            .Read("n1", "x", null, 14).Read("n1", "y", 2, 14)),
+        Is.EqualTo("kept-conflict"));
+
+    [Test]
+    public void A_write_that_a_cut_off_leader_acknowledged_had_no_majority() =>
+        Assert.That(CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.5).Read("n2", "x", null, 8)), Is.EqualTo("minority-commit"));
+
+    [Test]
+    public void A_write_that_a_leader_acknowledged_when_it_stepped_down_got_the_result_of_another() => Assert.That(
+        CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.5, took: 3.55).Read("n2", "x", null, 10)), Is.EqualTo("mismatched-answer"));
+
+    [Test]
+    public void The_value_of_another_key_means_that_answers_are_mixed_up() =>
+        Assert.That(CauseOf(Failover().Read("n1", "y", 1, 4.5)), Is.EqualTo("mismatched-answer"));
+
+    [Test]
+    public void A_value_from_nowhere_has_no_cause() => Assert.That(CauseOf(Failover().Read("n1", "y", 99, 4.5)), Is.Null);
+
+    [Test]
+    public void A_failed_write_that_was_read_is_shown_with_its_raw_answer()
+    {
+        var cause = Failover().Write("n1", "y", 2, 4.5, error: "503 no leader").Read("n2", "y", 2, 8).Diagnosed().Incidents[0].Cause!;
+
+        Assert.That((cause.Id, cause.Evidence.EndsWith("503 no leader", StringComparison.Ordinal)), Is.EqualTo(("failed-write-applied", true)));
+    }
+
+    [Test]
+    public void An_error_that_was_taken_for_an_absent_key_blames_the_target_file()
+    {
+        var run = Failover().Read("n2", "x", null, 8).Recorded();
+        var keys = run.Verdict.Parts[0];
+        keys = keys with { Parts = [keys.Parts[0] with { Facts = [new(Diagnosis.RawAnswerFact, "503 not ready")] }] };
+
+        Assert.That(Diagnosis.Add(run with { Verdict = Verdict.Compose("run", [keys]) }).Incidents[0].Cause!.Id, Is.EqualTo("error-as-absent"));
+    }
+
+    [Test]
+    public void A_node_that_does_not_start_after_a_power_cut_cannot_read_its_data() => Assert.That(
+        CauseOf(Failover().Fault(FaultKind.Power, "n3", 7, 8).Exit("n3", 8, ProcessesVerdict.NoStart)), Is.EqualTo("unreadable-data"));
+
+    [Test]
+    public void An_outage_with_a_leader_is_stuck_replication() => Assert.That(CauseOf(Failover().With(Outage)), Is.EqualTo("stuck-replication"));
+
+    [Test]
+    public void An_outage_without_a_leader_is_a_failed_election() => Assert.That(
+        CauseOf(new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).With(Outage)), Is.EqualTo("no-election"));
+
+    [Test]
+    public void A_cause_has_the_words_of_its_rule_and_the_command_that_tests_it()
+    {
+        var cause = TwoLeaders().Diagnosed().Incidents[0].Cause!;
+
+        Assert.That(cause.Rule, Is.EqualTo("A node votes once a term (§5.2)."));
+        Assert.That(cause.Command, Does.EndWith(" rules --seed 1 --system my-raft.yaml --rule one-vote"));
+    }
+
+    private static ScriptedRun TwoLeaders() => new ScriptedRun().Leads("n1", 4, 1, 8).Leads("n2", 4, 5, 8);
+
+    /// <summary>n1 acknowledges x = 1 at 4 s, and n2 leads from 6 s on.</summary>
+    private static ScriptedRun Failover() => new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).Leads("n2", 2, 6);
+
+    /// <summary>n1 is cut off at 5 s, and claims to lead until the heal. n2 leads from 6 s to 11 s.</summary>
+    private static ScriptedRun Deposed(double until) => new ScriptedRun().Leads("n1", 1, 1, until).Isolated("n1", 5, until).Leads("n2", 2, 6, 11.5);
+
+    private static string? CauseOf(ScriptedRun run) => run.Diagnosed().Incidents[0].Cause?.Id;
+}

@@ -1,0 +1,103 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Reporting.Incidents;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Tests;
+
+/// <summary>A paced run of three nodes, told step by step and judged by the real checkers. Times are seconds.</summary>
+internal sealed class ScriptedRun
+{
+    private static readonly string[] Nodes = ["n1", "n2", "n3"];
+
+    private readonly List<HistoryEvent> _events = [];
+    private readonly List<Receipt> _receipts = [];
+    private readonly List<StatusSpan> _statuses = [];
+    private readonly List<Verdict> _parts = [];
+
+    public ScriptedRun Leads(string node, long term, double from, double until = 100) =>
+        Reports(node, term, from, until, isLeader: true).Reports(node, term + 1, until, until);
+
+    public ScriptedRun Reports(string node, long term, double from, double until, bool isLeader = false)
+    {
+        _statuses.Add(new(node, term, isLeader, Ns(from), Ns(until) - 1) { RoseWithoutEntry = true });
+        return this;
+    }
+
+    public ScriptedRun Isolated(string node, double from, double until, string situation = "deposed leader") => Fault(
+        FaultKind.Partition,
+        $"one: {string.Join(' ', Nodes.Except([node]).Select(other => $"{node}>{other} {other}>{node}"))}",
+        from,
+        until,
+        situation);
+
+    public ScriptedRun Fault(FaultKind kind, string description, double from, double until, string situation = "blackout")
+    {
+        _receipts.Add(new(kind, "fault", description, false, true, "", Ns(from), Ns(from)) { Cause = situation });
+        _receipts.Add(new(kind, "heal", description, true, true, "", Ns(until), Ns(until)) { Cause = situation });
+        return this;
+    }
+
+    public ScriptedRun Write(string node, string key, int value, double at, double took = 0.01, string? error = null) =>
+        Call(node, "write", key, Value.Of(value), Value.Of(value), at, took, error);
+
+    public ScriptedRun Read(string node, string key, int? value, double at) =>
+        Call(node, "read", key, Value.Absent, value is { } number ? Value.Of(number) : Value.Absent, at, 0.01, null);
+
+    public ScriptedRun Exit(string node, double at, string how = " ended by itself with code 2") =>
+        With(ProcessesVerdict.Of([new NodeExit(node, 2, $"{node}{how}; its log ends: leads | panic: no such entry | bye") { ClockNs = Ns(at) }]));
+
+    public ScriptedRun With(Verdict part)
+    {
+        _parts.Add(part);
+        return this;
+    }
+
+    /// <summary>The run as a stored one has it, without incidents. The faults end at 90 s.</summary>
+    public RunRecord Recorded()
+    {
+        HistoryEvent[] history = [.. _events.OrderBy(e => e.TimeNs).Select((e, index) => e with { Index = index })];
+        Receipt[] receipts = [.. _receipts.OrderBy(receipt => receipt.StartNs)];
+        StatusSpan[] statuses = [.. _statuses.OrderBy(span => span.FirstNs)];
+        Verdict?[] parts =
+        [
+            new LinearizabilityChecker().Check(history, CheckLimits.None), .. _parts,
+            StatusVerdict.Check(new NodeChecks(), statuses, history, receipts),
+        ];
+        return new RunRecord(
+            new Plan { Seed = 1, System = "my-raft.yaml", Nodes = [.. Nodes], Nemesis = ["paced", "partition", "kill"] },
+            [.. history],
+            [.. receipts],
+            [.. statuses.Where(span => span.IsLeader).Select(span => new LeaderSeen(span.FirstNs, span.Node, span.Term))],
+            [new(Phase.Heal, Ns(90))],
+            Verdict.Compose("run", [.. parts.OfType<Verdict>()]),
+            [])
+        {
+            Statuses = [.. statuses],
+        };
+    }
+
+    public RunRecord Diagnosed() => Diagnosis.Add(Recorded());
+
+    private static long Ns(double seconds) => (long)Math.Round(seconds * 1e9);
+
+    private ScriptedRun Call(string node, string f, string key, Value argument, Value result, double at, double took, string? error)
+    {
+        var invocation = new HistoryEvent
+        {
+            Index = 0,
+            TimeNs = Ns(at),
+            Process = new ProcessId(_events.Count / 2),
+            Type = EventType.Invoke,
+            F = f,
+            Key = key,
+            Value = argument,
+            Node = node,
+        };
+        var type = error is null ? EventType.Ok : EventType.Fail;
+        _events.AddRange(invocation, invocation with { Type = type, Value = result, TimeNs = Ns(at + took), Error = error });
+        return this;
+    }
+}
