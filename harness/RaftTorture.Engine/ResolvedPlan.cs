@@ -30,7 +30,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
     public static ResolvedPlan Resolve(Plan written, PlanOrigin origin, SystemFactory? system = null)
     {
         system ??= FindSystem(written);
-        var plan = SystemCatalog.WithCustomFaults(written, system);
+        var plan = SystemCatalog.WithCustomFaults(written with { Revision = written.Revision }, system);
         var notes = ImmutableArray.CreateBuilder<string>();
         plan = system?.ComposeNodes is { } services ? InCompose(plan, origin, services, notes.Add)
             : plan.Has.World ? plan

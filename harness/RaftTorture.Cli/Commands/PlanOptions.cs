@@ -160,6 +160,11 @@ internal static class PlanOptions
             + "families named with it, or else with all that a Raft must survive. Without paced they strike at random. `all` is every "
             + $"family of the world, `custom` every fault that the system defines. Names: {string.Join(", ", NemesisCatalog.Names)}.",
             (plan, names) => plan with { Nemesis = names == "none" ? [] : Named("--nemesis", names), CustomFaults = null });
+        yield return Of<int>(
+            heading, ["--revision"], "N",
+            $"The revision of the paced schedule and of the workload mixed. Default: {PlanDefaults.LatestRevision}; but 1 with both "
+            + "--workload and families in --nemesis, as in the commands that earlier versions recorded.",
+            (plan, revision) => plan with { Revision = revision });
         yield return Of<double>(
             heading, ["--nemesis-interval"], "S",
             $"Seconds between two actions of a random fault family, on average. Default: {Usual.NemesisIntervalSeconds}. Another value, "

@@ -104,6 +104,7 @@ public static class RepeatCommand
             .. plan.StopAtViolation ? new[] { "--stop-at-violation" } : [],
             .. Unless("--check-time-limit", Text(plan.CheckSeconds), Text(usual.CheckSeconds)),
             .. Unless("--check-memory", Text(plan.CheckBytes), Text(usual.CheckBytes)),
+            .. Unless("--revision", $"{plan.Revision}", ""),
         ];
     }
 

@@ -93,13 +93,13 @@ internal sealed class ViolationWatch : IAsyncDisposable
                 return;
             }
 
-            if (e is { Type: EventType.Invoke, Key: { } key } && !MixedWorkload.IsWrittenOnce(key))
+            if (e is { Type: EventType.Invoke, Key: { } key } && !MixedWorkload.IsWrittenOnce(key) && !MixedWorkload.IsChain(key))
                 Count(key);
         }
     }
 
     /// <summary>Retires a key after its last operation. Only the final reads use it again, and they are not checked here.</summary>
-    /// <remarks>Keys that are written once have no last operation.</remarks>
+    /// <remarks>Chains and keys that are written once have no last operation, because audits read them.</remarks>
     private void Count(string key)
     {
         var invoked = _invokedOf.GetValueOrDefault(key) + 1;

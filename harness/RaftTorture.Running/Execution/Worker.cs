@@ -101,6 +101,7 @@ internal sealed class Worker : IAsyncDisposable
     private string NodeFor(Operation operation) =>
         operation.F == Functions.Acknowledge || (operation.F == Functions.Release && !_wasRefused)
             ? _servedBy
+            : operation.StaysHome ? _home
             : _router.Choose(_home, operation.IsWrite, _clock.NowNs, (long)StartTime.TotalNanoseconds);
 
     private IClient ClientOf(string node) =>

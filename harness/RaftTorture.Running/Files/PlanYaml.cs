@@ -19,6 +19,7 @@ public static class PlanYaml
     {
         var writer = new YamlRecordWriter();
         var defaults = writer.Write(new Plan { Seed = 0, Workload = PlanDefaults.Register }).Children;
+        defaults.Remove("revision"); // Its default changes from version to version.
         return YamlFile.TextOf(new YamlMappingNode(writer.Write(plan).Children.Where(field =>
             always.Contains($"{field.Key}") || !defaults.TryGetValue(field.Key, out var value) || !value.Equals(field.Value))));
     }

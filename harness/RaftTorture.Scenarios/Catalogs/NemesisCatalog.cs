@@ -61,7 +61,11 @@ public static class NemesisCatalog
     /// <param name="isAvailable">Whether the world, the machine and the system have a family.</param>
     /// <returns>The same plan if it names families, or if none is available.</returns>
     public static Plan WithFamilies(Plan plan, Func<FaultKind, bool> isAvailable) => IsOnlyPaced(plan)
-        ? plan with { Nemesis = [PlanDefaults.Paced, .. Kinds(plan).Where(isAvailable).Select(kind => kind.Word())] }
+        ? plan with
+        {
+            Nemesis = [PlanDefaults.Paced, .. Kinds(plan).Where(isAvailable).Select(kind => kind.Word())],
+            Revision = plan.Revision,
+        }
         : plan;
 
     /// <summary>Whether a plan says only <c>paced</c>, perhaps with custom faults.</summary>

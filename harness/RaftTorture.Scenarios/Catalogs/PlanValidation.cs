@@ -50,6 +50,8 @@ public static class PlanValidation
             yield return $"{plan.Consistency} is decided only for lists: use the workload {TransactionWorkload.Append}";
         if (!plan.Traits().HasRemoteHosts && (plan.Username ?? plan.SshPrivateKey ?? plan.SshConfig) is not null)
             yield return $"a username, an ssh key and an ssh configuration are for --world {WorldCatalog.Ssh}";
+        if (plan.Revision is < 1 or > PlanDefaults.LatestRevision)
+            yield return $"unknown revision {plan.Revision}: this version of raft-torture has 1 to {PlanDefaults.LatestRevision}";
         foreach (var problem in Messages(plan).Concat(Rules(plan)))
             yield return problem;
     }

@@ -12,6 +12,9 @@ public sealed record Operation(string F, string Key, Value Value)
 {
     public const string NoKey = "";
 
+    /// <summary>Whether it goes to the home node of its client, also while that refuses.</summary>
+    internal bool StaysHome { get; init; }
+
     /// <summary>Whether its success shows a change. Operations of a user's own workload are taken to.</summary>
     internal bool IsWrite => F switch
     {

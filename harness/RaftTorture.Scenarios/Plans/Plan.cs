@@ -93,6 +93,12 @@ public sealed record Plan
         init => _nemesis = value.IsDefault ? null : value;
     }
 
+    /// <summary>
+    /// The revision of the paced schedule and of the workload <c>mixed</c>; null for the first, or if the plan has neither. Default: the
+    /// latest, unless the plan names its workload and its faults, as those that were recorded before there were revisions do.
+    /// </summary>
+    public int? Revision { get => field ?? PlanDefaults.Revision(this); init; }
+
     /// <summary>The shapes of partitions; empty for all (<see cref="Faults.PartitionFaultGenerator.Shapes"/>).</summary>
     public ImmutableArray<string> PartitionTargets { get; init; } = [];
 
@@ -207,6 +213,8 @@ public sealed record Plan
     internal ImmutableArray<string> MomentaryFaults { get; init; } = [];
 
     internal bool IsPaced => Nemesis.Contains(PlanDefaults.Paced);
+
+    internal bool IsFirstRevision => Revision is null or 1;
 
     /// <summary>Which of the fields with a variable default the plan names.</summary>
     internal (bool Name, bool World, bool Nodes, bool Workload, bool Nemesis) Has =>

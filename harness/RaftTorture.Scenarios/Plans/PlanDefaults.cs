@@ -13,6 +13,9 @@ public static class PlanDefaults
 
     public const double IntervalSeconds = 5;
 
+    /// <summary>Raised by a change that alters what a seed draws. Plans that name an earlier one keep their behaviour.</summary>
+    public const int LatestRevision = 2;
+
     internal const string Mixed = "mixed", Register = "register";
 
     internal const int KeyCount = 10, OperationsPerKey = 200;
@@ -35,6 +38,13 @@ public static class PlanDefaults
     internal static ImmutableArray<string> Nemesis(Plan plan) =>
         !plan.Scenario.IsEmpty || plan.Traits().IsStepped ? [] : ReasonsForRandom(plan).Any() ? RandomFamilies(plan) : [Paced];
 
+    /// <summary>A recorded plan or command names its workload, and its nemesis with the families that <c>paced</c> had.</summary>
+    internal static int? Revision(Plan plan)
+    {
+        var mayBeRecorded = plan.Has is { Workload: true, Nemesis: true } && plan.Nemesis is not [Paced];
+        return (plan.IsPaced || plan.Workload == Mixed) && !mayBeRecorded ? LatestRevision : null;
+    }
+
     /// <summary>A line for each default that a setting has replaced by a weaker one. Maelstrom's programs have no stronger ones.</summary>
     internal static IEnumerable<string> Notes(Plan plan)
     {
@@ -43,6 +53,9 @@ public static class PlanDefaults
         if (!plan.Has.Nemesis && plan.Scenario.IsEmpty && ReasonsForRandom(plan).ToArray() is [_, ..] reasons)
             yield return $"using the random schedule ({string.Join(',', plan.Nemesis)}) because of {string.Join(" and ", reasons)}: "
                 + $"without that, the run gets the default schedule, {Paced}, which finds more bugs";
+        if (plan is { IsPaced: true, Revision: null })
+            yield return "using revision 1 of the schedule, as the plan names a workload and families, like those that earlier versions "
+                + $"recorded: add --revision {LatestRevision} for the default, which finds more bugs";
         if (!plan.Has.Workload && LimitsKeys(plan))
             yield return $"using the workload {Register} because of a number of keys or of operations per key: "
                 + $"name the workload {Mixed} for the default, which also finds lost writes";

@@ -10,6 +10,12 @@ namespace RaftTorture.Scenarios.Schedules;
 /// <summary>Takes the cluster through <see cref="Situations"/> in the seed's order, each step when the last had its effect.</summary>
 internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
 {
+    /// <summary>So many consecutive seeds begin with all situations between them.</summary>
+    private const int Shares = 5;
+
+    /// <summary>A cheap situation is repeated after so many others.</summary>
+    private const int CheapEvery = 5;
+
     public ImmutableArray<FaultKind> Kinds => NemesisCatalog.Kinds(plan);
 
     public string Description => string.Join(' ', plan.Nemesis);
@@ -31,7 +37,8 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
     private static IEnumerable<Move> Moves(Scene scene, SeededRandom random)
     {
         var absentSinceNs = 0L;
-        foreach (var (number, situation) in Order(scene.Plan, random.Fork("order")).Index())
+        var order = scene.Plan.IsFirstRevision ? OriginalOrder(scene.Plan, random.Fork("order")) : Order(scene, random.Fork("order"));
+        foreach (var (number, situation) in order.Index())
         {
             if (scene.HasOutage)
                 yield break;
@@ -58,22 +65,52 @@ internal sealed class PacedSchedule(Plan plan) : IGeneratedSchedule
     private static IEnumerable<Move> EndAbsence(Scene scene, long sinceNs, SeededRandom random)
     {
         yield return new Move.Wait(() => scene.NowNs >= sinceNs + Situations.AbsenceNs(scene), long.MaxValue);
-        scene.Begin(Situations.Return, random);
-        yield return new Move.Call(Situations.Return.Moves(scene));
+        var situation = Situations.Return(scene.Plan);
+        scene.Begin(situation, random);
+        yield return new Move.Call(situation.Moves(scene));
         yield return scene.HealAll();
         yield return scene.AwaitService();
     }
 
     /// <summary>
-    /// First a lost leader, which measures the election. Then all situations, each once before any comes again; null is a rest between
-    /// rounds.
+    /// First a lost leader, which measures the election, and a paused one. Then all others, each once before any comes again, and the cheap
+    /// ones in between; null is a rest between rounds.
     /// </summary>
-    private static IEnumerable<Situation?> Order(Plan plan, SeededRandom random)
+    /// <remarks>
+    /// The situations are dealt into shares, and a seed begins with its own. So consecutive seeds complement each other, however few
+    /// situations a run gets through.
+    /// </remarks>
+    private static IEnumerable<Situation?> Order(Scene scene, SeededRandom random)
+    {
+        Situation[] opening = [Situations.LostLeader, Situations.PausedLeader], cheap = [Situations.NewLeader, Situations.PausedLeader];
+        var possible = Situations.For(scene.Plan).Where(each => each.IsPossible(scene)).OrderBy(each => each.Urgency).ToList();
+        var share = ((scene.Plan.Seed % Shares) + Shares) % Shares;
+        var own = possible.Except(opening).Where((_, index) => index % Shares == share).ToList();
+        foreach (var situation in opening.Concat(Shuffled(own)))
+            yield return situation;
+        var count = 0;
+        for (var round = possible.Except([.. opening, .. own]); ; round = possible)
+        {
+            foreach (var situation in Shuffled(round))
+            {
+                yield return situation;
+                if (++count % CheapEvery == 0)
+                    yield return cheap[count / CheapEvery % cheap.Length];
+            }
+
+            yield return null;
+        }
+
+        IEnumerable<Situation> Shuffled(IEnumerable<Situation> situations) => random.Shuffle(situations).OrderBy(each => each.Urgency);
+    }
+
+    /// <summary>The order of revision 1: a lost leader, and then rounds in which urgent situations tend to come early.</summary>
+    private static IEnumerable<Situation?> OriginalOrder(Plan plan, SeededRandom random)
     {
         yield return Situations.LostLeader;
         while (true)
         {
-            foreach (var situation in Situations.For(plan).OrderBy(situation => random.Fraction() * (situation.IsEarly ? 1 : 3)))
+            foreach (var situation in Situations.For(plan).OrderBy(each => random.Fraction() * (each.Urgency == Urgency.Late ? 3 : 1)))
                 yield return situation;
             yield return null;
         }

@@ -7,13 +7,14 @@ namespace RaftTorture.Scenarios.Workloads;
 
 /// <summary>
 /// The contended registers of <see cref="RegisterWorkload"/>, and beside them keys that are written once. The next write to a register
-/// hides that the one before was lost. A key that is written once shows it until the end of the run.
+/// hides that the one before was lost. A key that is written once shows it until the end of the run. Other keys are
+/// <see cref="CasChain"/>s, which show entries that were applied twice or skipped.
 /// </summary>
 public static class MixedWorkload
 {
     public const string Name = PlanDefaults.Mixed;
 
-    private const string OncePrefix = "once-";
+    private const string OncePrefix = "once-", ChainPrefix = "chain-";
 
     /// <summary>One value in so many has the size, in bytes. The largest spans disk pages and packets, and still fits into a URL.</summary>
     private static readonly ImmutableArray<(int OneIn, int Bytes)> Sizes = [(61, 6000), (29, 1500), (7, 200)];
@@ -24,7 +25,10 @@ public static class MixedWorkload
         var registers = RegisterWorkload.Create(plan, data, operations);
         var random = new SeededRandom(plan.Seed).Fork(Name);
         var writes = new Always<Operation>(context => WriteOnce(context.Serial));
-        var once = new Mix<Operation>(random.Fork("once"), [writes, new RecentReads(writes, random.Fork("reads"), [])]);
+        IGenerator<Operation>[] chains = plan.IsFirstRevision || !operations.Contains(Functions.Cas)
+            ? []
+            : [KeyedLoad.Over(plan with { KeyCount = 1 }, number => $"{ChainPrefix}{number}", (key, own) => new CasChain(key, data, own))];
+        var once = new Mix<Operation>(random.Fork("once"), [writes, new RecentReads(writes, random.Fork("reads"), []), .. chains]);
         return registers with
         {
             Name = Name,
@@ -43,12 +47,46 @@ public static class MixedWorkload
     /// <summary>Whether a key is one of those that are written once.</summary>
     public static bool IsWrittenOnce(string key) => key.StartsWith(OncePrefix, StringComparison.Ordinal);
 
+    /// <summary>Whether a key is that of a <see cref="CasChain"/>.</summary>
+    public static bool IsChain(string key) => key.StartsWith(ChainPrefix, StringComparison.Ordinal);
+
     /// <summary>Repeats the value, so that a part of one value cannot pass for a part of another.</summary>
     private static Value Sized(ITestData data, long serial)
     {
         var (value, size) = (data.Value(serial), Sizes.FirstOrDefault(size => serial % size.OneIn == size.OneIn - 1));
         var (text, bytes) = ($"{value}", Math.Min(size.Bytes, data.MaxValueBytes ?? int.MaxValue));
         return bytes == 0 ? value : Value.Of(string.Join('-', Enumerable.Repeat(text, bytes / (text.Length + 1))));
+    }
+
+    /// <summary>
+    /// A key that only compare-and-sets change, each from the value of the one before. A replica that skips one keeps the old value for
+    /// good. Before each comes a decoy, which expects the value that is about to be written, and so misses. A replica that applies both
+    /// again finds that value, and keeps the decoy's for good. Values stay unique, so the checker's fast path applies.
+    /// </summary>
+    /// <remarks>A write would hide both mistakes: the entries after it lead to the right state again.</remarks>
+    private sealed record CasChain(string Key, ITestData Data, SeededRandom Random) : IGenerator<Operation>
+    {
+        private const int ReadOneIn = 3;
+
+        private Value Current { get; init; } = Value.Absent;
+
+        /// <summary>The value that the last decoy expected, until it is written.</summary>
+        private Value? Announced { get; init; }
+
+        public Step<Operation> Next(Context context)
+        {
+            var (random, fresh) = (Random, Data.Value(context.Serial));
+            return Announced is not null ? Emit(Functions.Cas, Value.Cas(Current, Announced), announced: null)
+                : random.Below(ReadOneIn) == 0 ? Emit(Functions.Read, Value.Absent, announced: null)
+                : Current is Value.Nil ? Emit(Functions.Cas, Value.Cas(Current, fresh), announced: null)
+                : Emit(Functions.Cas, Value.Cas(fresh, Value.Of($"{fresh}-decoy")), announced: fresh);
+
+            Step<Operation> Emit(string f, Value value, Value? announced) =>
+                new Step<Operation>.Emit(new(f, Key, value), context.Free[0], this with { Random = random, Announced = announced });
+        }
+
+        public IGenerator<Operation> Observe(Outcome<Operation> outcome) =>
+            RegisterWorkload.Seen(outcome) is { } seen ? this with { Current = seen } : this;
     }
 
     /// <summary>

@@ -24,6 +24,16 @@ public static class RegisterWorkload
             Streaming = () => StreamingCheckers.Register(Value.Absent),
         };
 
+    /// <summary>The value that an outcome shows its key to have had; null if it shows none.</summary>
+    internal static Value? Seen(Outcome<Operation> outcome) => (outcome.Item, outcome.Completion) switch
+    {
+        ({ F: Functions.Read }, Completion.Ok read) => read.Value,
+        ({ F: Functions.Write } write, Completion.Ok) => write.Value,
+        ({ F: Functions.Cas, Value: Value.Items { Content: [_, var next] } }, Completion.Ok) => next,
+        ({ F: Functions.Cas }, Completion.Fail { Observed: { } observed }) => observed,
+        _ => null,
+    };
+
     private static Mix<Operation> OnKey(string key, ITestData data, SeededRandom random, bool hasCas) => new(random,
     [
         new Always<Operation>(_ => new Operation(Functions.Read, key, Value.Absent)),
@@ -45,14 +55,5 @@ public static class RegisterWorkload
 
         public IGenerator<Operation> Observe(Outcome<Operation> outcome) =>
             Seen(outcome) is { } seen ? this with { LastSeen = seen } : this;
-
-        private static Value? Seen(Outcome<Operation> outcome) => (outcome.Item, outcome.Completion) switch
-        {
-            ({ F: Functions.Read }, Completion.Ok read) => read.Value,
-            ({ F: Functions.Write } write, Completion.Ok) => write.Value,
-            ({ F: Functions.Cas, Value: Value.Items { Content: [_, var next] } }, Completion.Ok) => next,
-            ({ F: Functions.Cas }, Completion.Fail { Observed: { } observed }) => observed,
-            _ => null,
-        };
     }
 }

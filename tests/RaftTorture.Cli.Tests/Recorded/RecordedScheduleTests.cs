@@ -14,7 +14,7 @@ namespace RaftTorture.Cli.Tests.Recorded;
 
 /// <summary>
 /// The plan files and the commands in <c>repro.sh</c> that earlier versions wrote still draw the same faults and operations.
-/// <c>schedules.txt</c> has the arguments of <c>run</c>, each followed by what release 94cd0a13 drew for them.
+/// <c>schedules.txt</c> has the arguments of <c>run</c>, each followed by what an earlier version drew for them.
 /// </summary>
 public sealed class RecordedScheduleTests
 {

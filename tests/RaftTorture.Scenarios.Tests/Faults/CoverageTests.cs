@@ -1,13 +1,9 @@
-using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
-using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Scenarios.Tests.Fakes;
-using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Scenarios.Tests.Faults;
 
@@ -83,84 +79,5 @@ public sealed class CoverageTests
     {
         Assert.That(Coverage.RulesOf("restarted voters"), Does.Contain("durable-vote"));
         Assert.That(Coverage.RulesOf(ReplicaExam.Examination), Is.Empty);
-    }
-
-    /// <summary>Runs a paced plan. A node serves while it reaches the leader, and a lost leader is replaced after a fixed time.</summary>
-    private sealed class ObedientCluster(Plan plan)
-    {
-        private const long StepNs = 10_000_000, ElectionNs = 300_000_000;
-
-        private readonly List<Receipt> _receipts = [];
-        private ClusterView _view = ClusterView.Nothing;
-        private ElectionObserved _election = new("n1", 1, 0);
-        private long _nowNs, _ledNs;
-
-        public FaultKind? Unconfirmed { get; init; }
-
-        public bool Elects { get; init; } = true;
-
-        public bool ReportsLeader { get; init; } = true;
-
-        public ImmutableArray<SituationCoverage> Run()
-        {
-            var run = ScheduleCatalog.Create(plan).Start(WorkloadCatalog.Create(plan, new PlainData()), new(ReportsLeader));
-            var free = Enumerable.Range(0, plan.Concurrency).ToList();
-            for (var serial = 0; Inject(run.Faults); _nowNs += StepNs)
-            {
-                Elect();
-                for (var left = 5; left > 0 && run.Load.Next(new(_nowNs, serial++, free)) is Step<Operation>.Emit sent; left--)
-                {
-                    var serves = _ledNs == _nowNs && Reaches(plan.Nodes[sent.Worker % plan.Nodes.Length], _election.Node);
-                    run.Load.Observe(new(sent.Worker, sent.Item, serves ? new Completion.Ok(sent.Item.Value) : new Completion.Fail("no")));
-                    free.Remove(sent.Worker);
-                    free.Add(sent.Worker);
-                }
-            }
-
-            return run.Coverage(_receipts, kind => kind switch
-            {
-                FaultKind.Disk => "no loop device: leave disk out of --nemesis, or run as root",
-                FaultKind.Transfer => "no command",
-                _ => null,
-            });
-        }
-
-        private void Elect()
-        {
-            if (HasMajority(_election.Node))
-                _ledNs = _nowNs;
-            else if (Elects && _nowNs - _ledNs >= ElectionNs && plan.Nodes.FirstOrDefault(HasMajority) is { } next)
-                (_election, _ledNs) = (new(next, _election.Term + 1, _nowNs), _nowNs);
-            if (!ReportsLeader)
-                return;
-            _view = _view with
-            {
-                Leader = _election.Node,
-                IsLeaderless = _ledNs < _nowNs,
-                Primaries = _ledNs < _nowNs ? [] : [_election.Node],
-                Observations = new() { Election = _election, Elections = _election.Term },
-            };
-        }
-
-        private bool HasMajority(string node) => plan.Nodes.Count(other => Reaches(node, other)) > plan.Nodes.Length / 2;
-
-        private bool Reaches(string from, string to) =>
-            !_view.InForce.Any(fault => fault.Kind.StopsNodes() && fault.Holds.Intersect([from, to]).Any())
-            && _view.InForce.OfType<Fault.Partition>().LastOrDefault()?.Cut.Contains(new(from, to)) != true;
-
-        /// <returns>Whether the schedule goes on.</returns>
-        private bool Inject(IGenerator<Fault> faults)
-        {
-            var step = _nowNs == 0 ? null : faults.Next(new(_nowNs, 0, [0]) { Cluster = _view });
-            if (step is not Step<Fault>.Emit { Item: var fault } emit)
-                return step is not Step<Fault>.Done;
-            var inForce = _view.InForce.RemoveAll(other => fault.Equals(other.Heal));
-            _view = _view with { InForce = fault.Heal is null ? inForce : inForce.Add(fault) };
-            _receipts.Add(new(fault.Kind, fault.F, fault.Description, fault.IsHeal, fault.Kind != Unconfirmed, "", _nowNs, _nowNs)
-            {
-                Cause = emit.Cause?.Name,
-            });
-            return true;
-        }
     }
 }

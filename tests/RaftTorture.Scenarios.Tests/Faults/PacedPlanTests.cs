@@ -37,6 +37,20 @@ public sealed class PacedPlanTests
     public void A_number_of_keys_holds_for_all_keys() => Assert.That((Default with { KeyCount = 1 }).Workload, Is.EqualTo("register"));
 
     [Test]
+    public void Only_a_plan_that_may_have_been_recorded_keeps_the_first_revision()
+    {
+        var named = Default with { Workload = "mixed", Nemesis = ["paced"] };
+
+        Assert.That(NemesisCatalog.WithFamilies(named, _ => true).Revision, Is.EqualTo(PlanDefaults.LatestRevision));
+        Assert.That((Default with { Nemesis = ["paced", "kill"] }).Revision, Is.EqualTo(PlanDefaults.LatestRevision));
+        Assert.That((named with { Nemesis = ["paced", "kill"] }).Revision, Is.Null);
+    }
+
+    [Test]
+    public void A_revision_of_a_later_version_is_refused() =>
+        Assert.That(PlanValidation.Problems(Default with { Revision = 99 }).Single(), Does.StartWith("unknown revision 99"));
+
+    [Test]
     public void A_setting_that_would_be_ignored_is_refused() => Assert.That(
         PlanValidation.Problems(Default with { Nemesis = ["paced"], NemesisIntervalSeconds = 1 }).Single(),
         Does.StartWith("the nemesis paced cannot be combined with a nemesis interval"));

@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Tests.Fakes;
 using RaftTorture.Scenarios.Workloads;
@@ -35,6 +36,29 @@ public sealed class MixedWorkloadTests
         Assert.That(values.Select(value => (value.Length + 50) / 100).Distinct(), Is.EquivalentTo(new[] { 0, 2, 15, 60 }));
     }
 
+    [TestCase(1, false)]
+    [TestCase(2, true)]
+    public void Entries_that_are_applied_again_leave_a_value_that_no_client_has_set(int revision, bool shows)
+    {
+        var (log, state) = Replicate(revision);
+
+        var replayed = Enumerable.Range(1, 10).Select(tenth => Apply(log.TakeLast(tenth * log.Count / 10), new(state)));
+
+        Assert.That(replayed.Select(replica => replica.Except(state).Any()), Is.All.EqualTo(shows));
+    }
+
+    [Test]
+    public void A_chain_shows_any_of_its_entries_that_was_skipped()
+    {
+        var (log, state) = Replicate(revision: 2);
+        var links = log.Where(entry => entry.F == Functions.Cas && MixedWorkload.IsChain(entry.Key))
+            .Where(entry => !$"{entry.Value}".Contains("decoy"));
+
+        var replicas = links.Select(skipped => Apply(log.Where(entry => entry != skipped), []));
+
+        Assert.That(replicas.Select(replica => state.Except(replica).Any()), Is.Not.Empty.And.All.True);
+    }
+
     [Test]
     public void The_final_reads_cover_every_key()
     {
@@ -43,5 +67,34 @@ public sealed class MixedWorkloadTests
         var reads = new Playback<Operation>(workers: 5).Take(Mixed.Final(keys, 5), int.MaxValue);
 
         Assert.That(reads.Select(read => read.Item.Key).Distinct().Order(), Is.EqualTo(keys.Order()));
+    }
+
+    /// <summary>The log and the state of a correct store with one client.</summary>
+    private static (List<Operation> Log, Dictionary<string, Value> State) Replicate(int revision)
+    {
+        var state = new Dictionary<string, Value>();
+        var load = WorkloadCatalog.Create(new Plan { Seed = 1, Revision = revision }, new PlainData()).Load;
+        var client = new Playback<Operation>(answer: sent => Apply(sent.Item, state));
+        List<Operation> log = [.. client.Take(load, 1000).Select(sent => sent.Item)];
+        return (log, Apply(log, []));
+    }
+
+    private static Dictionary<string, Value> Apply(IEnumerable<Operation> log, Dictionary<string, Value> state)
+    {
+        foreach (var entry in log)
+            Apply(entry, state);
+        return state;
+    }
+
+    private static Completion Apply(Operation entry, Dictionary<string, Value> state)
+    {
+        var current = state.GetValueOrDefault(entry.Key, Value.Absent);
+        return entry switch
+        {
+            { F: Functions.Read } => new Completion.Ok(current),
+            { Value: Value.Items { Content: [var expected, var next] } } =>
+                expected.Equals(current) ? new Completion.Ok(state[entry.Key] = next) : new Completion.Fail(HistoryEvent.CasMiss),
+            _ => new Completion.Ok(state[entry.Key] = entry.Value),
+        };
     }
 }

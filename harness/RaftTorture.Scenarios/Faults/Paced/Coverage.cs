@@ -38,7 +38,7 @@ public static class Coverage
         ];
     }
 
-    private static IEnumerable<Situation> Listed(Plan plan) => Situations.For(plan).Append(Situations.Return);
+    private static IEnumerable<Situation> Listed(Plan plan) => Situations.For(plan).Append(Situations.Return(plan));
 
     /// <summary>What a run had to build situations with.</summary>
     /// <param name="WhyUnsupported">Null if that is no longer known.</param>
@@ -52,6 +52,7 @@ public static class Coverage
         private string WhyNot(Situation situation, int begun) =>
             situation.Needs.FirstOrDefault(kinds => !kinds.Any(_kinds.Contains)) is [var kind, ..] ? WhyMissing(kind)
             : situation.Leader != LeaderNeed.None && !ReportsLeader ? "needs to know the leader: add 'leader' to the target file"
+            : situation.NeedsProbes && Plan.Workload != PlanDefaults.Mixed ? $"needs the workload {PlanDefaults.Mixed}"
             : begun > 0 ? "began, but did not reach its decisive state: increase --time-limit, or try another seed"
             : "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
 

@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Scenarios.Faults.Paced;
 
 /// <summary>
-/// The load of a paced run: the workload at the plan's rate, which the schedule can pause, and add bursts of writes and audits to. It
+/// The load of a paced run: the workload at the plan's rate, which the schedule can pause, and add bursts, probes and audits to. It
 /// tells the schedule when each node last served a write.
 /// </summary>
 /// <remarks>
@@ -23,10 +23,15 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
     private readonly NodeClients[] _nodes = [.. plan.Nodes.Select(node => new NodeClients(node))];
     private readonly (long AtNs, Audit? For)[] _sent = new (long, Audit?)[plan.Concurrency];
     private readonly List<(string Key, long SentNs, Completion Completion)> _writes = [];
+    private readonly List<(string Key, long SentNs)> _chains = [];
     private IGenerator<Operation> _load = workload.AtRateOf(plan);
     private volatile bool _isPaused;
     private volatile Burst? _burst;
     private volatile Audit? _audit;
+    private volatile string[] _probed = [], _reserved = [];
+
+    /// <summary>The last acknowledged write to a key that is written once.</summary>
+    private volatile Acknowledged? _latest;
 
     /// <summary>Whether a client has left its home node, because that refused.</summary>
     private volatile bool _hasMoved;
@@ -42,6 +47,18 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
 
     /// <summary>Reads to send at once; null for none.</summary>
     public Audit? Audit { set => _audit = value; }
+
+    /// <summary>
+    /// Nodes that are asked for the latest key again and again, also while they refuse. So a request arrives, or is waiting, in the first
+    /// moment in which a node answers.
+    /// </summary>
+    public ImmutableArray<string> Probed { set => _probed = [.. value]; }
+
+    /// <summary>Nodes whose clients are kept free for a burst, if the workload has bursts.</summary>
+    public ImmutableArray<string> Reserved { set => _reserved = workload.WriteOnce is null ? [] : [.. value]; }
+
+    /// <summary>Whether the key that bursts and probes read was written after a moment, or the workload has no such keys.</summary>
+    public bool IsLatestKeyAfter(long sinceNs) => workload.WriteOnce is null || _latest?.SentNs > sinceNs;
 
     /// <summary>How long an election takes.</summary>
     public long ElectionNs { set => Volatile.Write(ref _electionNs, value); }
@@ -63,12 +80,13 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
     public Step<Operation> Next(Context context)
     {
         _nowNs = context.NowNs;
-        var step = NextOfBurst(context) ?? NextOfAudit(context) ?? NextOfWorkload(context);
+        var step = NextOfBurst(context) ?? NextOfAudit(context) ?? NextOfProbe(context) ?? NextOfWorkload(context);
         if (step is Step<Operation>.Emit emit)
         {
             var node = NodeOf(emit.Worker);
-            (node.SentNs, _sent[emit.Worker].AtNs) = (context.NowNs, context.NowNs);
-            node.Unanswered++;
+            _sent[emit.Worker].AtNs = context.NowNs;
+            if (node.Prober != emit.Worker) // Probes must not keep the workload from a node: only its writes show service.
+                (node.SentNs, node.Unanswered) = (context.NowNs, node.Unanswered + 1);
             return emit with { Then = this };
         }
 
@@ -81,6 +99,7 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
         _sent[outcome.Worker].For = null;
         var asked = Array.Find(_nodes, each => each.Name == outcome.SentTo) ?? node;
         _hasMoved |= asked != node;
+        node.Prober = node.Prober == outcome.Worker ? null : node.Prober;
         if (outcome.Completion is not Completion.Unknown)
             node.Unanswered = 0;
         if (audit is not null)
@@ -93,6 +112,13 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
         var isWriteOnce = outcome.Item.F == Functions.Write && MixedWorkload.IsWrittenOnce(outcome.Item.Key);
         if (isWriteOnce)
             _writes.Add((outcome.Item.Key, sentNs, outcome.Completion));
+        if (isWriteOnce && outcome.Completion is Completion.Ok)
+            _latest = new(outcome.Item.Key, sentNs);
+        if (MixedWorkload.IsChain(outcome.Item.Key))
+        {
+            _chains.RemoveAll(chain => chain.Key == outcome.Item.Key);
+            _chains.Add((outcome.Item.Key, sentNs));
+        }
 
         // Only writes count as service: a cluster that still answers reads may commit nothing. A user's workload may have none.
         _hasWrites |= outcome.Item.IsWrite;
@@ -108,8 +134,9 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
     }
 
     /// <summary>
-    /// The keys that were written once since a moment, the nearest to a write that did not succeed first. Replicas diverge and writes get
-    /// lost where leaders change, and that is where writes fail.
+    /// The chains that were used since a moment, as each shows the fate of many entries. Then the keys that were written once since then,
+    /// the nearest to a write that did not succeed first. Replicas diverge and writes get lost where leaders change, and that is where
+    /// writes fail.
     /// </summary>
     /// <remarks>Only for the thread of the load, or while no load runs.</remarks>
     public IEnumerable<string> KeysByRisk(long sinceNs)
@@ -122,10 +149,11 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
             distances[i] = distance = writes[i].Completion is Completion.Ok ? distance + 1 : 0;
         for (var i = writes.Count - 2; i >= 0; i--)
             distances[i] = Math.Min(distances[i], distances[i + 1] + 1);
-        return writes.Index()
+        var once = writes.Index()
             .Where(write => write.Item.Completion is not Completion.Fail)
             .OrderBy(write => write.Item.Completion is Completion.Ok ? distances[write.Index] : unknownRank)
             .Select(write => write.Item.Key);
+        return _chains.Where(chain => chain.SentNs >= sinceNs).Select(chain => chain.Key).Reverse().Concat(once);
     }
 
     private Step<Operation>? NextOfBurst(Context context)
@@ -137,19 +165,40 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
         var workers = context.Free.Where(worker => burst.Nodes.Contains(NodeOf(worker).Name) && FreeOf(NodeOf(worker), context) > 2);
         if (workers.Take(1).ToArray() is not [var first])
         {
-            burst.Left = 0;
+            burst.Left = burst.IsSustained ? burst.Left : 0;
             return null;
         }
 
         burst.Left--;
-        return new Step<Operation>.Emit(workload.WriteOnce(context.Serial), first, this);
+        var read = burst.HasReads && burst.Left % 2 == 1 ? _latest : null;
+        return new Step<Operation>.Emit(read is null ? workload.WriteOnce(context.Serial) : ReadOf(read), first, this);
     }
+
+    /// <summary>While a node does not answer, its clients are spread over the next elections. It keeps two for the workload.</summary>
+    private Step<Operation>? NextOfProbe(Context context)
+    {
+        if (_probed is not [_, ..] probed || _latest is not { } latest)
+            return null;
+        var intervalNs = Math.Max(PollNs, (long)(2e9 / plan.RateHz));
+        foreach (var node in Of(probed))
+        {
+            var (spare, idleNs) = (FreeOf(node, context) - 2, context.NowNs - node.ProbedNs);
+            if (spare <= 0 || idleNs < (node.Prober is null ? intervalNs : Volatile.Read(ref _electionNs) / spare))
+                continue;
+            (node.Prober, node.ProbedNs) = (context.Free.First(worker => NodeOf(worker) == node), context.NowNs);
+            return new Step<Operation>.Emit(ReadOf(latest), node.Prober.Value, this);
+        }
+
+        return null;
+    }
+
+    private Operation ReadOf(Acknowledged write) => workload.Read(write.Key) with { StaysHome = true };
 
     private Step<Operation>? NextOfAudit(Context context)
     {
         if (_audit is not { } audit)
             return null;
-        var keys = audit.Unread ??= audit.Begin([.. KeysByRisk(audit.SinceNs).Concat(audit.OtherKeys)]);
+        var keys = audit.Unread ??= audit.Begin([.. KeysByRisk(audit.SinceNs).Union(audit.OtherKeys)]);
         var workers = context.Free.Where(worker => audit.Reaches(NodeOf(worker).Name) && NodeOf(worker).AuditNs <= context.NowNs);
         if (keys.Count == 0 || workers.Take(1).ToArray() is not [var first])
             return null;
@@ -172,7 +221,8 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
     /// to the old leader until their timeout, and the new leader would have no clients.
     /// </summary>
     private bool IsSpared(NodeClients node, Context context) =>
-        node.Unanswered > 1 && context.NowNs - node.SentNs < Volatile.Read(ref _electionNs) / FreeOf(node, context);
+        _reserved.Contains(node.Name)
+        || (node.Unanswered > 1 && context.NowNs - node.SentNs < Volatile.Read(ref _electionNs) / FreeOf(node, context));
 
     private int FreeOf(NodeClients node, Context context) => context.Free.Count(worker => NodeOf(worker) == node);
 
@@ -198,6 +248,11 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
         /// <summary>When the next read of an audit may be sent.</summary>
         public long AuditNs { get; set; }
 
+        /// <summary>The client of the last probe, until that has ended.</summary>
+        public int? Prober { get; set; }
+
+        public long ProbedNs { get; set; }
+
         public void Saw(Completion completion, long sentNs)
         {
             if (completion is Completion.Ok)
@@ -208,6 +263,8 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
     }
 
     private sealed record Refusal(long SentNs, string Error);
+
+    private sealed record Acknowledged(string Key, long SentNs);
 }
 
 /// <summary>Writes that the clients of some nodes send without a pause, as far as they are free.</summary>
@@ -215,7 +272,13 @@ internal sealed class Burst(ImmutableArray<string> nodes, int count)
 {
     public ImmutableArray<string> Nodes => nodes;
 
-    public int Left { get; set; } = count;
+    public int Left { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = count;
+
+    /// <summary>Whether it waits for clients to be free again. Otherwise it ends when all are busy.</summary>
+    public bool IsSustained { get; init; }
+
+    /// <summary>Whether every other operation is a read of the latest key.</summary>
+    public bool HasReads { get; init; }
 }
 
 /// <summary>Reads of many keys, as fast as they are answered. They are part of the history, so its checker judges them.</summary>

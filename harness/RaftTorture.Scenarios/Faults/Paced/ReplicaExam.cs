@@ -51,7 +51,7 @@ public sealed class ReplicaExam
     /// <summary>
     /// The keys of the history that may have a value, those that most likely show a mistake first. Not while the load runs.
     /// </summary>
-    public IEnumerable<string> ByRisk(IReadOnlyList<string> keys) => _scene.Load.KeysByRisk(0).Concat(ContendedKeys(keys));
+    public IEnumerable<string> ByRisk(IReadOnlyList<string> keys) => _scene.Load.KeysByRisk(0).Union(ContendedKeys(keys));
 
     private static IEnumerable<string> ContendedKeys(IEnumerable<string> keys) => keys.Where(key => !MixedWorkload.IsWrittenOnce(key));
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
 
@@ -41,6 +42,26 @@ internal sealed partial class Scene
     /// <param name="isDelayed">Selects the links; null for all.</param>
     public Fault Delay(double elections, Func<Link, bool>? isDelayed = null) => new Fault.Packet(
         [.. Links(link => isDelayed?.Invoke(link) ?? true)], (int)(Math.Min(Elections(elections), 2 * SecondNs) / MillisecondNs), 0);
+
+    /// <summary>Makes writes to the nodes' disks fail, in the first of these ways that the plan allows; null if it allows none.</summary>
+    public Fault? FailWrites(ImmutableArray<string> nodes, params DiskTrouble[] troubles) => troubles
+        .Where(trouble => Has(FaultKind.Disk) && (plan.DiskFaults.IsEmpty || plan.DiskFaults.Contains($"{trouble}".ToLowerInvariant())))
+        .Select(trouble => new Fault.BreakDisk(nodes, trouble))
+        .FirstOrDefault();
+
+    /// <summary>Sends a burst, and waits until all of it is sent, but no longer than the limit.</summary>
+    public Move Send(Burst burst, long limitNs) => new Move.Call(SendMoves(burst, limitNs));
+
+    /// <summary>Waits until a node has served a client again and is about as far as the others, or for a few elections.</summary>
+    public Move AwaitCatchUp(string node)
+    {
+        const int maxLag = 50;
+        var sinceNs = NowNs;
+        return new Move.Wait(
+            () => load.WasClientServed(node, sinceNs)
+                && View.Observations.Lags.All(lag => lag.Node != node || (lag.AtNs > sinceNs && lag.Entries <= maxLag)),
+            SecondNs + Elections(3));
+    }
 
     /// <summary>Heals a fault. Waits for nodes that start, unless they are cut off: some systems are not ready without a quorum.</summary>
     public Move Undo(Fault fault) => new Move.Call(UndoMoves(fault));
@@ -91,9 +112,17 @@ internal sealed partial class Scene
             yield return new Move.Wait(() => !View.InForce.Contains(fault), LimitNs);
     }
 
+    private IEnumerable<Move> SendMoves(Burst burst, long limitNs)
+    {
+        load.Burst = burst;
+        yield return new Move.Wait(() => burst.Left == 0 || plan.Workload != PlanDefaults.Mixed, limitNs);
+        load.Burst = null;
+    }
+
     private IEnumerable<Move> HealAllMoves()
     {
         (load.Burst, load.IsPaused) = (null, IsLoadOver);
+        (load.Probed, load.Reserved) = ([], []);
         foreach (var fault in View.InForce.Where(fault => fault != Absence).OrderBy(fault => fault.Kind))
         {
             if (View.InForce.Contains(fault)) // One heal ends all partitions.

@@ -114,6 +114,9 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
     /// <summary>Whether another node than these has served a write that began after the last fault.</summary>
     public bool WasServedWithout(params ImmutableArray<string> away) => load.WasServed(Up.RemoveRange(away), _faultNs);
 
+    /// <summary>How often the run has had this situation, this time included.</summary>
+    public int TimesBegun => _attempts.Count(attempt => attempt.Situation == _situation);
+
     /// <summary>Whether a node was elected in this situation.</summary>
     public bool HasLed(string node) => _electedInSituation.Contains(node);
 
@@ -132,6 +135,7 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
     public void EndScript()
     {
         (load.Burst, load.Audit, load.IsPaused) = (null, null, IsLoadOver);
+        (load.Probed, load.Reserved) = ([], []);
         Volatile.Write(ref _pollNs, DefaultPollNs);
     }
 

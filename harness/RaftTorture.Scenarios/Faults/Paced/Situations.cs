@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Scenarios.Faults.FaultKind;
 using static RaftTorture.Scenarios.Faults.Paced.LeaderNeed;
+using static RaftTorture.Scenarios.Faults.Paced.Urgency;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
 
@@ -14,8 +15,10 @@ namespace RaftTorture.Scenarios.Faults.Paced;
 /// <param name="Needs">The run must have one family of each of these lists.</param>
 internal sealed record Situation(string Name, Func<Scene, IEnumerable<Move>> Moves, params FaultKind[][] Needs)
 {
-    /// <summary>Whether it shows common mistakes. It then tends to come early, because a slow system gets through few situations.</summary>
-    public bool IsEarly { get; init; }
+    public Urgency Urgency { get; init; } = Late;
+
+    /// <summary>Whether it needs the keys of the workload <c>mixed</c> that are written once.</summary>
+    public bool NeedsProbes { get; init; }
 
     /// <summary>The names of the rules of Raft that it tests whenever it is built.</summary>
     public ImmutableArray<string> Rules { get; init; } = [];
@@ -25,8 +28,21 @@ internal sealed record Situation(string Name, Func<Scene, IEnumerable<Move>> Mov
     /// <summary>When it may begin; null for whenever the run has what it needs.</summary>
     public Func<Scene, bool>? BeginsIf { get; init; }
 
-    public bool IsPossible(Scene scene) =>
-        BeginsIf?.Invoke(scene) ?? (Needs.All(kinds => kinds.Any(scene.Has)) && (Leader != LeaderNeed.Required || scene.ReportsLeader));
+    public bool IsPossible(Scene scene) => BeginsIf?.Invoke(scene) ?? (Needs.All(kinds => kinds.Any(scene.Has))
+        && (Leader != Required || scene.ReportsLeader)
+        && (!NeedsProbes || scene.Plan.Workload == PlanDefaults.Mixed));
+}
+
+/// <summary>How soon a situation comes. A slow system gets through few of them.</summary>
+internal enum Urgency
+{
+    /// <summary>It shows common mistakes that a test of the rules does not.</summary>
+    First,
+
+    /// <summary>It shows common mistakes.</summary>
+    Early,
+
+    Late,
 }
 
 /// <summary>Whether a situation must know who leads.</summary>
@@ -41,38 +57,42 @@ internal enum LeaderNeed
 }
 
 /// <summary>All situations. To add one, write it below and list it.</summary>
-internal static class Situations
+internal static partial class Situations
 {
     private static readonly FaultKind[] Crashes = [Kill, Power], Stops = [Pause, .. Crashes], Removals = [Partition, .. Stops];
-
-    public static readonly Situation LostLeader = new("lost leader", LoseLeader, Removals) { Leader = Guessed };
-
-    /// <summary>Ends a long absence when its time is over, so it has no place in the order.</summary>
-    public static readonly Situation Return = new("return", EndAbsence, Stops);
 
     /// <summary>
     /// The families that are needed for, or have, a situation of their own. Faults of all others are applied one at a time.
     /// </summary>
     private static readonly ImmutableArray<FaultKind> Scripted = [Partition, Kill, Power, Pause, Transfer, Clock];
 
-    public static ImmutableArray<Situation> All { get; } =
+    public static readonly Situation LostLeader = new("lost leader", LoseLeader, Removals) { Leader = Guessed };
+
+    public static readonly Situation PausedLeader = new("paused leader", WakeLeader, [Pause])
+        { Leader = Guessed, Rules = ["deposed-read", "deposed-append", "old-leader"] };
+
+    public static readonly Situation NewLeader = new("new leader", ProbeNewLeader, [Partition], [Packet])
+        { Urgency = First, Leader = Required, NeedsProbes = true, Rules = ["first-read"] };
+
+    /// <summary>Revision 1. Recorded plans draw from it, so neither its order nor the moves of its situations may change.</summary>
+    private static readonly ImmutableArray<Situation> Original =
     [
         LostLeader,
         new("deposed leader", DeposeLeader, [Partition])
-            { IsEarly = true, Leader = Guessed, Rules = ["deposed-read", "deposed-answer", "previous-entry"] },
-        new("longer old log", FavorOldLog, [Partition]) { IsEarly = true, Leader = Required, Rules = ["up-to-date", "previous-entry"] },
-        new("paused leader", PauseLeader, [Pause]) { Leader = Guessed, Rules = ["deposed-read", "deposed-append", "old-leader"] },
+            { Urgency = Early, Leader = Guessed, Rules = ["deposed-read", "deposed-answer", "previous-entry"] },
+        new("longer old log", FavorOldLog, [Partition]) { Urgency = Early, Leader = Required, Rules = ["up-to-date", "previous-entry"] },
+        PausedLeader with { Moves = PauseLeader },
         new("short leaders", CutOffNewLeaders, [Partition]) { Leader = Required, Rules = ["previous-entry"] },
-        new("two candidates", RaceTwoCandidates, [Partition], [Pause]) { IsEarly = true, Leader = Guessed, Rules = ["one-vote"] },
+        new("two candidates", RaceTwoCandidates, [Partition], [Pause]) { Urgency = Early, Leader = Guessed, Rules = ["one-vote"] },
         new("restarted voters", RestartVoters, [Partition], [Pause], [Kill])
-            { IsEarly = true, Leader = Required, Rules = ["durable-vote", "durable-term"] },
-        new("bare majority", CrashBareMajority, [Partition], Crashes) { IsEarly = true, Leader = Guessed, Rules = ["durable-entry"] },
-        new("blackout", Blackout, Crashes) { IsEarly = true, Rules = ["durable-entry"] },
+            { Urgency = Early, Leader = Required, Rules = ["durable-vote", "durable-term"] },
+        new("bare majority", CrashBareMajority, [Partition], Crashes) { Urgency = Early, Leader = Guessed, Rules = ["durable-entry"] },
+        new("blackout", Blackout, Crashes) { Urgency = Early, Rules = ["durable-entry"] },
         new("late requests", DelayRequests, [Packet]) { Leader = Guessed, Rules = ["old-leader"] },
         new("late replies", DelayReplies, [Packet], [Partition]) { Leader = Guessed, Rules = ["deposed-read"] },
         new("lagging follower", LeaveFollowerBehind, [Partition])
-            { IsEarly = true, Leader = Guessed, BeginsIf = LostLeader.IsPossible, Rules = ["up-to-date"] },
-        new("long absence", BeginAbsence, Stops) { IsEarly = true, BeginsIf = scene => scene.CanStop && scene.Absence is null },
+            { Urgency = Early, Leader = Guessed, BeginsIf = LostLeader.IsPossible, Rules = ["up-to-date"] },
+        new("long absence", BeginAbsence, Stops) { Urgency = Early, BeginsIf = scene => scene.CanStop && scene.Absence is null },
         new("heal without load", HealWithoutLoad, Removals) { Leader = Guessed },
         new("partial partition", PartitionPartly, [Partition]),
         new("transfers", TransferTwice, [Transfer]),
@@ -80,9 +100,31 @@ internal static class Situations
         .. FaultKindExtensions.BuiltIn.Except(Scripted).Select(kind => new Situation(kind.Word(), scene => Single(scene, kind), [kind])),
     ];
 
-    /// <summary>All situations, and one for each custom fault of a plan.</summary>
-    public static IEnumerable<Situation> For(Plan plan) => All.Concat(NemesisCatalog.CustomFamilies(plan).Select(family =>
-        new Situation(family.Name, scene => ApplyCustom(scene, family)) { IsEarly = true }));
+    /// <summary>The latest revision. It leaves out what only luck put in the right order: that is for the rules.</summary>
+    private static readonly ImmutableArray<Situation> Latest =
+    [
+        LostLeader,
+        PausedLeader,
+        NewLeader,
+        new("blackout", ProbeBlackout, Crashes) { Urgency = First, Rules = ["durable-entry"] },
+        new("only follower", LoseOnlyFollower, [Partition], Crashes) { Urgency = First, Leader = Required, Rules = ["durable-entry"] },
+        new("caught-up follower", CatchUpFollower, Removals) { Urgency = First, Leader = Guessed },
+        new("compacted tail", CompactTail, [Partition]) { Urgency = First, Leader = Guessed, Rules = ["deposed-read", "deposed-answer"] },
+        new("failed transfer", FailTransfer, [Transfer], Removals) { Urgency = First, Leader = Required },
+        new("failed snapshot", FailSnapshot, [Snapshot], [Disk]) { Urgency = First, Leader = Guessed },
+        .. Original.ExceptBy(["lost leader", "paused leader", "blackout", "short leaders", "late requests"], situation => situation.Name),
+    ];
+
+    /// <summary>The situations of all revisions, those of the latest first.</summary>
+    public static IEnumerable<Situation> All => Latest.Concat(Original);
+
+    /// <summary>The situations of a plan's revision, and one for each of its custom faults.</summary>
+    public static IEnumerable<Situation> For(Plan plan) => (plan.IsFirstRevision ? Original : Latest).Concat(
+        NemesisCatalog.CustomFamilies(plan).Select(family =>
+            new Situation(family.Name, scene => ApplyCustom(scene, family)) { Urgency = First }));
+
+    /// <summary>Ends a long absence when its time is over, so it has no place in the order.</summary>
+    public static Situation Return(Plan plan) => new("return", plan.IsFirstRevision ? EndAbsence : EndAbsenceWithProbes, Stops);
 
     /// <summary>How long a node stays away in a long absence: a sixth of the run, in which the others compact their logs.</summary>
     public static long AbsenceNs(Scene scene) => (long)(scene.Plan.TimeLimitSeconds * 1e9 / 6);

@@ -1,0 +1,88 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Tests.Fakes;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Scenarios.Tests.Faults;
+
+public sealed class SituationTests
+{
+    private static readonly Plan Default = new() { Seed = 1, World = WorldCatalog.Netns, RateHz = 50, SnapshotThreshold = 50 };
+
+    [TestCase(1)]
+    [TestCase(-3)]
+    public void Five_seeds_have_every_situation_among_their_first_seven(int firstSeed)
+    {
+        var plan = Default with { TimeLimitSeconds = 20 };
+        var possible = new ObedientCluster(plan with { TimeLimitSeconds = 0 }).Run().Where(row => !row.WhyNot!.Contains("needs"));
+
+        var runs = Enumerable.Range(firstSeed, 5).Select(seed => Causes(plan with { Seed = seed }).Except(["return"])).ToList();
+
+        Assert.That(runs.Select(run => run.ElementAt(1)), Is.All.EqualTo("paused leader"));
+        Assert.That(runs.SelectMany(run => run.Take(7)).Append("return").Distinct(), Is.EquivalentTo(possible.Select(row => row.Name)));
+    }
+
+    [Test]
+    public void A_paused_leader_wakes_up_to_a_read_of_what_its_successor_wrote()
+    {
+        var cluster = Run(new(Default with { TimeLimitSeconds = 4 }));
+        var pauses = cluster.Receipts.Where(receipt => receipt is { Cause: "paused leader", Kind: FaultKind.Pause }).ToList();
+
+        var meanwhile = cluster.Sent.FindAll(sent => sent.AtNs > pauses[0].StartNs && sent.AtNs < pauses[1].StartNs);
+
+        var read = meanwhile.Where(sent => sent.Node == pauses[0].Description && sent.Operation.F == Functions.Read);
+        var written = meanwhile.Where(sent => sent is { IsServed: true, Operation.F: Functions.Write });
+        var keys = written.Select(sent => sent.Operation.Key);
+        Assert.That(read.Select(sent => sent.Operation.Key).Distinct(), Is.Not.Empty.And.SubsetOf(keys));
+    }
+
+    [Test]
+    public void A_leader_that_hangs_after_a_failed_transfer_is_found_before_an_election_cures_it()
+    {
+        var cluster = Run(new(Default) { HangsInTransfer = true });
+
+        Assert.That((cluster.Progress!.Validity, cluster.Receipts[^1].Cause), Is.EqualTo((Validity.Invalid, "failed transfer")));
+    }
+
+    [Test]
+    public void A_follower_that_its_leader_no_longer_counts_is_found_before_an_election_cures_it()
+    {
+        var plan = Default with { Nemesis = ["paced", "kill"], Nodes = ["a", "b", "c"] };
+
+        var cluster = Run(new(plan) { ForgetsRestartedNodes = true });
+
+        Assert.That((cluster.Progress!.Validity, cluster.Receipts[^1].Cause), Is.EqualTo((Validity.Invalid, "caught-up follower")));
+    }
+
+    [TestCase(3)]
+    [TestCase(4)]
+    [TestCase(5)]
+    public void A_sound_cluster_builds_the_situations_of_recovery_and_is_not_blamed(int nodes)
+    {
+        var cluster = new ObedientCluster(Default with { Nodes = Default.Nodes[..nodes] });
+
+        var built = cluster.Run().Where(row => row.Built > 0).Select(row => row.Name);
+
+        Assert.That(cluster.Progress!.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(built, Is.SupersetOf(
+            new[] { "new leader", "only follower", "caught-up follower", "compacted tail", "failed transfer", "failed snapshot" }));
+    }
+
+    [Test]
+    public void Disks_fail_only_in_the_ways_that_the_plan_allows()
+    {
+        var cluster = Run(new(Default with { DiskFaults = ["slow"] }));
+
+        var faults = cluster.Receipts.Where(receipt => receipt is { Kind: FaultKind.Disk, IsHeal: false }).Select(receipt => receipt.F);
+        Assert.That(faults, Is.Not.Empty.And.All.EqualTo("slow-disk"));
+    }
+
+    private static ObedientCluster Run(ObedientCluster cluster)
+    {
+        cluster.Run();
+        return cluster;
+    }
+
+    private static IEnumerable<string?> Causes(Plan plan) => Run(new(plan)).Receipts.Select(receipt => receipt.Cause).Distinct();
+}
