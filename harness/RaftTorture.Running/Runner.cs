@@ -8,6 +8,7 @@ using RaftTorture.Running.Recording;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Generators;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Scenarios.Workloads;
@@ -17,6 +18,8 @@ namespace RaftTorture.Running;
 /// <summary>Runs the phases of a plan against a cluster in real time, from set-up to the final reads, and records what happens.</summary>
 internal sealed class Runner : IDisposable
 {
+    private const long StatusIntervalNs = 2_000_000_000;
+
     private readonly Plan _plan;
     private readonly ICluster _cluster;
     private readonly HistoryRecorder _recorder;
@@ -32,8 +35,11 @@ internal sealed class Runner : IDisposable
     private readonly FinalReadsCheck _finalReads;
     private readonly WritesInFlight _writes = new();
     private readonly StoppedNodes _stopped = new();
-    private readonly ScheduleRun _schedule;
+
+    /// <summary>Started when the cluster is up, because only then it is known whether its leader can be found.</summary>
+    private readonly Lazy<ScheduleRun> _schedule;
     private ReplicaCheck? _replicas;
+    private long _statusDueNs = StatusIntervalNs;
     private IReadOnlyList<CommittedLog> _logs = [];
 
     /// <summary>
@@ -42,7 +48,8 @@ internal sealed class Runner : IDisposable
     private TimeSpan _livenessLimit;
 
     /// <param name="watch">Ends the load at the first violation; null if the history is checked only at the end.</param>
-    private Runner(Plan plan, ICluster cluster, HistoryRecorder recorder, RunJournal journal, ViolationWatch? watch, ScheduleRun schedule)
+    private Runner(
+        Plan plan, ICluster cluster, HistoryRecorder recorder, RunJournal journal, ViolationWatch? watch, Lazy<ScheduleRun> schedule)
     {
         var clock = journal.Clock;
         _watch = watch;
@@ -52,9 +59,12 @@ internal sealed class Runner : IDisposable
         _journal = journal;
         _clock = clock;
         _schedule = schedule;
-        _leaders = new LeaderWatch(cluster, journal, clock, () => TimeSpan.FromTicks(schedule.PollNs() / 100));
+        _leaders = new LeaderWatch(cluster, journal, clock, () => TimeSpan.FromTicks(schedule.Value.PollNs() / 100));
         _nodes = new NodeWatch(plan, cluster, journal);
-        _nemesis = new Nemesis(cluster, recorder, journal, _stopped, new ClusterViewBuilder(cluster, _leaders, _nodes, _writes, clock));
+        _nemesis = new Nemesis(cluster, recorder, journal, _stopped, new ClusterViewBuilder(cluster, _leaders, _nodes, _writes, clock))
+        {
+            IsFinding = exit => watch is not null && !exit.IsFromOutside && MustStart(exit.Node),
+        };
         _catchUpCheck = new CatchUpCheck(cluster, () => NodeTargets.Members(plan.Nodes, _nemesis.View));
 
         // Maelstrom's own workloads test what each node knows, and have no leader.
@@ -74,8 +84,7 @@ internal sealed class Runner : IDisposable
     {
         await using var watch = ViolationWatch.Of(plan, workload);
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
-        var traits = new ClusterTraits(cluster.TellsStatus, cluster.Voters) { CanPause = cluster.WhyUnsupported(FaultKind.Pause) is null };
-        using var runner = new Runner(plan, cluster, recorder, journal, watch, schedule.Start(workload, traits));
+        using var runner = new Runner(plan, cluster, recorder, journal, watch, new(() => schedule.Start(workload, TraitsOf(cluster))));
         var liveness = await runner.PlayAsync(workload, interrupt);
         journal.Retract(runner._stopped.Contradictions);
         Verdict?[] witnessed = await cluster.WhyLostAsync() is { } lost ? runner.WithoutHost(lost) :
@@ -91,11 +100,17 @@ internal sealed class Runner : IDisposable
         journal.Directory.WriteLogs(runner._logs);
         return new RunEvidence(recorder.Snapshot(), [.. journal.Receipts], [.. witnessed.OfType<Verdict>()], runner._logs)
         {
-            Coverage = runner._schedule.Coverage([.. journal.Receipts], cluster.WhyUnsupported),
+            Coverage = runner._schedule.Value.Coverage([.. journal.Receipts], cluster.WhyUnsupported),
         };
     }
 
     public void Dispose() => _finalReads.Dispose();
+
+    private static ClusterTraits TraitsOf(ICluster cluster) => new(cluster.TellsStatus || cluster.InfersLeader, cluster.Voters)
+    {
+        CanPause = cluster.WhyUnsupported(FaultKind.Pause) is null,
+        IsLeaderInferred = cluster.InfersLeader,
+    };
 
     /// <summary>
     /// Runs load and faults, heals the faults, and reads every key back. An interrupt ends the current phase and skips the others, except the heal. A
@@ -110,7 +125,8 @@ internal sealed class Runner : IDisposable
             return null;
         _journal.NoticeNew(_cluster.Notices);
         using var stopWatch = new CancellationTokenSource();
-        var watching = Task.WhenAll(_leaders.WatchAsync(stopWatch.Token), _watch?.WatchExitsAsync(() => _cluster.UnexpectedExits, stopWatch.Token) ?? Task.CompletedTask);
+        var polling = _watch?.PollAsync(Finding, stopWatch.Token) ?? Task.CompletedTask;
+        var watching = Task.WhenAll(_leaders.WatchAsync(stopWatch.Token), polling);
         var sampling = _nodes.SampleAsync(stopWatch.Token);
         using var cut = CancellationTokenSource.CreateLinkedTokenSource(interrupt, _watch?.Found ?? CancellationToken.None, _cluster.Lost);
         try
@@ -118,7 +134,7 @@ internal sealed class Runner : IDisposable
             await using var interpreter = new Interpreter(_plan, _cluster, _recorder, _clock, Performed, _writes.Began, _router);
             _livenessLimit = TimeSpan.FromSeconds(_plan.LivenessSeconds) + await interpreter.StartClientsAsync(cut.Token);
             await WithLoadAsync(interpreter, PhasesAsync, cut.Token);
-            await EndWatchAsync();
+            await (_watch?.EndAsync() ?? Task.CompletedTask); // The final reads use keys that the streaming check has retired.
             await FinalReadsAsync(interpreter, workload, cut.Token);
             _logs = await CommittedLogReader.ReadAsync(_cluster, interrupt);
         }
@@ -129,8 +145,29 @@ internal sealed class Runner : IDisposable
             _journal.NoticeNew(_cluster.Notices);
         }
 
+        if (_watch?.Finding is { } finding)
+            _journal.Notice($"stopped at the first violation: {finding.Summary}");
         return cut.IsCancellationRequested ? null : Liveness();
     }
+
+    /// <summary>What makes the run invalid already, apart from its history; null if nothing does. Called from another thread.</summary>
+    private Verdict? Finding()
+    {
+        var processes = ProcessesVerdict.Of(_nemesis.HasFailedStart ? Exits() : _cluster.UnexpectedExits);
+        Verdict?[] verdicts = [_nodes.Finding, processes, Progress(isComplete: false), StatusSoFar()];
+        return Array.Find(verdicts, verdict => verdict?.Validity == Validity.Invalid);
+    }
+
+    /// <summary>The check of what nodes have reported. It reads the whole history, so it is null unless it is due again.</summary>
+    private Verdict? StatusSoFar()
+    {
+        if (_clock.NowNs < _statusDueNs || _journal.Directory.ReadChecks() is not { } checks)
+            return null;
+        _statusDueNs = _clock.NowNs + Math.Max(StatusIntervalNs, _clock.NowNs / 20);
+        return StatusVerdict.Check(checks, [.. _journal.Statuses.OrderBy(span => span.FirstNs)], _recorder.Snapshot(), _nemesis.Receipts);
+    }
+
+    private bool MustStart(string node) => NodeTargets.Members(_plan.Nodes, _nemesis.View).Contains(node);
 
     /// <summary>
     /// A node that crashes while it starts is among the cluster's exits already. One that was removed from the cluster may refuse to start.
@@ -138,8 +175,7 @@ internal sealed class Runner : IDisposable
     private NodeExit[] Exits()
     {
         var exits = _cluster.UnexpectedExits;
-        var mustStart = NodeTargets.Members(_plan.Nodes, _nemesis.View).Except(exits.Select(exit => exit.Node)).ToHashSet();
-        return [.. exits, .. _nemesis.FailedStarts.Where(failed => mustStart.Contains(failed.Node))];
+        return [.. exits, .. _nemesis.FailedStarts.Where(failed => MustStart(failed.Node) && exits.All(exit => exit.Node != failed.Node))];
     }
 
     /// <summary>A missing machine explains any outage, so only crashes and violations of the history still count.</summary>
@@ -153,10 +189,10 @@ internal sealed class Runner : IDisposable
     /// <summary>An outage proves nothing if the majority was not as healthy as the schedule believed.</summary>
     private Verdict? Progress(bool isComplete)
     {
-        if (_schedule.Progress() is not { Validity: Validity.Invalid } outage)
-            return isComplete ? _schedule.Progress() : null;
+        if (_schedule.Value.Progress() is not { Validity: Validity.Invalid } outage)
+            return isComplete ? _schedule.Value.Progress() : null;
         var doubt = _cluster.UnexpectedExits.Count > 0 ? "a node had ended"
-            : _journal.Receipts.Any(receipt => receipt is { Confirmed: false, Kind: FaultKind.Partition }) ? "a partition was not confirmed"
+            : _nemesis.Receipts.Any(receipt => receipt is { Confirmed: false, Kind: FaultKind.Partition }) ? "a partition was not confirmed"
             : null;
         return doubt is null ? outage : outage with { Validity = Validity.Unknown, Summary = $"{doubt}, and {outage.Summary}" };
     }
@@ -194,7 +230,7 @@ internal sealed class Runner : IDisposable
     {
         using var stopLoad = CancellationTokenSource.CreateLinkedTokenSource(_watch?.Found ?? CancellationToken.None);
         using var cut = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-        var loading = interpreter.PlayAsync(_schedule.Load, stopLoad.Token);
+        var loading = interpreter.PlayAsync(_schedule.Value.Load, stopLoad.Token);
         var phases = phasesAsync(cut.Token);
         try
         {
@@ -217,7 +253,7 @@ internal sealed class Runner : IDisposable
         if (!cut.IsCancellationRequested)
         {
             _journal.Enter(Phase.Faults);
-            await Task.WhenAll(_nemesis.PlayAsync(_schedule.Faults, cut), DelayAsync(_schedule.MinFaultSeconds, cut));
+            await Task.WhenAll(_nemesis.PlayAsync(_schedule.Value.Faults, cut), DelayAsync(_schedule.Value.MinFaultSeconds, cut));
         }
 
         _journal.Enter(Phase.Heal);
@@ -242,16 +278,6 @@ internal sealed class Runner : IDisposable
         await caughtUp;
     }
 
-    /// <summary>The streaming check ends before the final reads: there is nothing left to stop, and the final reads use retired keys.</summary>
-    private async Task EndWatchAsync()
-    {
-        if (_watch is null)
-            return;
-        var violation = await _watch.EndAsync();
-        if (_watch.Found.IsCancellationRequested)
-            _journal.Notice($"stopped at the first violation: {(violation ?? ProcessesVerdict.Of(_cluster.UnexpectedExits)).Summary}");
-    }
-
     private async Task FinalReadsAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt)
     {
         if (interrupt.IsCancellationRequested)
@@ -259,7 +285,7 @@ internal sealed class Runner : IDisposable
         _journal.Enter(Phase.FinalReads);
         await DelayAsync(workload.SettleSeconds, interrupt);
         var history = _recorder.Snapshot();
-        if (_schedule.Exam is not { } exam || Liveness().Validity != Validity.Valid)
+        if (_schedule.Value.Exam is not { } exam || Liveness().Validity != Validity.Valid)
         {
             await _finalReads.PlayAsync(interpreter, workload, history, _livenessLimit, interrupt);
             return;
@@ -269,6 +295,10 @@ internal sealed class Runner : IDisposable
         var keys = FinalReadsCheck.KeysOf(workload, history);
         _replicas = new ReplicaCheck(_cluster, workload, exam, RunAsync, _livenessLimit);
         await _replicas.ExamineAsync("at the end", keys, interrupt);
+        if (_watch is not null && _replicas.Verdict is { Validity: Validity.Invalid } difference)
+            await _watch.StopAsync(difference);
+        if (interrupt.IsCancellationRequested)
+            return;
         await RunAsync(exam.CrashAll());
         await _finalReads.PlayAsync(interpreter, workload, _recorder.Snapshot(), _livenessLimit, interrupt);
         if (exam.CanCrash && _finalReads.UnreadKeys().Count == 0 && !_finalReads.HasStalled)

@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
+using RaftTorture.Running.TestData;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
 
@@ -19,6 +21,13 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ExitDelay = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The sizes that are tried after the largest value has failed, bytes.</summary>
+    private static readonly int[] SmallerSizes = [1000, 200];
+
+    /// <summary>What the system has answered for the key before it was written; null if that is not known.</summary>
+    private RawAnswer? _absent;
+    private bool _hasWritten;
 
     private string First => cluster.Nodes[0];
 
@@ -57,13 +66,85 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
                 yield return finding;
         }
 
+        await foreach (var finding in WriteThroughOthersAsync(cancellation))
+            yield return finding;
+        if (await LargeValueAsync(cancellation) is { } large)
+            yield return large;
         yield return await LeaderAsync(cancellation);
         if (cluster.WhyUnsupported(FaultKind.Kill) is null)
         {
             await foreach (var finding in KillAllAsync(cancellation))
                 yield return finding;
         }
+
+        if (await ReadWithoutMajorityAsync(cancellation) is { } alone)
+            yield return alone;
     }
+
+    /// <summary>Clients of a run write through every node, and followers answer otherwise than the leader.</summary>
+    private async IAsyncEnumerable<SmokeTestStep> WriteThroughOthersAsync([EnumeratorCancellation] CancellationToken cancellation)
+    {
+        foreach (var node in _hasWritten ? cluster.Nodes.Skip(1) : [])
+        {
+            var write = new Operation(Functions.Write, $"{Key}-{node}", Value.Of("5-olive"));
+            yield return await ExpectAsync("another write", node, write, new Completion.Ok(write.Value), cancellation);
+        }
+    }
+
+    /// <summary>Writes and reads the largest value of the default workload. If that fails, finds a size that works.</summary>
+    /// <returns>Null if not even a short value could be written.</returns>
+    private async Task<SmokeTestStep?> LargeValueAsync(CancellationToken cancellation)
+    {
+        var step = _hasWritten ? await WriteAndReadAsync(cluster.MaxValueBytes) : null;
+        if (step is not { IsRight: false })
+            return step;
+        var limit = ReadableTestData.MinValueBytes;
+        foreach (var bytes in SmallerSizes.Where(bytes => !(bytes >= cluster.MaxValueBytes) && limit == ReadableTestData.MinValueBytes))
+            limit = (await WriteAndReadAsync(bytes)).IsRight ? bytes : limit;
+        return step with { Remedy = $"a run writes such values: if the system limits their size, add 'max-value-bytes: {limit}'" };
+
+        async Task<SmokeTestStep> WriteAndReadAsync(int? maxBytes)
+        {
+            var value = MixedWorkload.LargestValue(new ReadableTestData(seed: 1) { MaxValueBytes = maxBytes });
+            var (size, ok) = ($"{value}".Length, new Completion.Ok(value));
+            var write = new Operation(Functions.Write, $"{Key}-{size}-bytes", value);
+            var written = await ExpectAsync($"large value, write of {size} bytes", First, write, ok, cancellation, timeLimit / 4);
+            return written.IsRight
+                ? await ExpectAsync($"large value, read of {size} bytes", First, Read(write.Key), ok, cancellation, timeLimit / 4)
+                : written;
+        }
+    }
+
+    /// <summary>Provokes errors, which a rule for absent keys must not match: a run would report them as lost writes.</summary>
+    /// <returns>Null if no rules interpret the answers, or if nodes cannot be stopped.</returns>
+    private async Task<SmokeTestStep?> ReadWithoutMajorityAsync(CancellationToken cancellation)
+    {
+        Fault[] ways = [new Fault.Pause([.. cluster.Nodes.Skip(1)]), new Fault.Kill([.. cluster.Nodes.Skip(1)])];
+        if (_absent is null || !_hasWritten || ways.LastOrDefault(way => cluster.WhyUnsupported(way.Kind) is null) is not { } stop)
+            return null;
+        await cluster.ApplyAsync(stop, cancellation); // It is the last step, and taking the cluster down heals it.
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(timeLimit / 8);
+        await using var client = cluster.OpenClient(new ProcessId(0), First);
+        string? remedy = null;
+        while (remedy is null && !timeout.IsCancellationRequested)
+        {
+            remedy = WhyNotAbsent(await InvokeAsync(client, Read(Key), timeout.Token), client.LastAnswer);
+            await Task.Delay(RetryInterval, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        var words = remedy is null ? "no error was taken for an absent key" : "absent, although the key was written";
+        return new SmokeTestStep(remedy is null, $"read without a majority, through {First}", words) { Remedy = remedy };
+    }
+
+    /// <summary>The remedy if a rule has taken an answer for that of an absent key, although it differs from the real one.</summary>
+    private string? WhyNotAbsent(Completion read, RawAnswer? answer) =>
+        read is Completion.Ok { Value: Value.Nil } && answer is not null && _absent is not null
+        && !SmokeTestComparison.IsAlike(answer, _absent)
+            ? $"the rule in line {answer.RuleLine} takes '{SmokeTestComparison.Words(answer)}' for absent, but the answer for an absent "
+                + $"key is '{SmokeTestComparison.Words(_absent)}': add a 'status' or 'matches' that only this one meets"
+            : null;
 
     private async IAsyncEnumerable<SmokeTestStep> CasAsync(Value held, [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -81,32 +162,46 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     /// Repeats the operation until the result is as expected, because the cluster may be electing a leader. An operation that may have taken effect is not
     /// repeated. One that the node refuses goes to the others, because only the leader may serve.
     /// </summary>
-    private async Task<SmokeTestStep> ExpectAsync(string what, string node, Operation operation, Completion expected, CancellationToken cancellation)
+    private async Task<SmokeTestStep> ExpectAsync(
+        string what, string node, Operation operation, Completion expected, CancellationToken cancellation, TimeSpan? limit = null)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(timeLimit);
+        timeout.CancelAfter(limit ?? timeLimit);
         await using var client = new FailoverClient(cluster, new ProcessId(0), node);
         Completion actual;
         Completion? answer = null; // The last one. An attempt that the time limit ended has none, and says nothing about the mistake.
+        string? remedy = null;
         do
         {
             actual = await InvokeAsync(client, operation, timeout.Token);
             if (SmokeTestComparison.IsRight(actual, expected))
+            {
+                _absent = expected is Completion.Ok { Value: Value.Nil } ? client.LastAnswer : _absent;
+                _hasWritten |= operation.F == Functions.Write;
                 return new SmokeTestStep(true, $"{what}, through {Route()}", SmokeTestComparison.Words(actual));
+            }
+
             if (actual is Completion.Fail { Error: Completion.Unsupported } unsupported)
                 return new SmokeTestStep(true, $"{what}, through {node}", unsupported.Error);
-            answer = answer is null || !timeout.IsCancellationRequested ? actual : answer;
+            if (answer is null || !timeout.IsCancellationRequested)
+                (answer, remedy) = (actual, SmokeTestComparison.MissingRule(operation, expected, client.LastAnswer));
+            if (operation.Key == Key && WhyNotAbsent(actual, client.LastAnswer) is { } wrongRule)
+            {
+                (answer, remedy) = (actual, wrongRule);
+                break;
+            }
+
             await Task.Delay(RetryInterval, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while (SmokeTestComparison.MayRepeat(operation, actual) && !timeout.IsCancellationRequested && cluster.UnexpectedExits.Count == 0);
         cancellation.ThrowIfCancellationRequested();
         var words = $"{SmokeTestComparison.Words(answer)}; it must be {SmokeTestComparison.Words(expected)}";
-        return new SmokeTestStep(false, $"{what}, through {Route()}", words);
+        return new SmokeTestStep(false, $"{what}, through {Route()}", words) { Remedy = remedy };
 
         string Route() => client.Node == node ? node : $"{client.Node}, because {node} refuses";
     }
 
-    private static async Task<Completion> InvokeAsync(FailoverClient client, Operation operation, CancellationToken deadline)
+    private static async Task<Completion> InvokeAsync(IClient client, Operation operation, CancellationToken deadline)
     {
         try
         {
@@ -146,10 +241,16 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
     private async Task<SmokeTestStep> AskForLeaderAsync(CancellationToken cancellation)
     {
+        if (cluster.InfersLeader)
+        {
+            const string words = "only one node serves, so a run finds the leader; most rules and faults by role still need 'leader'";
+            return new SmokeTestStep(true, "leader", words);
+        }
+
         var answers = await cluster.ObserveAsync(cancellation);
         var leaders = answers.Where(status => status.IsLeader && status.Term == answers.Max(other => other.Term)).Select(status => status.Node).ToArray();
         return !cluster.TellsStatus
-            ? new SmokeTestStep(true, "leader", "the system does not report its leader: faults cannot target the leader")
+            ? new SmokeTestStep(true, "leader", "the system does not report its leader, so faults cannot target it: describe 'leader'")
             : new SmokeTestStep(leaders.Length == 1, "leader", leaders switch
             {
                 [] => $"{answers.Count} nodes report their status, and none of them leads",
@@ -167,7 +268,11 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         yield return new SmokeTestStep(killed.Confirmed, "kill of all nodes", killed.Evidence);
         var started = await cluster.ApplyAsync(new Fault.Start([.. cluster.Nodes]), cancellation);
         yield return new SmokeTestStep(started.Confirmed, "start with the existing data", started.Evidence);
-        yield return await ExpectAsync("read of the last write", First, Read(Key), new Completion.Ok(last), cancellation);
+        var read = await ExpectAsync("read of the last write", First, Read(Key), new Completion.Ok(last), cancellation);
+        const string gone = "the data is gone after a restart: if the system keeps it only in memory, add 'durable: false'; "
+            + "otherwise give it {data} as its data directory";
+        var isGone = read is { IsRight: false, Remedy: null } && read.Words.StartsWith("absent", StringComparison.Ordinal);
+        yield return isGone ? read with { Remedy = gone } : read;
     }
 
     private static Operation Read(string key) => new(Functions.Read, key, Value.Absent);
@@ -179,11 +284,17 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 /// <param name="IsRight">Whether it was as expected.</param>
 /// <param name="What">The step.</param>
 /// <param name="Words">The result, and the expected one if it was wrong.</param>
-public sealed record SmokeTestStep(bool IsRight, string What, string Words);
+public sealed record SmokeTestStep(bool IsRight, string What, string Words)
+{
+    /// <summary>What to change in the description; null if that is not known.</summary>
+    public string? Remedy { get; init; }
+}
 
 /// <summary>Compares and formats completions.</summary>
-internal static class SmokeTestComparison
+internal static partial class SmokeTestComparison
 {
+    private const int MaxValueShown = 40, MaxBodyShown = 120;
+
     /// <summary>A write may return any value, and a missed cas need not report the value that it found.</summary>
     public static bool IsRight(Completion actual, Completion expected) => (actual, expected) switch
     {
@@ -196,13 +307,44 @@ internal static class SmokeTestComparison
     public static bool MayRepeat(Operation operation, Completion actual) =>
         operation.F == Functions.Read || actual is Completion.Fail { Error: not HistoryEvent.CasMiss };
 
+    /// <summary>Whether two answers differ only in numbers, such as a revision or a time, and in identifiers made of them.</summary>
+    public static bool IsAlike(RawAnswer one, RawAnswer other) =>
+        one.Status == other.Status && Varying().Replace(one.Body, "") == Varying().Replace(other.Body, "");
+
+    /// <summary>The rule to add for an answer that has none; null if it has one.</summary>
+    public static string? MissingRule(Operation operation, Completion expected, RawAnswer? answer)
+    {
+        if (answer is not { RuleLine: null, Status: var status })
+            return null;
+        var (meaning, condition) = (expected, status) switch
+        {
+            (_, >= 300 and < 400) => ("redirect", ""),
+            (Completion.Ok { Value: Value.Nil }, < 500) => ("absent", "if it is the answer for an absent key, "),
+            (Completion.Fail, < 500) => ("miss", "if it says that the key has another value, "),
+            (_, < 300) => (operation.F == Functions.Read ? "ok, value: body" : "ok", "if it is a success, "),
+            _ => (null, ""),
+        };
+        var rule = $"{{status: {status}, then: {meaning}}}";
+        return meaning is not null ? $"{condition}add {rule} to the answers of '{operation.F}'"
+            : operation.F == Functions.Read ? "check 'request' and 'port' of 'read'"
+            : $"if the node refuses before it writes anything, as a follower does, add {{status: {status}, matches: TEXT, then: fail}} "
+                + $"to the answers of '{operation.F}', or 'then: redirect' with the 'value' that names the leader";
+    }
+
+    public static string Words(RawAnswer answer) => $"{answer.Status} {Shorten(answer.Body.ReplaceLineEndings(" "), MaxBodyShown)}".Trim();
+
     public static string Words(Completion completion) => completion switch
     {
         Completion.Ok { Value: Value.Nil } => "absent",
-        Completion.Ok ok => $"ok, {ok.Value}",
+        Completion.Ok ok => $"ok, {Shorten($"{ok.Value}", MaxValueShown)}",
         Completion.Fail { Error: HistoryEvent.CasMiss } miss => miss.Observed is null ? "a miss" : $"a miss that found {miss.Observed}",
         Completion.Fail fail => $"failed: {fail.Error}",
         Completion.Unknown unknown => $"unknown: {unknown.Error}",
         _ => throw new UnreachableException($"{completion}"),
     };
+
+    private static string Shorten(string text, int max) => text.Length <= max ? text : $"{text[..max]}... ({text.Length} bytes)";
+
+    [GeneratedRegex(@"[\w-]*\d[\w-]*")]
+    private static partial Regex Varying();
 }

@@ -34,6 +34,22 @@ public interface ISystem
     /// <summary>Whether nodes report their leader and progress. If false, <see cref="ObserveAsync"/> is never called.</summary>
     bool TellsStatus => true;
 
+    /// <summary>Whether the status comes from the nodes' logs, so that it outlasts their processes.</summary>
+    internal bool LogsStatus => false;
+
+    /// <summary>Whether the harness may send operations of its own to find out who leads.</summary>
+    internal bool MayInferLeader => false;
+
+    /// <summary>Called before each process of a node is launched.</summary>
+    internal void Starting(string node)
+    {
+    }
+
+    /// <summary>Called with each line that a node logs, from any thread.</summary>
+    internal void Logged(string node, string line)
+    {
+    }
+
     /// <summary>Whether nodes report their clock. Without that, clock faults could not be confirmed.</summary>
     bool TellsClock => false;
 

@@ -33,6 +33,7 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         system.MayLeaveFiles && world.SharesFiles ? new StrayFiles(Environment.CurrentDirectory, Path.GetFullPath(options.RunDirectory)) : null;
 
     private Action<string, string>? _logged;
+    private LeaderProbe? _leaderProbe;
     private volatile bool _isDisposed, _isSetUp;
 
     private TimeSpan Patience => options.ReadyPatience ?? system.ReadyPatience;
@@ -42,6 +43,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
     public ImmutableArray<string> Operations => DerivedOperations.Of(system);
 
     public bool TellsStatus => system.TellsStatus;
+
+    public bool InfersLeader => _leaderProbe is not null;
 
     public int? Voters => system.Voters;
 
@@ -75,6 +78,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
     public void LogTo(Action<string> write) => world.LogTo(write);
 
     public void WatchLogs(Action<string, string> logged) => _logged = logged;
+
+    public bool MayFail(string node) => _nodes[node].Process is not { IsAlive: true, HasServed: true, IsEndExpected: false };
 
     public async Task<IReadOnlyList<ResourceSample>> SampleResourcesAsync(long nowNs, CancellationToken cancellation) =>
         [.. (await Task.WhenAll(_nodes.Values.Select(node => node.SampleAsync(nowNs, cancellation)))).OfType<ResourceSample>()];
@@ -115,6 +120,7 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
             return;
         await check.AwaitServiceAsync(options.VerifiesPause, cancellation);
         await world.VerifyDataAsync(cancellation);
+        _leaderProbe = system.MayInferLeader ? await LeaderProbe.StartAsync(this, cancellation) : null;
         if (options.Abilities.Of(FaultKind.Kill) is { Works: true })
             await check.VerifyKillAsync(this, cancellation);
     }
@@ -144,9 +150,13 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
     /// <remarks>Paused nodes are not asked, because the answers of the others would wait for their timeout.</remarks>
     public async Task<IReadOnlyList<NodeStatus>> ObserveAsync(CancellationToken cancellation)
     {
-        var asked = world.Endpoints.Where(endpoint => system.TellsStatus && _nodes[endpoint.Node].Process is not { IsPaused: true });
+        var asked = world.Endpoints.Where(endpoint => system.TellsStatus && _nodes[endpoint.Node].Process is not { IsPaused: true })
+            .Where(endpoint => !system.LogsStatus || _nodes[endpoint.Node].IsRunning);
         return [.. (await Task.WhenAll(asked.Select(endpoint => system.ObserveAsync(endpoint, cancellation)))).OfType<NodeStatus>()];
     }
+
+    public Task<string?> InferLeaderAsync(CancellationToken cancellation) =>
+        _leaderProbe!.FindAsync([.. nodes.Where(node => _nodes[node].IsRunning)], cancellation);
 
     public async Task<IReadOnlyList<StateDigest>> ReadDigestsAsync(CancellationToken cancellation) =>
         [.. (await Task.WhenAll(world.Endpoints.Select(endpoint => system.ReadDigestAsync(endpoint, cancellation)))).OfType<StateDigest>()];
@@ -204,6 +214,7 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
             return;
         _isDisposed = true;
         var cleanup = new CleanupRunner();
+        await cleanup.DoAsync(() => _leaderProbe?.DisposeAsync().AsTask() ?? Task.CompletedTask);
         await cleanup.DoAsync(() => Task.WhenAll(_nodes.Values.Select(node => node.EndAsync())));
         foreach (var injector in _injectors.Values.OfType<IAsyncDisposable>())
             await cleanup.DoAsync(async () => await injector.DisposeAsync());
@@ -238,7 +249,7 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         {
             var directory = Path.Combine(options.RunDirectory, "nodes", endpoint.Node);
             var kernel = world.Kernel.For(endpoint.Node);
-            _nodes[endpoint.Node] = new WorldNode(endpoint, world.Endpoints, system, kernel, directory) { Logged = _logged };
+            _nodes[endpoint.Node] = new WorldNode(endpoint, world.Endpoints, system, kernel, directory) { Logged = Logged };
         }
 
         if (options.OtherVersion is not null)
@@ -255,6 +266,12 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
             [.. system.Faults, .. options.Faults],
             id => new FaultedNode(_nodes[id].Endpoint, _nodes[id].Process?.PidForUsers ?? 0, world.Endpoints));
         return context;
+    }
+
+    private void Logged(string node, string line)
+    {
+        system.Logged(node, line);
+        _logged?.Invoke(node, line);
     }
 
     private Task StartNodesAsync(CancellationToken cancellation) => system.StartsInOrder ? StartInOrderAsync(cancellation) : StartTogetherAsync(cancellation);
@@ -289,6 +306,8 @@ internal sealed class WorldCluster(IReadOnlyList<string> nodes, ISystem system, 
         var other = own.RunsOtherVersion ? options.OtherVersion : null;
         var launch = (other ?? system).LaunchOf(own.Endpoint, world.Endpoints, own.How.Joins is true);
         var firstLine = own.Log.Count + 1;
+        system.Starting(own.Id);
+        _leaderProbe?.Forget(own.Id);
         var process = await world.LaunchAsync(own.Endpoint, launch, own.RunsOtherVersion && other is null, own.Log, cancellation);
         own.Begin(process);
         _watches.Add(WatchAsync(own, process, firstLine));

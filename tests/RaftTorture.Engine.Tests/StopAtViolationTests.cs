@@ -5,6 +5,7 @@ using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Tests.Fakes;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 
@@ -48,6 +49,30 @@ public sealed class StopAtViolationTests
 
         Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Invalid), run.Verdict.Summary);
         Assert.That(watcher.Notices, Has.One.EqualTo("stopped at the first violation: n2 ended by itself with code 134"));
+    }
+
+    [Test]
+    public async Task A_node_that_cannot_start_ends_the_run()
+    {
+        var (watcher, cluster) = (new Watcher(), new MemoryCluster { ExitsAtStart = true });
+        var plan = Long with { Scenario = ["kill n2", "heal", "wait 3000s"], RateHz = 50 };
+
+        var run = await (_store.TestRunOf(plan, cluster) with { Observe = _ => watcher }).RunAsync(CancellationToken.None);
+
+        Assert.That(run.Record.Verdict.Validity, Is.EqualTo(Validity.Invalid), run.Record.Verdict.Summary);
+        Assert.That(watcher.Notices, Has.One.EqualTo("stopped at the first violation: n2 exits"));
+        Assert.That(cluster.Applied.OfType<Fault.Start>().Count(), Is.EqualTo(6), "the step, and the rounds of one heal");
+    }
+
+    [Test]
+    public void A_logged_failure_is_found_as_it_comes_unless_it_is_excused()
+    {
+        var check = LogsVerdict.CreateStreaming(new NodeChecks { Ignore = ["on purpose"] });
+        const string rust = "thread 'raft' panicked at src/log.rs:7:9:";
+        string[] lines = ["elected", "panic: on purpose", rust, "connection refused", rust, "index out of bounds"];
+
+        Assert.That(lines.Select(text => check(new("n1", 1, 0, text)) is not null), Is.EqualTo(lines.Select(text => text == lines[^1])));
+        Assert.That(check(new("n1", 1, 0, "panic: disk", IsExcused: true)), Is.Null);
     }
 
     [Test]

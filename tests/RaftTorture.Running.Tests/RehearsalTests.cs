@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Running;
+using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Tests.Fakes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
@@ -115,6 +116,45 @@ public sealed class RehearsalTests
 
         Assert.That((await PlayAsync(cluster)).Single(smokeTestStep => smokeTestStep.What.StartsWith("write", StringComparison.Ordinal)).Words, Does.StartWith("unknown: no answer in time"));
         Assert.That(writes, Is.EqualTo(1));
+    }
+
+    [TestCase(null, "add 'max-value-bytes: 200'")]
+    [TestCase(500, null)]
+    public async Task A_large_value_is_tried_unless_the_file_limits_the_size(int? limit, string? remedy)
+    {
+        var cluster = new MemoryCluster { Nodes = Three, MaxValueBytes = limit, Refuses = (_, write) => $"{write.Value}".Length > 500 };
+
+        var wrong = (await PlayAsync(cluster, limitMs: 1000)).SingleOrDefault(step => !step.IsRight);
+
+        Assert.That(wrong?.Remedy?.Split(", ")[^1], Is.EqualTo(remedy));
+    }
+
+    [Test]
+    public async Task Data_that_is_gone_after_a_restart_has_its_remedy() => Assert.That(
+        (await PlayAsync(new MemoryCluster { Nodes = Three, ForgetsAtKill = true })).Single(step => !step.IsRight).Remedy,
+        Does.Contain("add 'durable: false'"));
+
+    [Test]
+    public async Task A_rule_that_takes_an_error_for_an_absent_key_is_named()
+    {
+        MemoryCluster cluster = null!;
+        cluster = new MemoryCluster
+        {
+            Nodes = Three,
+            ForgetsAtKill = true,
+            AnswerOf = _ => new RawAnswer(404, cluster.Applied.Count == 0 ? "no such key" : "no leader", RuleLine: 7),
+        };
+
+        Assert.That((await PlayAsync(cluster)).Where(step => !step.IsRight).Select(step => step.Remedy), Has.Exactly(2).Items.And.All
+            .StartsWith("the rule in line 7 takes '404 no leader' for absent, but the answer for an absent key is '404 no such key'"));
+    }
+
+    [Test]
+    public async Task An_answer_without_a_rule_gets_one()
+    {
+        var cluster = new MemoryCluster { Nodes = Three, Refuses = (_, _) => true, AnswerOf = _ => new RawAnswer(404, "", RuleLine: null) };
+
+        Assert.That((await PlayAsync(cluster))[0].Remedy, Does.EndWith("add {status: 404, then: absent} to the answers of 'read'"));
     }
 
     private static async Task<List<SmokeTestStep>> PlayAsync(MemoryCluster cluster, int limitMs = 300)

@@ -78,7 +78,7 @@ public sealed class PlainProgress(TextWriter output) : ProgressView(TimeSpan.Fro
             $"{reading.OperationsPerSecond} ops/s",
             $"p50 {Latency(reading.P50Ns)} p99 {Latency(reading.P99Ns)}",
             $"{reading.Ok} ok {reading.Fail} fail {reading.Info} info",
-            reading.Leader is { } leader ? $"{leader.Node} leads term {leader.Term}" : "no leader seen",
+            reading.Leader?.Sentence ?? "no leader seen",
             reading.FaultsInForce.IsEmpty ? "no active fault" : string.Join("; ", reading.FaultsInForce),
         ]);
 

@@ -11,7 +11,7 @@ public static class TrendFile
     /// <summary>The name of the file beside the campaigns of one name in a store.</summary>
     public const string DefaultName = "trend.jsonl";
 
-    /// <summary>A finding runs again for so many campaigns after the last that found it, because one valid run does not show a fix.</summary>
+    /// <summary>A finding runs again in so many campaigns after the last that found it: one valid run does not show a fix.</summary>
     private const int ReplayedFor = 7;
 
     /// <summary>The plan of the campaign that follows those of its name in the file; see <see cref="CampaignPlan.ContinueAt"/>.</summary>

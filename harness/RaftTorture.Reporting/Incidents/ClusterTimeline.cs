@@ -98,7 +98,7 @@ internal sealed class ClusterTimeline
         .Select(each => new Reign(spans.Key, each.First.Term, each.First.FirstNs, each.Second)));
 
     /// <summary>Earlier versions recorded only new leaders, and who claimed to lead. A paused node claims nothing, but may still lead.</summary>
-    private IEnumerable<Reign> FromLeaders() => _run.Leaders.Select((leader, i) => new Reign(
+    private IEnumerable<Reign> FromLeaders() => _run.Leaders.Where(leader => !leader.IsInferred).Select((leader, i) => new Reign(
         leader.Node,
         leader.Term,
         leader.TimeNs,

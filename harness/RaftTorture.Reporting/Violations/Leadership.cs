@@ -13,7 +13,7 @@ internal sealed class Leadership(RunSummary summary, long atNs)
     /// <summary>A new leader may have led for this long before a poll showed it.</summary>
     private const long PollDelayNs = 500_000_000;
 
-    private readonly LeaderSeen[] _leaders = [.. summary.Record.Leaders.Where(leader => leader.TimeNs <= atNs)];
+    private readonly LeaderSeen[] _leaders = [.. summary.Record.Leaders.Where(leader => leader.TimeNs <= atNs && !leader.IsInferred)];
 
     /// <summary>Null if the run did not record claims.</summary>
     private readonly string[]? _claims = summary.Record.Claims.LastOrDefault(claims => claims.TimeNs <= atNs)?.Nodes.ToArray();
@@ -44,7 +44,7 @@ internal sealed class Leadership(RunSummary summary, long atNs)
         if (_claims?.Contains(node) is true)
             return ", which claimed to lead";
         var next = summary.Record.Leaders.ElementAtOrDefault(_leaders.Length);
-        if (next?.Node == node && next.TimeNs - atNs <= PollDelayNs)
+        if (next is { IsInferred: false } && next.Node == node && next.TimeNs - atNs <= PollDelayNs)
             return $", which was seen to lead {Duration.Of(next.TimeNs - atNs)} later";
         var led = Array.FindLastIndex(_leaders, leader => leader.Node == node);
         return led >= 0 && MayStillLead(node, _leaders[led + 1].TimeNs)

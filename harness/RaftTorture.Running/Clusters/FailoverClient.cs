@@ -15,6 +15,8 @@ internal sealed class FailoverClient(ICluster cluster, ProcessId process, string
     /// <summary>The node that is asked first: the last one that did not refuse.</summary>
     public string Node { get; private set; } = first;
 
+    public RawAnswer? LastAnswer { get; private set; }
+
     /// <returns>If all nodes refuse, a failure with each of their different errors.</returns>
     public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline)
     {
@@ -24,6 +26,9 @@ internal sealed class FailoverClient(ICluster cluster, ProcessId process, string
             if (!_clients.TryGetValue(node, out var client))
                 _clients[node] = client = cluster.OpenClient(process, node);
             var completion = await client.InvokeAsync(operation, deadline);
+
+            // Of refusals, one that no rule covers says most.
+            LastAnswer = refusals.Count > 0 && completion.IsRefusal && LastAnswer is { RuleLine: null } ? LastAnswer : client.LastAnswer;
             if (!completion.IsRefusal)
             {
                 Node = node;

@@ -22,6 +22,15 @@ public interface ICluster : IAsyncDisposable
     /// <summary>Whether its nodes report their term, role and indexes.</summary>
     bool TellsStatus => true;
 
+    /// <summary>Whether a <see cref="LeaderProbe"/> finds the leader that nodes do not report. Known after the start.</summary>
+    internal bool InfersLeader => false;
+
+    /// <summary>The node that seems to lead now; null if none does. Only if <see cref="InfersLeader"/>, and one call at a time.</summary>
+    internal Task<string?> InferLeaderAsync(CancellationToken cancellation) => Task.FromResult<string?>(null);
+
+    /// <summary>Whether a failure that the node logs now may be excused: it is starting, or a fault allows it to end.</summary>
+    internal bool MayFail(string node) => false;
+
     /// <summary>How many of its nodes vote; null if all do.</summary>
     int? Voters => null;
 

@@ -57,6 +57,12 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
     {
         try
         {
+            if (cluster.InfersLeader)
+            {
+                UpdateInferred(await cluster.InferLeaderAsync(stop));
+                return;
+            }
+
             var askedNs = clock.NowNs;
             var nodes = await cluster.ObserveAsync(stop);
             RecordStatuses(nodes, askedNs, clock.NowNs);
@@ -100,6 +106,20 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
         _last = new LeaderSeen(clock.NowNs, leader.Node, leader.Term);
         _observations = _observations with { Elections = _observations.Elections + 1, Election = new ElectionObserved(_last.Node, _last.Term, _last.TimeNs) };
         journal.Leads(_last);
+    }
+
+    /// <summary>No claim is recorded, because no node has made one.</summary>
+    private void UpdateInferred(string? leader)
+    {
+        if (leader is not null && (leader != _last?.Node || _isLeaderless))
+        {
+            _last = new LeaderSeen(clock.NowNs, leader, Term: 0) { IsInferred = true };
+            var election = new ElectionObserved(leader, _last.Term, _last.TimeNs);
+            _observations = _observations with { Elections = _observations.Elections + 1, Election = election };
+            journal.Leads(_last);
+        }
+
+        (_primaries, _isLeaderless) = (leader is null ? [] : [leader], leader is null);
     }
 
     private void UpdateObservations(IReadOnlyList<NodeStatus> nodes, long nowNs)

@@ -45,6 +45,17 @@ internal sealed class Nemesis(
     private readonly HashSet<Fault> _inDoubt = [];
     private ImmutableArray<Fault> _inForce = [];
     private ImmutableArray<FaultKind> _effective = [];
+    private volatile ImmutableList<Receipt> _receipts = [];
+    private volatile bool _hasFailedStart;
+
+    /// <summary>Whether a node that keeps exiting at its start ends the faults. By default none does.</summary>
+    public Func<NodeExit, bool> IsFinding { get; init; } = _ => false;
+
+    /// <summary>Whether such a node has exited in every round of a heal. Nothing is applied after that.</summary>
+    public bool HasFailedStart => _hasFailedStart;
+
+    /// <summary>The receipts so far, for other threads.</summary>
+    public IReadOnlyList<Receipt> Receipts => _receipts;
 
     /// <summary>The state of the cluster as the generator sees it, with the faults in force.</summary>
     public ClusterView View => clusterViewBuilder.View(_inForce) with { Effective = _effective };
@@ -61,6 +72,12 @@ internal sealed class Nemesis(
         for (var serial = 0L; !stop.IsCancellationRequested; serial++)
         {
             RecordStarts();
+
+            // A node may need its peers to start, so it is tried again only when no other fault is in force.
+            if (FailedStarts.Any(IsFinding) && _inForce.All(fault => !_exitsAtStart.GetValueOrDefault(fault.Heal!, []).IsEmpty))
+                await HealAllAsync();
+            if (HasFailedStart)
+                return;
             switch (generator.Next(Now(serial)))
             {
                 case Step<Fault>.Emit emit:
@@ -83,7 +100,7 @@ internal sealed class Nemesis(
     /// <remarks>Heals that need a leader come last, because they may need every node.</remarks>
     public async Task HealAllAsync()
     {
-        for (var round = 0; round < HealRounds && !_inForce.IsEmpty; round++)
+        for (var round = 0; round < HealRounds && !_inForce.IsEmpty && !HasFailedStart; round++)
         {
             if (round > 0 && FailedStarts.Any())
                 await Task.Delay(RestartDelay);
@@ -99,6 +116,8 @@ internal sealed class Nemesis(
 
             await AwaitStartsAsync();
         }
+
+        _hasFailedStart = FailedStarts.Any(IsFinding);
     }
 
     private Context Now(long serial) => new(journal.Clock.NowNs, serial, [0]) { Cluster = View };
@@ -155,6 +174,7 @@ internal sealed class Nemesis(
             HealedBy = fault.Heal?.Description,
             Step = fault.IsHeal ? null : FaultText.Write(fault),
         };
+        _receipts = _receipts.Add(receipt);
         journal.Applied(receipt);
         stopped.Applied(fault, receipt);
     }

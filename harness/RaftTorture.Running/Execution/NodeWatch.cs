@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Recording;
@@ -18,6 +20,12 @@ internal sealed class NodeWatch
     private readonly ICluster _cluster;
     private readonly RunJournal _journal;
     private readonly Regex[] _patterns;
+
+    /// <summary>Null unless the run stops at its first finding.</summary>
+    private readonly NodeChecks? _checks;
+    private readonly Func<LogLine, Verdict?>? _checkLine;
+    private readonly ConcurrentDictionary<string, int> _lineCounts = new();
+    private volatile Verdict? _finding;
     private ImmutableDictionary<string, LogLineObserved> _lines = ImmutableDictionary<string, LogLineObserved>.Empty;
 
     /// <param name="cluster">Not yet started.</param>
@@ -26,8 +34,13 @@ internal sealed class NodeWatch
         (_cluster, _journal) = (cluster, journal);
         var conditions = Trigger.Of(plan).Select(trigger => trigger.Condition).OfType<Condition.LogMatches>();
         _patterns = [.. conditions.Select(condition => LogPatterns.Parse(condition.Pattern))];
+        _checks = plan.StopAtViolation ? journal.Directory.ReadChecks() : null;
+        _checkLine = _checks is null ? null : LogsVerdict.CreateStreaming(_checks);
         cluster.WatchLogs(Logged);
     }
+
+    /// <summary>A logged failure or an exceeded bound, if the run stops at a finding. The files decide the verdict.</summary>
+    public Verdict? Finding => _finding;
 
     /// <inheritdoc cref="ClusterObservations.LogLines"/>
     public ImmutableDictionary<string, LogLineObserved> LogLines => Volatile.Read(ref _lines);
@@ -51,6 +64,8 @@ internal sealed class NodeWatch
     {
         // On another thread, because a call that touches a hung disk blocks without observing its cancellation token.
         var samples = await Task.Run(() => _cluster.SampleResourcesAsync(_journal.Clock.NowNs, stop), stop).WaitAsync(stop);
+        if (_checks is not null && ResourcesVerdict.Check(_checks.Bounds, [], samples) is { Validity: Validity.Invalid } exceeded)
+            _finding ??= exceeded;
         var path = _journal.Directory.Resources;
         return samples.Count == 0 || _journal.Directory.Try(path, () =>
         {
@@ -62,6 +77,13 @@ internal sealed class NodeWatch
 
     private void Logged(string node, string line)
     {
+        if (_checkLine is not null && _finding is null)
+        {
+            var number = _lineCounts.AddOrUpdate(node, 1, (_, count) => count + 1);
+            if (_checkLine(new LogLine(node, number, _journal.Clock.NowNs, line, _cluster.MayFail(node))) is { } failure)
+                _finding = failure;
+        }
+
         foreach (var pattern in _patterns.Where(pattern => pattern.IsMatch(line)))
         {
             var seen = new LogLineObserved(node, LogPatterns.Shorten(line), _journal.Clock.NowNs);

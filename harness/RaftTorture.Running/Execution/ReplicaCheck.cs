@@ -81,7 +81,7 @@ internal sealed class ReplicaCheck(
         await CompareDigestsAsync(when, Examined, interrupt);
         if (keys.Count == 0)
             return;
-        (_hasKeys, _canExamineAll) = (true, _canExamineAll || exam.CanElect);
+        (_hasKeys, _canExamineAll) = (true, _canExamineAll || (exam.CanElect && !cluster.InfersLeader));
         await ReadLocallyAsync([.. IntactNodes], [.. exam.ByRisk(keys)], when, Examined, interrupt);
         await runAsync(exam.ReadReplicas(left, keys, (node, read, all) => Examined(node, $"as the leader, {read} of {all} keys")));
 
@@ -115,6 +115,7 @@ internal sealed class ReplicaCheck(
             0 => (Validity.Valid, coverage),
             var missing when missing <= standbys => (Validity.Valid, $"{coverage}: only {cluster.Voters} nodes can lead"),
             _ when _canExamineAll => (Validity.Unknown, $"{coverage}, although that was tried: the others may have diverged"),
+            _ when cluster.InfersLeader => (Validity.Valid, $"{coverage}: {remedy} 'leader', 'digest' or 'local-read' in a target file"),
             _ => (Validity.Valid, $"{coverage}: a run without faults keeps its leader; {remedy} 'digest' or 'local-read' in a target file"),
         };
     }

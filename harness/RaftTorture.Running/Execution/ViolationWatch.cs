@@ -2,18 +2,17 @@ using System.Threading.Channels;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Execution;
 
 /// <summary>
-/// Checks the history during the run, on a task of its own, and asks the run to stop at the first violation. A node that ends by itself is one, too.
+/// Checks the history during the run, on a task of its own, and asks the run to stop at the first violation.
 /// </summary>
 internal sealed class ViolationWatch : IAsyncDisposable
 {
-    private static readonly TimeSpan ExitPollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly IStreamingChecker _checker;
     private readonly int _operationsPerKey;
@@ -46,24 +45,29 @@ internal sealed class ViolationWatch : IAsyncDisposable
     /// <summary>The violation in the history, or null.</summary>
     public Verdict? Violation { get; private set; }
 
+    /// <summary>What has stopped the run, or null.</summary>
+    public Verdict? Finding { get; private set; }
+
     /// <summary>Queues the next event. Events after the end are ignored.</summary>
     public void Recorded(HistoryEvent e) => _events.Writer.TryWrite(e);
 
-    /// <summary>Asks the run to stop also when a node has ended by itself.</summary>
-    /// <param name="exits">The nodes that have exited without a fault of the harness.</param>
-    /// <param name="end">Ends the watch. <see cref="EndAsync"/> does so, too.</param>
-    public async Task WatchExitsAsync(Func<IReadOnlyList<NodeExit>> exits, CancellationToken end)
+    /// <summary>Stops the run also for a finding outside its history.</summary>
+    /// <param name="finding">Returns null while there is none.</param>
+    /// <param name="end">Ends the polls.</param>
+    public async Task PollAsync(Func<Verdict?> finding, CancellationToken end)
     {
-        while (!_watching.IsCompleted && !end.IsCancellationRequested)
+        while (!Found.IsCancellationRequested && !end.IsCancellationRequested)
         {
-            if (ProcessesVerdict.Of(exits()).Validity == Validity.Invalid)
-            {
-                await _found.CancelAsync();
-                return;
-            }
-
-            await Task.WhenAny(_watching, Task.Delay(ExitPollInterval, end));
+            if (finding() is { } found)
+                await StopAsync(found);
+            await Task.Delay(PollInterval, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    public Task StopAsync(Verdict finding)
+    {
+        Finding ??= finding;
+        return _found.CancelAsync();
     }
 
     /// <summary>Checks the remaining events and ends.</summary>
@@ -89,7 +93,7 @@ internal sealed class ViolationWatch : IAsyncDisposable
             {
                 Violation = violation;
                 _events.Writer.TryComplete();
-                await _found.CancelAsync();
+                await StopAsync(violation);
                 return;
             }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Files;
@@ -28,6 +29,9 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     public List<PhaseStarted> Phases { get; } = [];
 
     public List<Receipt> Receipts { get; } = [];
+
+    /// <summary>The spans of the nodes' status that have ended. Any thread may read them.</summary>
+    public ConcurrentQueue<StatusSpan> Statuses { get; } = new();
 
     public List<LeaderSeen> Leaders { get; } = [];
 
@@ -73,7 +77,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     {
         Leaders.Add(leader);
         _leaders.Append(leader);
-        Log($"{leader.Node} leads term {leader.Term}");
+        Log(leader.Sentence);
         observer.LeaderChanged(leader);
     }
 
@@ -83,7 +87,11 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
         _claims.Append(claims);
     }
 
-    public void Reported(StatusSpan span) => _statuses.Append(span);
+    public void Reported(StatusSpan span)
+    {
+        Statuses.Enqueue(span);
+        _statuses.Append(span);
+    }
 
     public void ReadAsAbsent(HistoryEvent completion, string answer)
     {

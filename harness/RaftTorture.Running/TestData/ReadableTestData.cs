@@ -11,6 +11,9 @@ namespace RaftTorture.Running.TestData;
 /// </summary>
 public sealed class ReadableTestData : ITestData
 {
+    /// <summary>The lowest limit of the size of values. Short ones, such as <c>1234567-mint-green</c>, must fit.</summary>
+    internal const int MinValueBytes = 32;
+
     private const int WordCount = 512;
 
     private readonly ImmutableArray<string> _colours;

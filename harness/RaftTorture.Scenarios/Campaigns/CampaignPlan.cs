@@ -60,7 +60,7 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
 
-    /// <summary>Has the worlds, workloads, nemeses and seeds that this plan does not name: those of its runs, or of its beginning.</summary>
+    /// <summary>Has what this plan does not name: the defaults of its runs and the next seeds, or what it began with.</summary>
     internal CampaignPlan? Defaults { get; init; }
 
     /// <summary>Which of these the plan names.</summary>
@@ -73,7 +73,7 @@ public sealed record CampaignPlan
         Versions = [],
     };
 
-    /// <summary>The plan of the next night: new seeds, and the known findings of its systems. Unchanged if it names its first seed.</summary>
+    /// <summary>The plan with new seeds and the known findings of its systems. Unchanged if it names its first seed.</summary>
     public CampaignPlan ContinueAt(long seed, IEnumerable<KnownFinding> findings)
     {
         KnownFinding[] known = [.. findings.Where(finding => Worlds.Contains(finding.World) && Systems.Contains(finding.System))];
@@ -109,6 +109,7 @@ public sealed record CampaignPlan
 }
 
 /// <summary>How to run a finding again: the case that first showed it, and the shrunk plan of a real run.</summary>
+/// <param name="Signature">See <see cref="FoundBug.Id"/>.</param>
 public sealed record KnownFinding(string World, string System, string Signature, long Seed)
 {
     public string? Workload { get; init; }

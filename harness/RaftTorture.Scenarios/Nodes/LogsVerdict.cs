@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
@@ -15,11 +16,26 @@ public static partial class LogsVerdict
     /// <param name="lines">Of one node after the other.</param>
     /// <returns>Null if there is no pattern, or if there are only the default ones and no node logged anything.</returns>
     /// <exception cref="Plans.PlanException">A pattern is malformed.</exception>
-    public static Verdict? Check(NodeChecks checks, IEnumerable<LogLine> lines)
+    public static Verdict? Check(NodeChecks checks, IEnumerable<LogLine> lines) =>
+        Check(checks, [.. checks.Fail.Select(LogPatterns.Parse)], [.. checks.Ignore.Select(LogPatterns.Parse)], lines);
+
+    /// <summary>Creates a check of lines as they are logged. It returns the invalid verdict for a failure, and otherwise null.</summary>
+    public static Func<LogLine, Verdict?> CreateStreaming(NodeChecks checks)
+    {
+        var (fail, ignore) = (checks.Fail.Select(LogPatterns.Parse).ToList(), checks.Ignore.Select(LogPatterns.Parse).ToList());
+        var held = new ConcurrentDictionary<string, LogLine>();
+        return line =>
+        {
+            LogLine[] lines = held.TryRemove(line.Node, out var panic) ? [panic, line] : [line];
+            var isHeld = lines.Length == 1 && BeginsRustPanic(line) && held.TryAdd(line.Node, line);
+            return !isHeld && Check(checks, fail, ignore, lines) is { Validity: Validity.Invalid } failure ? failure : null;
+        };
+    }
+
+    private static Verdict? Check(NodeChecks checks, List<Regex> fail, List<Regex> ignore, IEnumerable<LogLine> lines)
     {
         if (!checks.DefaultPatterns && checks.Fail.IsEmpty)
             return null;
-        var (fail, ignore) = (checks.Fail.Select(LogPatterns.Parse).ToList(), checks.Ignore.Select(LogPatterns.Parse).ToList());
         var (count, matches, excused, lostConnections) = (0L, 0L, 0L, 0L);
         LogLine? firstLostConnection = null;
         var firstOfNode = new SortedDictionary<string, LogLine>(StringComparer.Ordinal);
@@ -94,7 +110,7 @@ public static partial class LogsVerdict
             if (held is { } other && other.Node != line.Node)
                 yield return other;
             var next = held is { } panic && panic.Node == line.Node ? panic with { Text = $"{panic.Text} {line.Text}" } : line;
-            held = next == line && line.Text.EndsWith(':') && line.Text.Contains(" panicked at ", StringComparison.Ordinal) ? line : null;
+            held = next == line && BeginsRustPanic(line) ? line : null;
             if (held is null)
                 yield return next;
         }
@@ -102,6 +118,9 @@ public static partial class LogsVerdict
         if (held is { } last)
             yield return last;
     }
+
+    private static bool BeginsRustPanic(LogLine line) =>
+        line.Text.EndsWith(':') && line.Text.Contains(" panicked at ", StringComparison.Ordinal);
 
     /// <summary>Only what runtimes and tools print. Correct systems log "error", "fatal" and plain stack traces too.</summary>
     [GeneratedRegex(

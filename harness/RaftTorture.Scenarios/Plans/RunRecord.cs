@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
@@ -71,7 +72,15 @@ public sealed record RunRecord(
 public sealed record SituationCoverage(string Name, int Begun, int? Built, ImmutableArray<string> Rules, string? WhyNot);
 
 /// <summary>A change of leader.</summary>
-public sealed record LeaderSeen(long TimeNs, string Node, long Term);
+public sealed record LeaderSeen(long TimeNs, string Node, long Term)
+{
+    /// <summary>Such as "n2 leads term 3".</summary>
+    internal string Sentence => IsInferred ? $"{Node} seems to lead" : Term == 0 ? $"{Node} leads" : $"{Node} leads term {Term}";
+
+    /// <summary>Whether the harness has guessed it from who served, because the system does not report its leader.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsInferred { get; init; }
+}
 
 /// <summary>The nodes that said that they lead, from this poll until the next entry. A node that does not answer is left out.</summary>
 public sealed record LeaderClaims(long TimeNs, ImmutableArray<string> Nodes);

@@ -20,10 +20,11 @@ namespace RaftTorture.Systems.Described;
 /// <summary>A system that a target file describes.</summary>
 internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> moreArguments) : IOperatedSystem, IDisposable
 {
-    private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(200), LogDelay = TimeSpan.FromMilliseconds(2);
 
     private readonly ConcurrentDictionary<string, RoleQuery> _roles = new();
     private readonly ClientErrorOutput _clientErrorOutput = new();
+    private readonly LoggedLeader? _loggedLeader = target.LeaderLines is { } lines ? new(lines) : null;
 
     /// <summary>All nodes, known from the first start.</summary>
     private volatile IReadOnlyList<NodeEndpoint>? _all;
@@ -89,7 +90,12 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public SystemImage Image => new(target.Image) { Needs = target.Files, Settings = target.Containers, Here = target.Here };
 
-    public bool TellsStatus => target.Leader is not null || target.ClientTellsLeader || Hooks?.ObserveAsync is not null;
+    public bool TellsStatus =>
+        target.Leader is not null || target.ClientTellsLeader || LogsStatus || Hooks?.ObserveAsync is not null;
+
+    public bool LogsStatus => _loggedLeader is not null;
+
+    public bool MayInferLeader => !TellsStatus && Hooks is null;
 
     public bool TellsClock => target.Clock is not null;
 
@@ -196,9 +202,22 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
         Hooks?.ObserveAsync is { } observeAsync ? await observeAsync(endpoint, _all ?? [endpoint], cancellation)
         : target.ClientTellsLeader ? await _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint)).AskAsync(cancellation)
-        : (await AskStatusAsync(endpoint, cancellation))?.Status;
+        : _loggedLeader?.StatusOf(endpoint.Node) ?? (await AskStatusAsync(endpoint, cancellation))?.Status;
 
-    public string? WhyNoStatus(NodeEndpoint endpoint) => _roles.GetValueOrDefault(endpoint.Node)?.WhyNone;
+    /// <remarks>The last line of a node that has just come to rest may still be in its pipe.</remarks>
+    public async Task<NodeStatus?> ObserveAtRestAsync(NodeEndpoint endpoint, CancellationToken cancellation)
+    {
+        await Task.Delay(LogsStatus ? LogDelay : TimeSpan.Zero, cancellation);
+        return await ObserveAsync(endpoint, cancellation);
+    }
+
+    public void Starting(string node) => _loggedLeader?.Starting(node);
+
+    public void Logged(string node, string line) => _loggedLeader?.Logged(node, line);
+
+    public string? WhyNoStatus(NodeEndpoint endpoint) => target.LeaderLines is { } lines
+        ? $"it has logged no line that matches '{lines.Leads}': check 'log-line', and that the node flushes its output"
+        : _roles.GetValueOrDefault(endpoint.Node)?.WhyNone;
 
     /// <summary>The status of a node, with the answer that has it. Null if it does not answer in time, or the file does not say how to ask.</summary>
     public async Task<(NodeStatus Status, LeaderForm Form, HttpOutcome.Answered Answer)?> AskStatusAsync(NodeEndpoint endpoint, CancellationToken cancellation)

@@ -19,6 +19,8 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
 
     public string? AnsweredBy { get; private set; }
 
+    public RawAnswer? LastAnswer { get; private set; }
+
     /// <exception cref="ArgumentException">The file does not define this operation, so the workload does not fit.</exception>
     public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline)
     {
@@ -66,6 +68,9 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
             if (outcome is HttpOutcome.Answered answer && RedirectResolver.NodeOf(form.AnsweredBy?.From(answer), all) is { } source)
                 AnsweredBy = source.Node;
             _reference = meant.Reference;
+            LastAnswer = outcome is HttpOutcome.Answered raw
+                ? new RawAnswer(raw.Status, raw.Body, meant.Rule is { } rule ? form.Answers[rule - 1].Line : null)
+                : null;
             if (meant.Completion is { } completion)
                 return completion;
             if (redirects == MaxRedirects)

@@ -11,6 +11,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
 {
     private static readonly string[] OfCondition = ["status", "json", "is", "matches"];
 
+    private const string AbsentRemedy = "add a 'status' or 'matches' that only the answer for such a key meets";
+
     /// <summary>The operations, with the placeholders that their texts may use.</summary>
     private static readonly ImmutableArray<(string F, string[] Words)> Known =
     [
@@ -102,8 +104,11 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     {
         if (fields is null)
             return null;
-        fields.Only(["port", "path", "when", "term", "applied", "snapshot", "voters", "learners"]);
-        var when = fields.Fields("when") ?? throw fields.Refusal("leader needs a 'when': what the answer of a leader is like");
+        fields.Only(["port", "path", "when", "term", "applied", "snapshot", "voters", "learners", "log-line", "until"]);
+        if (fields.Has("log-line") || fields.Has("until"))
+            return null;
+        var when = fields.Fields("when")
+            ?? throw fields.Refusal("leader needs a 'when': what the answer of a leader is like; or a 'log-line'");
         var path = words.Template(fields, "path") ?? throw fields.Refusal("leader needs a 'path'");
         words.Template(when, "is");
         return new LeaderForm(Port(fields), path, When(when.Only(OfCondition)), Where(fields, "term"), Where(fields, "applied"))
@@ -174,10 +179,14 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
                 : null;
             if (why is not null)
                 Warnings.Add(answers[index].Refusal($"this rule never applies, because {why}").Message);
+            else if (rule is { Then: Meaning.Absent, When: { Json: null, Matches: null, Statuses: var all } } && IsError(all))
+                Warnings.Add(answers[index].Refusal($"this rule takes errors for an absent key: {AbsentRemedy}").Message);
         }
 
         if (form.Answers.All(rule => rule.Then is not (Meaning.Ok or Meaning.Absent)))
             Warnings.Add(fields.Refusal("answers", $"has no rule with 'then: ok', so no {f} can succeed").Message);
+
+        static bool IsError(ImmutableArray<int> statuses) => statuses.IsEmpty || statuses.Any(status => status >= 500);
     }
 
     private static AnswerRule Rule(string f, YamlFieldReader fields, OperationSyntax? syntax)

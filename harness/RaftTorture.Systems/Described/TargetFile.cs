@@ -106,6 +106,9 @@ internal sealed record TargetFile
 
     public LeaderForm? Leader { get; init; }
 
+    /// <summary>The log lines that say who leads, instead of <see cref="Leader"/>.</summary>
+    public LeaderLines? LeaderLines { get; init; }
+
     /// <summary>Whether the client program says who leads, instead of <see cref="Leader"/>.</summary>
     public bool ClientTellsLeader { get; init; }
 

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Text.RegularExpressions;
 using RaftTorture.Running.Files;
+using RaftTorture.Running.TestData;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -12,9 +14,6 @@ namespace RaftTorture.Systems.Described;
 internal static class TargetYaml
 {
     private const string Data = "{data}/";
-
-    /// <summary>Short values, such as <c>1234567-mint-green</c>, must fit.</summary>
-    private const int MinValueBytes = 32;
 
     private static readonly string[] Known =
     [
@@ -47,8 +46,8 @@ internal static class TargetYaml
             Ports = ports,
             Peer = fields.Text("peer") ?? inCode?.Peer ?? "{ip}:{port.peer}",
             PeerSeparator = fields.Text("peer-separator") ?? ",",
-            MaxValueBytes = fields.Number("max-value-bytes") is < MinValueBytes
-                ? throw fields.Refusal("max-value-bytes", $"must be at least {MinValueBytes}")
+            MaxValueBytes = fields.Number("max-value-bytes") is < ReadableTestData.MinValueBytes
+                ? throw fields.Refusal("max-value-bytes", $"must be at least {ReadableTestData.MinValueBytes}")
                 : fields.Number("max-value-bytes"),
             Saved = OperationFormParser.Saved(steps?.Fields("save")),
             UsesSharedDirectory = fields.Has("config-files") || root.AllNodes.OfType<YamlScalarNode>().Any(text => Uses(text, "shared")),
@@ -82,6 +81,7 @@ internal static class TargetYaml
             RemovedMembersRun = OperatorCommands.RemovedMembersRun(fields.Fields("operator")),
             Ready = forms.Ready(fields.Fields("ready")),
             Leader = IsOfClient(fields, "leader") ? null : forms.Leader(fields.Fields("leader")),
+            LeaderLines = IsOfClient(fields, "leader") ? null : LeaderLinesOf(fields.Fields("leader")),
             ClientTellsLeader = IsOfClient(fields, "leader"),
             ClientHasTransactions = IsOfClient(fields, Functions.Txn),
             Clock = forms.Clock(fields.Fields("clock")),
@@ -186,6 +186,22 @@ internal static class TargetYaml
             Ignore = PatternsOf(patterns, "ignore"),
             Bounds = (bounds?.Names ?? []).ToImmutableSortedDictionary(name => name, name => bounds!.Number(name)!.Value),
         };
+    }
+
+    private static LeaderLines? LeaderLinesOf(YamlFieldReader? fields)
+    {
+        if (fields?.Has("log-line") != true)
+            return fields?.Has("until") == true ? throw fields.Refusal("until", "needs 'log-line': the line of a new leader") : null;
+        if (fields.Names.Except(["log-line", "until"]).FirstOrDefault() is { } other)
+            throw fields.Refusal(other, "is for a request, and 'log-line' needs none: keep one of them");
+        var lines = new LeaderLines(Pattern("log-line"), fields.Has("until") ? Pattern("until") : null);
+        return lines.Until?.GroupNumberFromName("term") > 0 && lines.Leads.GroupNumberFromName("term") < 0
+            ? throw fields.Refusal("until", "has the group 'term', which 'log-line' lacks: add it there, or leave it out")
+            : lines;
+
+        Regex Pattern(string name) => WhyUnusable(fields.Demand(name)) is { } why
+            ? throw fields.Refusal(name, $"is an unusable pattern: {why}")
+            : LogPatterns.Parse(fields.Demand(name));
     }
 
     private static ImmutableArray<string> PatternsOf(YamlFieldReader? fields, string name)

@@ -38,6 +38,11 @@ internal sealed class MemoryCluster : ICluster
     /// <summary>A kill loses all keys.</summary>
     public bool ForgetsAtKill { get; init; }
 
+    public int? MaxValueBytes { get; init; }
+
+    /// <summary>The answer that a rule of a target file has interpreted as this completion; by default there are no rules.</summary>
+    public Func<Completion, RawAnswer?> AnswerOf { get; init; } = _ => null;
+
     public int KeyCount => _values.Count;
 
     /// <summary>Faults are accepted and nothing happens.</summary>
@@ -196,10 +201,14 @@ internal sealed class MemoryCluster : ICluster
     {
         public string? AnsweredBy => cluster.AnsweredBy(node);
 
+        public RawAnswer? LastAnswer { get; private set; }
+
         public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline)
         {
             await cluster.Before(node, operation, deadline);
-            return cluster.Refuses(node, operation) ? new Completion.Fail("not the leader") : cluster.Perform(node, operation);
+            var completion = cluster.Refuses(node, operation) ? new Completion.Fail("not the leader") : cluster.Perform(node, operation);
+            LastAnswer = cluster.AnswerOf(completion);
+            return completion;
         }
 
         public ValueTask DisposeAsync()

@@ -51,6 +51,52 @@ public sealed class DescribedSystemTests
         Assert.That(new[] { "n1", "n2" }.Select(node => leader.IsLeader(answer, new Dictionary<string, string> { ["node"] = node })), Is.EqualTo(new[] { false, true }));
     }
 
+    [TestCase(", until: 'follows in (?<term>\\d+)'", ExpectedResult = "n1 leads 2, n2 leads 3, n3 follows 4")]
+    [TestCase("", ExpectedResult = "n1 follows 2, n2 leads 3, n3 follows 1")]
+    public async Task<string> A_leader_may_be_in_the_log(string until)
+    {
+        var yaml = $@"{Least}leader: {{log-line: 'leads (?<term>\d+)'{until}}}";
+        using var system = new DescribedSystem(TargetYaml.Parse(yaml, "t.yaml"), []);
+        NodeEndpoint[] all = [.. "123".Select(number => new NodeEndpoint($"n{number}", IPAddress.Loopback, "/data"))];
+        Array.ForEach(all, endpoint => system.Starting(endpoint.Node));
+        system.Logged("n3", "leads 1");
+        system.Starting("n3");
+        system.Logged("n1", "leads 2");
+        system.Logged("n2", "leads 3");
+        system.Logged("n3", "follows in 4");
+
+        var seen = await Task.WhenAll(all.Select(endpoint => system.ObserveAsync(endpoint, CancellationToken.None)));
+
+        return string.Join(", ", seen.Select(status => $"{status!.Node} {(status.IsLeader ? "leads" : "follows")} {status.Term}"));
+    }
+
+    [Test]
+    public void Nodes_have_an_index_from_zero_and_lists_their_separator()
+    {
+        var yaml = Least.Replace("command: raft", "command: [raft, '{index}', '{peers}']") + "peer: '{index}={node}'\npeer-separator: ' '";
+        using var system = new DescribedSystem(TargetYaml.Parse(yaml, "t.yaml"), []);
+        NodeEndpoint[] all = [new("n1", IPAddress.Loopback, "/data"), new("n2", IPAddress.Loopback, "/data")];
+
+        Assert.That(system.LaunchOf(all[1], all).Arguments, Is.EqualTo(new[] { "1", "0=n1 1=n2" }));
+    }
+
+    [Test]
+    public async Task The_clients_of_a_process_count_their_requests_together()
+    {
+        await using var server = new SlammingServer(answers: 3);
+        var target = TargetYaml.Parse(Least.Replace("80", $"{server.Address.Port}").Replace("PUT /", "PUT /{request}/"), "t.yaml");
+        using var system = new DescribedSystem(target, []);
+        NodeEndpoint[] all = [new("n1", IPAddress.Loopback, "/data"), new("n2", IPAddress.Loopback, "/data")];
+
+        foreach (var (process, node) in new[] { (0, "n1"), (1, "n1"), (0, "n2") })
+        {
+            await using var client = system.OpenClient(new ProcessId(process), node, all);
+            await client.InvokeAsync(ProbeOperations.Write, CancellationToken.None);
+        }
+
+        Assert.That(target.Run.Requests.OrderBy(each => each.Key).Select(each => each.Value), Is.EqualTo(new long[] { 2, 1 }));
+    }
+
     [TestCase("1766376000", ExpectedResult = "04:00:00.000")]
     [TestCase("1766376000250", ExpectedResult = "04:00:00.250")]
     [TestCase("1766376000250000000", ExpectedResult = "04:00:00.250")]

@@ -18,7 +18,7 @@ public sealed class RecordedFaults
     /// <exception cref="PlanException">The receipts are of a version that did not record faults as steps.</exception>
     public RecordedFaults(ImmutableArray<string> nodes, IEnumerable<Receipt> receipts, ImmutableArray<LeaderSeen> leaders)
     {
-        _leaders = leaders;
+        _leaders = leaders.RemoveAll(leader => leader.IsInferred); // A scenario has roles only if the system reports them.
         _receipts = [.. receipts.Where(receipt => receipt.Confirmed || !receipt.Kind.IsAsked()).OrderBy(receipt => receipt.StartNs)];
         Faults = [.. _receipts.Where(receipt => !receipt.IsHeal).Select(receipt => new RecordedFault(
             receipt.Step is null

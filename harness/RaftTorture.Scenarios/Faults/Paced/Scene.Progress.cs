@@ -77,7 +77,7 @@ internal sealed partial class Scene
 
     /// <summary>Without a known leader, the node that was removed may have been a follower, so no election was measured for sure.</summary>
     private long BoundNs => Math.Max(
-        !ReportsLeader ? 2 * LimitNs : _failoverNs == 0 ? LimitNs : 0,
+        !ReportsLeader || traits.IsLeaderInferred ? 2 * LimitNs : _failoverNs == 0 ? LimitNs : 0,
         _failoverNs == 0 ? 0 : BoundMarginNs + (BoundElections * Math.Max(ElectionNs, _failoverNs / 2)));
 
     /// <summary>Waits until clients are served. If a healthy majority does not serve within the bound, that is a finding.</summary>

@@ -198,4 +198,7 @@ public sealed record ClusterTraits(bool ReportsLeader, int? Voters = null)
 {
     /// <summary>Whether its nodes can be paused, also if the plan has no pauses.</summary>
     public bool CanPause { get; init; }
+
+    /// <summary>Whether <see cref="ReportsLeader"/> is only a guess from the answers. It aims faults, and shortens no time limit.</summary>
+    public bool IsLeaderInferred { get; init; }
 }

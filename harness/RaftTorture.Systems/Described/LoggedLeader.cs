@@ -1,0 +1,48 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using RaftTorture.Running.Clusters;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>The log lines by which a node says that it leads, and that it no longer does. Their group <c>term</c> has the term.</summary>
+/// <param name="Until">Null if a node leads until another one says so.</param>
+internal sealed record LeaderLines(Regex Leads, Regex? Until);
+
+/// <summary>The roles of the running nodes, as far as their logs have shown them.</summary>
+internal sealed class LoggedLeader(LeaderLines lines)
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, NodeStatus> _nodes = [];
+
+    /// <summary>Null before the node's first start.</summary>
+    public NodeStatus? StatusOf(string node)
+    {
+        lock (_gate)
+            return _nodes.GetValueOrDefault(node);
+    }
+
+    /// <summary>A new process is a follower. It keeps the term, so that silence is not taken for a term that was forgotten.</summary>
+    public void Starting(string node)
+    {
+        lock (_gate)
+            _nodes[node] = new NodeStatus(node, StatusOf(node)?.Term ?? 0, IsLeader: false, CommitIndex: 1, AppliedIndex: long.MaxValue);
+    }
+
+    public void Logged(string node, string line)
+    {
+        var leads = lines.Leads.Match(line);
+        if ((leads.Success ? leads : lines.Until?.Match(line)) is not { Success: true } match)
+            return;
+        lock (_gate)
+        {
+            foreach (var other in leads.Success && lines.Until is null ? _nodes.Values.ToArray() : [])
+                _nodes[other.Node] = other with { IsLeader = false };
+            if (StatusOf(node) is not { } status)
+                return;
+
+            // Only a leader's line may lower the term: a node may log one as it starts, before it has read its own.
+            var term = long.TryParse(match.Groups["term"].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var said) ? said : 0;
+            _nodes[node] = status with { IsLeader = leads.Success, Term = leads.Success ? term : Math.Max(term, status.Term) };
+        }
+    }
+}
