@@ -11,6 +11,9 @@ internal sealed partial class Conductor
     private Member? _firstLeader;
     private bool _hasLearned;
 
+    /// <summary>Whether only the leader takes writes; null before that was tried. Only for a system that reports no roles.</summary>
+    private bool? _followersRefuse;
+
     /// <summary>How long a healthy cluster may take to serve, in the time of the nodes and also in real time.</summary>
     public required long LivenessNs { get; init; }
 
@@ -149,7 +152,7 @@ internal sealed partial class Conductor
             while (!write.IsOkAt(All))
                 deadline.Tick(All, () => $"no write succeeded{ErrorOf(write.LastFailed)}{(Leader is null ? ", and no node leads" : "")}");
             if (!Abilities.ReportsLeader)
-                Presume(WatchHeartbeats().Sender);
+                Presume(FindLeader(Named(write.Node)));
             for (var tick = 0; tick < Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
             {
                 deadline.Tick(All, () => "no leader stayed in office");
@@ -162,6 +165,24 @@ internal sealed partial class Conductor
 
         bool HaveCaughtUp() =>
             Leader is { } leader && All.All(node => node.Term == leader.Term && !(node.Applied < leader.Applied));
+    }
+
+    /// <summary>The node that took a write leads if all others refuse one. If they forward it, heartbeats show the leader.</summary>
+    private Member FindLeader(Member taker)
+    {
+        if (_followersRefuse ??= Others(taker).All(RefusesWrite))
+            return taker;
+        Presume(null); // A former leader would count as sending heartbeats whenever it receives one.
+        return WatchHeartbeats().Sender;
+
+        bool RefusesWrite(Member node)
+        {
+            var write = Send(node, UnreadKey);
+            Flow(All);
+            var isRefused = write.Completion is Completion.Fail;
+            Abandon(write);
+            return isRefused;
+        }
     }
 
     private bool Flow(Member[] nodes, Func<bool>? until = null)
@@ -211,6 +232,9 @@ internal sealed partial class Conductor
         private int _ticksLeft, _attempts;
 
         public Request? LastFailed { get; private set; }
+
+        /// <summary>The node of the last write.</summary>
+        public string Node => _write!.Node;
 
         /// <summary>Lets the traffic of these nodes flow. Called once for each tick.</summary>
         public bool IsOkAt(Member[] nodes)

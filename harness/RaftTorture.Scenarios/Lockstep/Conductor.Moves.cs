@@ -228,7 +228,7 @@ internal sealed partial class Conductor
 
     private bool SendsToAll(Member node, Burst[] sent) => Others(node).All(other => sent.Any(burst => burst.To == other.Name));
 
-    private void Presume(Member leader)
+    private void Presume(Member? leader)
     {
         foreach (var node in All)
             node.LastReport = node.LastReport with { Leads = node == leader };
