@@ -143,12 +143,39 @@ public sealed class ComposeProjectTests
     [Test]
     public void A_new_target_file_has_the_services_of_the_same_image_with_their_ports_and_data()
     {
-        var target = TargetYaml.Parse(ComposeTarget.Write(new ComposeModel(Config), "it's.yaml"), "/cluster/my-raft.yaml").Containers;
+        var target = TargetYaml.Parse(ComposeTarget.Write(new ComposeModel(Config), ["it's.yaml"]), "/cluster/my-raft.yaml").Containers;
 
         Assert.That(target.Compose!.Files, Is.EqualTo(new[] { Path.GetFullPath("/cluster/it's.yaml") }));
         Assert.That(target.Compose.Nodes, Is.EqualTo(new[] { "a", "b" }));
         Assert.That(target.Compose.Ports.Values.Select(ports => ports[8000]), Is.EqualTo(new[] { 8000, 8002 }));
         Assert.That(target.DataPath, Is.EqualTo("/data"));
+    }
+
+    [TestCase("command: 'kv --raft-addr :7000 --join #:7000', ports: ['7000', '80:8080']", "command: 'kvctl a:8080'", 8080, 7000)]
+    [TestCase("environment: {PEERS: 'a:50,b:50', HTTP_PORT: '81'}", "command: [sleep, infinity]", 81, 50)]
+    [TestCase("command: 'python3 node.py #:5000', ports: ['5000']", "command: 'python3 drive.py a:5000', ports: ['9']", 5000, 5000)]
+    [TestCase("environment: [LISTEN=0.0.0.0:80, OTHER=#:90]", "entrypoint: [drive, a]", 80, 90)]
+    public void Ports_are_read_from_the_settings_and_clients_are_no_nodes(string node, string other, int client, int peer)
+    {
+        var services = "abxyz"
+            .Select(name => $"{name}: {{image: kv, {(name > 'b' ? other : node.Replace("#", name == 'a' ? "b" : "a"))}}}");
+        var model = new ComposeModel($"services: {{{string.Join(", ", services)}}}");
+
+        var target = TargetYaml.Parse(ComposeTarget.Write(model, ["c.yaml"]), "t.yaml");
+
+        Assert.That(target.Containers.Compose!.Nodes, Is.EqualTo(new[] { "a", "b" }));
+        Assert.That((target.Ports["client"], target.Ports["peer"]), Is.EqualTo((client, peer)));
+    }
+
+    [Test]
+    public void A_known_system_gives_its_operations_and_the_ports_that_the_file_does_not_show()
+    {
+        var model = new ComposeModel("services: {a: {image: etcd}, b: {image: etcd, command: '--listen-client-urls http://b:12379'}}");
+
+        var target = TargetYaml.Parse(ComposeTarget.Write(model, ["c.yaml"], "etcd"), "t.yaml");
+
+        Assert.That(target.Containers.Compose!.Ports.Values.Select(ports => ports[2379]), Is.EqualTo(new[] { 2379, 12379 }));
+        Assert.That((target.Ports["peer"], target.Operations.Count, target.Leader is not null), Is.EqualTo((2380, 3, true)));
     }
 
     [TestCase("compose: {file: c.yaml, nodes: [a]}\ncommand: [x]", "command has no effect with 'compose'")]

@@ -31,12 +31,12 @@ public static class TargetCommand
         var from = new Option<string?>("--from")
         {
             HelpName = "NAME",
-            Description = $"Copy a shipped target file, and the files that belong to it: {string.Join(", ", ShippedFiles.Systems)}.",
+            Description = $"Copy a shipped target file, and the files that belong to it: {string.Join(", ", TargetSkeleton.Systems)}.",
         };
         var compose = new Option<string?>("--compose")
         {
             HelpName = "FILE",
-            Description = "Start from a Compose file: its services are the cluster.",
+            Description = "Start from a Compose file: its services are the cluster. With --from, they run that system.",
         };
         var command = new DocumentedCommand("new", "Write a target file to start from, and its schema for editors.")
         {
@@ -49,11 +49,10 @@ public static class TargetCommand
         command.SetAction(async (parsed, cancellation) =>
         {
             var (file, system) = (parsed.GetRequiredValue(path), parsed.GetValue(from));
-            if (system is not null && parsed.GetValue(compose) is not null)
-                throw new PlanException("--from and --compose exclude each other: give one");
-            var start =
-                parsed.GetValue(compose) is { } named ? await ComposeTarget.WriteAsync(named, file, cancellation) : TargetSkeleton.Text;
-            var written = string.Join(", ", WriteNew(file, system, start));
+            var text = system is null ? TargetSkeleton.Text : TargetSkeleton.TextOf(system);
+            if (parsed.GetValue(compose) is { } named)
+                text = await ComposeTarget.WriteAsync(named, file, system, cancellation);
+            var written = string.Join(", ", WriteNew(file, system, text));
             var check = $"{OwnProgram.Name} target check {RepeatCommand.Quoted(file)}";
             var next = system is null ? $"Fill it in, then run `{check}`." : $"Test it with `{check}`.";
             parsed.InvocationConfiguration.Output.WriteLine(VisibleText.Of($"Wrote {written}. {next}"));
@@ -64,11 +63,9 @@ public static class TargetCommand
 
     /// <summary>Writes nothing if a file of the user would be replaced.</summary>
     /// <returns>The target file, and the files that belong to it.</returns>
-    /// <param name="start">The text of the file, unless it is copied from a system.</param>
-    private static string[] WriteNew(string file, string? system, string start)
+    /// <param name="system">The system whose other files are copied; null for none.</param>
+    private static string[] WriteNew(string file, string? system, string text)
     {
-        if (system is not null && !ShippedFiles.Systems.Contains(system))
-            throw new PlanException($"no target file is shipped for '{system}': choose one of {string.Join(", ", ShippedFiles.Systems)}");
         if (Path.Exists(file))
             throw new PlanException($"{file} exists already: give another name");
         var folder = Path.GetDirectoryName(file) ?? "";
@@ -85,7 +82,6 @@ public static class TargetCommand
         var schema = SchemaCommand.PathOf("target");
         if (!Path.Exists(Path.Combine(folder, Path.GetFileName(schema))))
             File.WriteAllText(Path.Combine(folder, Path.GetFileName(schema)), File.ReadAllText(schema));
-        var text = system is null ? start : File.ReadAllText(ShippedFiles.TargetOf(system));
         File.WriteAllText(file, $"# yaml-language-server: $schema=./{Path.GetFileName(schema)}\n{text}");
         return [file, .. copies.Select(each => each.Copy)];
     }
@@ -178,6 +174,7 @@ public static class TargetCommand
         var directory = new Lazy<RunDirectory>(() => RunDirectory.CreateTemporary("raft-torture-target-"));
         var (wrong, isRight) = (0, false);
         string? lastRun = null;
+        var remedies = new HashSet<string>();
         try
         {
             var system = SystemCatalog.Find(plan);
@@ -233,6 +230,8 @@ public static class TargetCommand
         {
             wrong += step.IsRight ? 0 : 1;
             output.WriteLine($"{(step.IsRight ? "ok   " : "WRONG")}  {step.What}: {VisibleText.Sentence(step.Words)}");
+            if (step.Remedy is { } remedy && remedies.Add(remedy))
+                output.WriteLine($"       -> {VisibleText.Of(remedy)}");
         }
     }
 }

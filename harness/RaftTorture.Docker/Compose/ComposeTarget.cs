@@ -10,31 +10,29 @@ internal static class ComposeTarget
 {
     private const int PlaceholderPort = 8000;
 
+    /// <summary>Besides <see cref="ContainerSettings.StartFields"/>: what describes a local program, or the layout of its files.</summary>
+    private static readonly string[] LocalFields = ["install", "version-command", "start", "ports", "data", "data-files", "trace"];
+
     /// <param name="targetFile">The path that the target file will have.</param>
+    /// <param name="system">A shipped system that the services run; null if they run another one.</param>
     /// <exception cref="ClusterException">Compose is missing, or refuses the file.</exception>
-    public static async Task<string> WriteAsync(string composeFile, string targetFile, CancellationToken cancellation)
+    public static async Task<string> WriteAsync(string composeFile, string targetFile, string? system, CancellationToken cancellation)
     {
         var program = await ComposeProgram.FindAsync(cancellation);
         var (first, here) = (Path.GetFullPath(composeFile), Path.GetDirectoryName(Path.GetFullPath(targetFile))!);
         string[] files = ComposeCluster.FindOverride(first) is { } second ? [first, second] : [first];
-        return Write(await program.ReadAsync(files, cancellation), [.. files.Select(file => Path.GetRelativePath(here, file))]);
+        return Write(await program.ReadAsync(files, cancellation), [.. files.Select(file => Path.GetRelativePath(here, file))], system);
     }
 
-    /// <summary>
-    /// Guesses that the nodes are the largest group of services with the same image and entry point, and that the first port of a node
-    /// serves clients.
-    /// </summary>
     /// <exception cref="ClusterException">The file has no services.</exception>
-    public static string Write(ComposeModel model, params string[] files)
+    public static string Write(ComposeModel model, string[] files, string? system = null)
     {
-        var nodes = model.Services
-            .GroupBy(service => $"{service.Fields.Find("image") ?? service.Fields.Find("build")} {service.Fields.Find("entrypoint")}")
-            .MaxBy(group => group.Count())?.ToArray() ?? throw new ClusterException($"{files[0]} has no services");
+        var nodes = ComposeGuess.FindNodes(model.Services) is [_, ..] found
+            ? found
+            : throw new ClusterException($"{files[0]} has no services");
         var others = model.Services.Select(service => service.Name).Except(nodes.Select(node => node.Name)).ToArray();
-        var (client, peer) = (nodes[0].Ports.FirstOrDefault(PlaceholderPort), nodes[0].Ports.Skip(1).FirstOrDefault());
-        var ownPorts = nodes.Where(node => node.Ports is [var first, ..] && first != client)
-            .Select(node => $"{Quote(node.Name)}: {{client: {node.Ports[0]}}}")
-            .ToArray();
+        var shipped = system is null ? null : TargetSkeleton.TextOf(system);
+        var (ports, ownPorts, isShown) = PortsOf(nodes, shipped is null ? [] : PortsIn(shipped));
         var mounts = nodes[0].Mounts.Where(mount => !mount.IsReadOnly && !File.Exists(mount.Source)).ToArray();
         string?[] lines =
         [
@@ -48,16 +46,62 @@ internal static class ComposeTarget
             ownPorts.Length == 0 ? null : $"  ports: {{{string.Join(", ", ownPorts)}}}",
             "",
             "# The ports inside the containers. `client` serves reads and writes, and `peer` is for communication between nodes.",
-            $"ports: {{client: {client}, peer: {(peer > 0 ? peer : $"{PlaceholderPort + 1000}")}}}"
-                + (peer > 0 ? "" : "    # the Compose file does not show them all: correct them"),
+            $"ports: {Mapping(ports)}{(isShown ? "" : "    # the Compose file does not show them all: check `client`, and add `peer`")}",
             "",
             "# Where a node keeps its data. It gets an empty disk there, which can lose power.",
             mounts is [var only] ? $"data: {Quote(only.Target)}" : "# data: /var/lib/my-raft",
             "",
-            TargetSkeleton.AfterStart,
+            shipped is null ? TargetSkeleton.AfterStart : WithoutStart(shipped),
         ];
         return string.Join('\n', lines.OfType<string>());
     }
+
+    /// <param name="defaults">The ports of the system by name; empty if it is not known.</param>
+    /// <returns>The ports of the first node, an entry for each node that differs, and whether the files have shown them all.</returns>
+    private static (Dictionary<string, int> Ports, string[] Own, bool IsShown) PortsOf(
+        ComposeService[] nodes, Dictionary<string, int> defaults)
+    {
+        var known = defaults.TryGetValue(TargetFile.ClientPort, out var client)
+            ? (client, defaults.GetValueOrDefault(TargetFile.PeerPort, client))
+            : ((int?)null, (int?)null);
+        var guesses = Array.ConvertAll(nodes, node => ComposeGuess.FindPorts(node, nodes, known));
+        var ports = new Dictionary<string, int>(defaults) { [TargetFile.ClientPort] = guesses[0].Client ?? PlaceholderPort };
+        if (guesses[0].Peer is { } peer)
+            ports[TargetFile.PeerPort] = peer;
+        var own = nodes.Zip(guesses, (node, guess) => (node.Name, Ports: Differences(guess).ToDictionary()))
+            .Where(node => node.Ports.Count > 0)
+            .Select(node => $"{Quote(node.Name)}: {Mapping(node.Ports)}");
+        return (ports, [.. own], guesses[0] is (not null, not null));
+
+        IEnumerable<(string, int)> Differences((int? Client, int? Peer) guess) =>
+            from port in new[] { (Name: TargetFile.ClientPort, Number: guess.Client), (Name: TargetFile.PeerPort, Number: guess.Peer) }
+            where port.Number is not null && ports.TryGetValue(port.Name, out var common) && common != port.Number
+            select (port.Name, port.Number!.Value);
+    }
+
+    private static Dictionary<string, int> PortsIn(string shipped) => new ComposeModel(shipped).Root.Ensure("ports").Children
+        .ToDictionary(port => $"{port.Key}", port => int.Parse($"{port.Value}"));
+
+    /// <summary>Removes the fields that the Compose file replaces, each with the comment above it. The rest stays as written.</summary>
+    private static string WithoutStart(string shipped)
+    {
+        var (kept, comments, isKept) = (new List<string>(), new List<string>(), true);
+        foreach (var line in shipped.ReplaceLineEndings("\n").Split('\n'))
+        {
+            comments.Add(line);
+            if (line is "" or ['#', ..])
+                continue;
+            if (char.IsAsciiLetter(line[0]))
+                isKept = !ContainerSettings.StartFields.Concat(LocalFields).Contains(line.Split(':')[0]);
+            kept.AddRange(isKept ? comments : []);
+            comments.Clear();
+        }
+
+        return $"{string.Join('\n', kept).Trim()}\n";
+    }
+
+    private static string Mapping(Dictionary<string, int> ports) =>
+        $"{{{string.Join(", ", ports.Select(port => $"{port.Key}: {port.Value}"))}}}";
 
     /// <summary>A JSON string is also one of YAML.</summary>
     private static string Quote(string text) => JsonSerializer.Serialize(text);

@@ -6,7 +6,7 @@ namespace RaftTorture.Systems.Described;
 internal sealed record ContainerSettings
 {
     /// <summary>The fields that say how to start a node. A Compose file says that itself.</summary>
-    private static readonly string[] StartFields =
+    public static readonly string[] StartFields =
         ["command", "arguments", "join", "directory", "environment", "image", "files", "user", "config-files"];
 
     /// <summary>The user of the nodes, as <c>docker run --user</c> takes it; null for that of the image.</summary>
