@@ -26,8 +26,8 @@ public class IncidentTests
             "At 1.000 s, n1 was seen to lead in term 1.",
             "At 5.000 s, n1 was cut off from n2 and n3, for 4 s.",
             "At 6.000 s, n2 was seen to lead in term 2.",
-            "At 7.010 s, n2 acknowledged write 1 on key <x>.",
-            "At 8.010 s, n1, still the leader of term 1, answered read → null on key <x>.",
+            "At 7.010 s, n2 acknowledged a write of key <x> with the value 1.",
+            "At 8.010 s, n1, still the leader of term 1, answered a read of key <x> with null.",
         }));
     }
 

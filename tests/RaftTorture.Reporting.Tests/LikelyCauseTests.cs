@@ -68,6 +68,18 @@ public class LikelyCauseTests
         Is.EqualTo("diverged-replica"));
 
     [Test]
+    public void A_write_that_another_node_still_has_was_not_lost_in_the_power_cut() => Assert.That(
+        CauseOf(new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).Fault(FaultKind.Power, "n1 n2 n3", 5, 5.5)
+            .Leads("n2", 2, 6, 9).Read("n2", "x", null, 8).Leads("n3", 3, 10).Read("n3", "x", 1, 12)),
+        Is.EqualTo("diverged-replica"));
+
+    [Test]
+    public void A_crash_while_a_restarted_node_stays_in_an_old_term_means_a_forgotten_term() => Assert.That(
+        CauseOf(new ScriptedRun().Reports("n1", 5, 1, 9).Leads("n2", 5, 1, 9).Fault(FaultKind.Kill, "n1 n2 n3", 9, 10)
+            .Reports("n1", 1, 11, 20).Exit("n3", 11)),
+        Is.EqualTo("forgotten-term"));
+
+    [Test]
     public void A_deposed_leader_with_a_hole_where_its_tail_was_kept_the_conflict() => Assert.That(
         CauseOf(Deposed(until: 9).Write("n2", "x", 1, 7).Write("n2", "y", 2, 10).Leads("n1", 3, 12)
             .Read("n1", "x", null, 14).Read("n1", "y", 2, 14)),
@@ -113,9 +125,10 @@ public class LikelyCauseTests
     [Test]
     public void An_outage_with_a_leader_is_stuck_replication() => Assert.That(CauseOf(Failover().With(Outage)), Is.EqualTo("stuck-replication"));
 
-    [Test]
-    public void An_outage_without_a_leader_is_a_failed_election() => Assert.That(
-        CauseOf(new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).With(Outage)), Is.EqualTo("no-election"));
+    [TestCase(30, "no-election")]
+    [TestCase(2, null)]
+    public void An_outage_without_a_leader_is_a_failed_election_if_terms_rise(int term, string? cause) => Assert.That(
+        CauseOf(new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).Reports("n2", term, 80, 81).With(Outage)), Is.EqualTo(cause));
 
     [Test]
     public void A_cause_has_the_words_of_its_rule_and_the_command_that_tests_it()

@@ -17,7 +17,7 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     private const int MaxExamined = 24;
 
     /// <summary>A node that checks its own invariants ends within this time after they were broken.</summary>
-    private const long AssertionNs = 3_000_000_000;
+    private const long AssertionNs = 3 * SecondNs;
 
     private readonly MissedWrites _missed = new(run, cluster);
 
@@ -28,14 +28,15 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             return start;
         if (incident.Find(failure => failure.Conflict is not null) is { Conflict: { } conflict })
             return conflict.Check == StatusVerdict.OneLeader ? TwoLeaders(conflict) : FallenTerm(conflict, incident);
-        List<Guess> guesses = [.. incident.Where(each => each.Violation is not null).Take(MaxExamined).Select(OfViolation).OfType<Guess>()];
+        var guesses = incident.Where(each => each.Violation is not null).Take(MaxExamined).Select(OfViolation).OfType<Guess>()
+            .Where(guess => guess.AtNs <= first.SeenNs + SecondNs).ToList();
         if (guesses.Count > 0)
         {
             var same = guesses.GroupBy(guess => guess.Mistake).MaxBy(group => group.Count())!;
             return 3 * same.Count() >= 2 * guesses.Count ? same.First() : null;
         }
 
-        return first.IsCrash ? BeforeCrash(first)
+        return first.IsCrash ? LowTerm(first) ?? BeforeCrash(first)
             : first.Part.Checker == LivenessVerdict.ProgressName ? Outage(first)
             : first.Part.Checker == LivenessVerdict.Name ? LeftBehind(first)
             : null;
@@ -61,8 +62,7 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
         if (crash is null)
             return null;
         var term = $"{led.Node} led term {led.Term}, and reported term {fallen.Term} after the {Name(crash)} at {Moment(crash.StartNs)}";
-        var before = run.Record.Statuses.Where(span => span.FirstNs < crash.StartNs).Select(span => span.Term);
-        return crash.Kind == FaultKind.Power && _missed.LostAll(crash) && before.Any() && incident.Exists(each => each.Known is not null)
+        return crash.Kind == FaultKind.Power && _missed.LostAll(crash) && incident.Exists(each => each.Known is not null)
             ? new(Mistake.MissingFlush, crash.InForceNs, $"{term}. The writes before it are gone too.")
             : new(Mistake.ForgottenTerm, crash.InForceNs, $"{term}.");
     }
@@ -77,6 +77,7 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             ViolationClass.GarbageRead => OfOtherKey(answer),
             ViolationClass.AbortedRead when violation.Named.FirstOrDefault(IsRefused)?.Completion is { } failed =>
                 new(Mistake.FailedWriteApplied, failed.TimeNs, $"Its value was read, although {failed.Node} had answered: {failed.Error}"),
+            ViolationClass.AbortedRead => MissedOnOneReplica(violation, answer),
             ViolationClass.DuplicateApply or ViolationClass.DuplicateElement => _missed.IsExplainedByLoss(failure)
                 ? null
                 : new(Mistake.AppliedTwice, answer.TimeNs, "A value came back after a later write had replaced it, or was there twice."),
@@ -87,6 +88,13 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
 
         static bool IsRefused(CoreOperation write) => write.Completion is { Type: EventType.Fail, Error: not HistoryEvent.CasMiss };
     }
+
+    /// <summary>One entry had two results, so the states to which it was applied differed.</summary>
+    private static Guess? MissedOnOneReplica(Violation violation, HistoryEvent answer) =>
+        violation.Named.Select(other => other.Completion).FirstOrDefault(done => done?.Error == HistoryEvent.CasMiss) is { } miss
+        && miss.Node != answer.Node
+            ? new(Mistake.DivergedReplica, miss.TimeNs, $"The same compare-and-set missed on {miss.Node} and succeeded on {answer.Node}.")
+            : null;
 
     private Guess? OfOtherKey(HistoryEvent answer)
     {
@@ -105,6 +113,22 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             : null;
     }
 
+    /// <summary>A node stayed in a term before one that it had seen with a leader. Beside a crash, that needs no further proof.</summary>
+    private Guess? LowTerm(Failure exit)
+    {
+        var statuses = run.Record.Statuses;
+        foreach (var low in statuses.Where(span => Math.Abs(span.FirstNs - exit.SeenNs) < AssertionNs && span.LastNs > span.FirstNs + SecondNs))
+        {
+            var crash = cluster.Crashes.FindLast(crash => crash.HealNs <= low.FirstNs && FaultWords.NodesOf(crash).Contains(low.Node));
+            var led = cluster.Reigns.FindLast(reign => reign.StartNs < crash?.StartNs
+                && statuses.Any(span => span.Node == low.Node && span.Term == reign.Term));
+            if (low.Term > 0 && low.Term < led?.Term)
+                return new(Mistake.ForgottenTerm, crash!.InForceNs, $"{low.Node} was in term {led.Term}, and in term {low.Term} after a restart.");
+        }
+
+        return null;
+    }
+
     private Guess? BeforeCrash(Failure exit) => cluster.Reigns
         .Where(reign => reign.StartNs <= exit.SeenNs + PollDelayNs && reign.StartNs >= exit.SeenNs - AssertionNs)
         .Select(_missed.OfElection)
@@ -118,11 +142,12 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             && !cluster.LackedMajority(reign.Node, startNs, endNs));
         if (reigns is [var only] && only.StartNs <= startNs && only.EndNs >= endNs)
             return new(Mistake.StuckReplication, startNs, $"{only.Node} led{only.InTerm} all the while, and committed nothing.");
-        if (reigns.Count > 0 || cluster.Reigns.Count == 0)
-            return null;
-        var (before, after) = (TermAt(outage.SinceNs), TermAt(endNs));
-        var terms = after > before ? $", while the term rose from {before} to {after}" : "";
-        return new(Mistake.NoElection, startNs, $"No node of the majority was seen to lead{terms}.");
+
+        // If terms stand still, nobody may be running at all, for example because a node has lost its data.
+        var (before, after) = (TermAt(startNs), TermAt(endNs));
+        return reigns.Count == 0 && after > before
+            ? new(Mistake.NoElection, startNs, $"No node of the majority was seen to lead, while the term rose from {before} to {after}.")
+            : null;
 
         long TermAt(long atNs) => run.Record.Statuses.Where(span => span.FirstNs <= atNs).Select(span => span.Term).DefaultIfEmpty().Max();
     }

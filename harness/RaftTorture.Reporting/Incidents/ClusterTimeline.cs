@@ -16,6 +16,8 @@ internal sealed record Reign(string Node, long Term, long StartNs, long EndNs)
 /// <summary>Who led, and who could reach whom, at any moment of a recorded run.</summary>
 internal sealed class ClusterTimeline
 {
+    public const long SecondNs = 1_000_000_000;
+
     /// <summary>A new leader may have led for this long before a poll showed it.</summary>
     public const long PollDelayNs = 300_000_000;
 
@@ -60,14 +62,19 @@ internal sealed class ClusterTimeline
         Reigns.Find(next => next.StartNs > old.StartNs && next.StartNs <= byNs && next.Node != old.Node && next.Term >= old.Term);
 
     /// <summary>Whether one of two nodes was stopped, or a link between them was cut, for the whole of a time.</summary>
+    /// <remarks>A receipt includes the probes before and after its fault, so the fault is taken to begin in its middle.</remarks>
     public bool WereApart(string one, string other, long startNs, long endNs) =>
-        Between(one, other).Any(fault => fault.InForceNs <= startNs && fault.HealNs >= endNs);
+        Between(one, other).Any(fault => (fault.StartNs + fault.InForceNs) / 2 <= startNs && fault.HealNs >= endNs);
 
     /// <summary>The number of nodes that a node could reach during a time, with itself.</summary>
     public int Reach(string node, long startNs, long endNs) =>
         _run.Plan.Nodes.Count(other => other == node || !WereApart(node, other, startNs, endNs));
 
     public bool LackedMajority(string node, long startNs, long endNs) => 2 * Reach(node, startNs, endNs) <= _run.Plan.Nodes.Length;
+
+    /// <summary>Whether no fault, not even one that was just being applied, kept a node from a majority at a moment.</summary>
+    public bool HadMajority(string node, long atNs) => _run.Plan.Nodes.Length < 2 * _run.Plan.Nodes.Count(
+        other => other == node || !Between(node, other).Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs));
 
     /// <summary>For how long a node could hear from another node that led, up to <see cref="CatchUpNs"/>.</summary>
     public long ContactNs(string node, long startNs, long endNs)

@@ -1,6 +1,8 @@
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
 
@@ -17,7 +19,7 @@ internal static class IncidentViews
         $"""
         <div class="incident">
           <div>
-            <h2>What happened{(incident.Situation is { } name ? Html.Of($" <small>in the situation “{name}”</small>") : Html.Empty)}</h2>
+            <h2>What happened <small>{(Situation(incident) is { } situation ? $"in {situation}" : "")}</small></h2>
             <ol>{incident.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
             {(incident.Size.Length == 0 ? Html.Empty : Html.Of($"<p class=\"example\"><b>size:</b> {incident.Size}</p>"))}
             {example}
@@ -31,7 +33,7 @@ internal static class IncidentViews
     public static Html Later(IReadOnlyList<Incident> incidents) => incidents.Count < 2 ? Html.Empty : Html.Of(
         $"""
         <details class="more later"><summary>{LaterTitle(incidents)}</summary>
-        {incidents.Skip(1).Select(incident => Html.Of($"<details><summary>{Line(incident)}</summary>{Page(incident, Html.Empty)}</details>"))}
+        {incidents.Skip(1).Select(each => Html.Of($"<details><summary>{Line(each)}</summary>{Page(each, Html.Empty)}</details>"))}
         </details>
         """);
 
@@ -62,7 +64,11 @@ internal static class IncidentViews
     }
 
     private static IEnumerable<string> Story(Incident incident) =>
-        incident.Situation is { } name ? incident.Story.Prepend($"In the situation '{name}':") : incident.Story;
+        Situation(incident) is { } situation ? incident.Story.Prepend($"In {situation}:") : incident.Story;
+
+    private static string? Situation(Incident incident) => incident.Situation is not { } name ? null
+        : Coverage.RulesOf(name) is [_, ..] rules ? $"the situation '{name}', which tests {FaultWords.Listed([.. rules])}"
+        : $"the situation '{name}'";
 
     private static IEnumerable<(string Name, string Text)> Notes(Incident incident, params IEnumerable<(string, string)> example)
     {

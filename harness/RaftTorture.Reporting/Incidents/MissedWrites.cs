@@ -17,6 +17,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     /// <summary>Less contact than this is within the error of the times of faults.</summary>
     private const long NoContactNs = 50_000_000;
 
+    private readonly Dictionary<Reign, long> _firstCommitNs = [];
     private readonly List<OperationSpan> _writes = [.. run.Spans.Where(Failure.IsAcknowledgedWrite)];
     private readonly ILookup<string?, OperationSpan> _reads =
         run.Spans.Where(span => span is { Outcome: Outcome.Ok, Invoke.F: Functions.Read }).ToLookup(span => span.Invoke.Key);
@@ -32,7 +33,9 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     /// <param name="known">The write, or a read that saw it.</param>
     public Guess? Explain(OperationSpan known, OperationSpan read)
     {
-        if (WrongAcknowledgement(known) is { } guess)
+        var write = known.Invoke.F != Functions.Read ? known
+            : _writes.Find(each => each.Invoke.Key == known.Invoke.Key && Shows(known, each));
+        if (write is not null && WrongAcknowledgement(write) is { } guess)
             return guess;
         if (read.Invoke.F != Functions.Read || known.Invoke.F == Functions.Txn)
             return null;
@@ -50,13 +53,13 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         if (own is null && cluster.Reigns.Exists(other => other != leader && Overlaps(other, read)))
             return null; // The follower may have passed the read on to either.
         var isBack = ReadsIn(leader, read).Any(later => Shows(later, known));
-        if (!isBack && End(known) < leader.StartNs && Missed(leader, known) && VoterCrash(known, leader.StartNs) is null)
-            return OldLogElected(known, leader);
+        if (!isBack && write is not null && End(write) < leader.StartNs && Missed(leader, write))
+            return OldLogElected(write, leader);
         if (isBack && Start(read) < FirstCommitNs(leader) && End(known) < leader.StartNs + PollDelayNs)
             return new(Mistake.EarlyRead, End(read), $"{leader.Node} had just been elected{leader.InTerm}. It had the write a moment later.");
         var isGone = ReadsIn(leader, read).Any(later => Start(later) >= FirstCommitNs(leader) && !Shows(later, known)
             && later.Completion!.Value == read.Completion!.Value);
-        return isGone && !isBack ? Loss(known, leader) : null;
+        return isGone && !isBack && write is not null ? Loss(write, leader) : null;
     }
 
     /// <summary>Whether the node that won an election cannot have had a write that was acknowledged before.</summary>
@@ -64,12 +67,12 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     {
         var missed = _writes.FindLast(write => End(write) < winner.StartNs && write.Completion!.Node is { } node
             && cluster.WereApart(node, winner.Node, Start(write), End(write)));
-        return missed is not null && Missed(winner, missed) && VoterCrash(missed, winner.StartNs) is null ? OldLogElected(missed, winner) : null;
+        return missed is not null && Missed(winner, missed) ? OldLogElected(missed, winner) : null;
     }
 
     /// <summary>Whether nothing that was acknowledged in the last second before a crash was read after it.</summary>
     public bool LostAll(FaultPeriod crash) => !_writes
-        .Where(write => End(write) < crash.StartNs && End(write) > crash.StartNs - 1_000_000_000)
+        .Where(write => End(write) < crash.StartNs && End(write) > crash.StartNs - SecondNs)
         .Any(write => _reads[write.Invoke.Key].Any(read => Start(read) > crash.HealNs && Shows(read, write)));
 
     /// <summary>An old value also comes back if the writes after it are lost. That takes a change of the leader.</summary>
@@ -95,13 +98,17 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     private bool IsUnder(Reign leader, OperationSpan span) => (ReignOf(span) ?? cluster.LeaderAt(End(span))) == leader;
 
     /// <summary>When a leader had surely committed an entry of its term. One that has led for a second is taken to have.</summary>
-    private long FirstCommitNs(Reign leader) => Math.Min(
-        leader.StartNs + 1_000_000_000,
-        _writes.Find(write => End(write) >= leader.StartNs && IsUnder(leader, write)) is { } first ? End(first) : long.MaxValue);
+    private long FirstCommitNs(Reign leader)
+    {
+        if (_firstCommitNs.TryGetValue(leader, out var atNs))
+            return atNs;
+        var first = _writes.Find(write => End(write) >= leader.StartNs && End(write) < leader.StartNs + SecondNs && IsUnder(leader, write));
+        return _firstCommitNs[leader] = first is null ? leader.StartNs + SecondNs : End(first);
+    }
 
     private Guess? WrongAcknowledgement(OperationSpan write)
     {
-        if (!Failure.IsAcknowledgedWrite(write) || cluster.ReignOf(write.Completion!.Node, Start(write), Start(write)) is not { } leader)
+        if (cluster.ReignOf(write.Completion!.Node, Start(write), Start(write)) is not { } leader)
             return null;
         if (cluster.LackedMajority(leader.Node, Start(write), End(write)))
         {
@@ -123,10 +130,10 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         var reigning = cluster.Reigns.FindAll(reign => Overlaps(reign, read));
         if (reigning.TrueForAll(reign => cluster.WereApart(reign.Node, node, Start(read), End(read))))
             return new(Mistake.FollowerRead, End(read), $"{node} was a follower, and could reach no leader.");
-        var isKnown = IsUnder(leader, known) || ReadsIn(leader, read).Any(later => Shows(later, known));
+        var hadWrite = IsUnder(leader, known)
+            || (Start(read) >= FirstCommitNs(leader) && ReadsIn(leader, read).Any(later => Shows(later, known)));
         var isLasting = ReadsIn(leader, read).Any(later => ReignOf(later) == leader && later.Completion!.Value == read.Completion.Value);
-        return reigning is [_] && isKnown && !isLasting && Start(read) >= Math.Min(FirstCommitNs(leader), End(known))
-            && (IsUnder(leader, known) || Start(read) >= FirstCommitNs(leader))
+        return reigning is [_] && hadWrite && !isLasting
             ? new(Mistake.FollowerRead, End(read), $"{node} was a follower. The leader, {leader.Node}, had the write.")
             : null;
     }
@@ -142,7 +149,9 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
             return survivor is null ? null : Diverged(lost, leader, $"It has a write from {Of(Start(survivor) - End(lost))} later.");
         var (stale, crash) = (elected.Find(reign => Missed(reign, lost)), VoterCrash(lost, elected[^1].StartNs));
         if (stale is not null)
-            return VoterCrash(lost, stale.StartNs) is null ? OldLogElected(lost, stale) : null;
+            return OldLogElected(lost, stale);
+        if (_reads[lost.Invoke.Key].LastOrDefault(read => Start(read) > leader.StartNs && Shows(read, lost)) is { } later)
+            return Diverged(lost, leader, $"{later.Completion!.Node} still had it at {Moment(End(later))}.");
         if (crash is not null)
             return crash.StartNs < elected[0].StartNs ? LostInCrash(lost, crash) : null;
         return WasDeposed(leader.Node, lost) && cluster.ContactNs(leader.Node, End(lost), leader.StartNs) >= CatchUpNs
@@ -158,10 +167,14 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         crash.InForceNs >= Start(write) && crash.StartNs <= untilNs
         && FaultWords.NodesOf(crash).Any(node => node != cluster.LeaderAt(End(write))?.Node));
 
-    private static Guess OldLogElected(OperationSpan write, Reign winner) => new(
-        Mistake.OldLogElected,
-        winner.StartNs,
-        $"{winner.Node} won{winner.InTerm}, although it had heard from no leader since a write that was acknowledged at {Moment(End(write))}.");
+    /// <returns>Null if the voters may have lacked the write too: they crashed, or its leader was being cut off.</returns>
+    private Guess? OldLogElected(OperationSpan write, Reign winner)
+    {
+        if (VoterCrash(write, winner.StartNs) is not null || !cluster.HadMajority(write.Completion!.Node ?? "", End(write)))
+            return null;
+        var since = $"since a write that was acknowledged at {Moment(End(write))}";
+        return new(Mistake.OldLogElected, winner.StartNs, $"{winner.Node} won{winner.InTerm}, but had heard from no leader {since}.");
+    }
 
     private Guess LostInCrash(OperationSpan lost, FaultPeriod crash)
     {

@@ -42,16 +42,17 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
             receipt => receipt is { Kind: FaultKind.Kill or FaultKind.Power, IsHeal: false, Confirmed: true } && receipt.StartNs < healNs);
     }
 
-    /// <summary>Such as "built 9 of 24 situations, 12 times in all, which test 8 of 21 rules of Raft".</summary>
-    public string Sentence() => $"{Verb} {_built.Length} of {situations.Count} situations, {_built.Sum(Count)} in all with repetitions, "
-        + $"which test {TestedRules.Length} of {Rule.All.Length} rules of Raft";
+    /// <summary>Such as "built 9 of 24 situations (12 with repetitions), which test 8 of 21 rules of Raft".</summary>
+    public string Sentence() => $"{Verb} {_built.Length} of {situations.Count} situations"
+        + (_built.Sum(Count) > _built.Length ? $" ({_built.Sum(Count):N0} with repetitions)" : "")
+        + $", which test {TestedRules.Length} of {Rule.All.Length} rules of Raft";
 
     /// <summary>Named lines for the terminal and for Markdown.</summary>
     public IEnumerable<(string Name, string Text)> Lines() =>
     [
         .. _built.Length == 0 ? [] : new[] { (Verb, string.Join(", ", _built.Select(each => $"{each.Name} ×{Count(each)}"))) },
         .. TestedRules.Length == 0 ? [] : new[] { ("rules tested", string.Join(", ", TestedRules)) },
-        .. Missing().Select(missing => ("not built", $"{missing.Names}: {missing.Why}")),
+        .. Missing().Select((missing, i) => (i == 0 ? "not built" : "nor", $"{missing.Names}: {missing.Why}")),
         .. OtherRules() is { } others ? new[] { ("other rules", others) } : [],
     ];
 
@@ -61,11 +62,10 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
         <div class="columns situations">
           <table><thead><tr><th>situation</th><th>{Verb}</th><th>tests the rules</th></tr></thead>
             <tbody>{_built.Select(Row)}</tbody></table>
-          <div>
-            {Missing().Select(missing => Html.Of($"<p><b>Not built:</b> {missing.Names}.<br><i>{missing.Why}</i></p>"))}
-            {(OtherRules() is { } others ? Html.Of($"<p><b>Other rules:</b> {others}.</p>") : Html.Empty)}
-          </div>
+          <table><thead><tr><th>not built</th><th>why, and how to get it</th></tr></thead>
+            <tbody>{Missing().Select(missing => Html.Of($"<tr><td>{missing.Names}</td><td>{missing.Why}</td></tr>"))}</tbody></table>
         </div>
+        {(OtherRules() is { } others ? Html.Of($"<p class=\"untested\">The rules {others}.</p>") : Html.Empty)}
         """);
 
     private static int Count(SituationCoverage situation) => situation.Built ?? situation.Begun;
@@ -80,6 +80,6 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
         .GroupBy(each => each.WhyNot!, each => each.Name).Select(same => (string.Join(", ", same), same.Key));
 
     private string? OtherRules() => Rule.All.Select(rule => rule.Name).Except(TestedRules).ToArray() is [_, ..] rules
-        ? $"{FaultWords.Listed(rules)} {(rules.Length == 1 ? "was" : "were")} not tested; `raft-torture rules` has a scenario for each"
+        ? $"{FaultWords.Listed(rules)} had no situation; 'raft-torture rules' tests each"
         : null;
 }

@@ -59,7 +59,8 @@ public static partial class LogPatterns
     public static int ReasonRank(string line) => Fatal().IsMatch(Shorten(line)) ? 2 : Error().IsMatch(Shorten(line)) ? 1 : 0;
 
     [GeneratedRegex(
-        @"\b(panic|panicked|fatal|unhandled exception|exception in thread|assertion|segmentation fault)\b|^[\w.]*(error|exception):|^F\d{4} ",
+        @"\b(panic|panicked|fatal|unhandled exception|exception in thread|assertion|segmentation fault)\b"
+        + @"|^[\w.]*(error|exception):|^F\d{4} ",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Fatal();
 

@@ -50,7 +50,7 @@ public static class StatusVerdict
             .Where(conflict => status.Facts.Any(fact => fact.Key == conflict.Check));
     }
 
-    /// <summary>The first conflict of each check, in the order of time. Once terms have fallen, two leaders of one term are no news.</summary>
+    /// <summary>The first conflict of each check. Once terms have fallen, two leaders of one term are no news.</summary>
     private static IEnumerable<StatusConflict> Conflicts(
         NodeChecks checks, IReadOnlyList<StatusSpan> spans, List<StatusSpan> leaders, IReadOnlyList<Receipt> receipts)
     {

@@ -33,8 +33,8 @@ internal static class AppliedRuleFinder
     {
         if (failed.Error == HistoryEvent.CasMiss)
             return form.Answers.Where(rule => rule.Then == Meaning.Miss).ToArray() is [var only] ? only : null;
-        return failed.Error?.Split(' ', 2) is [var code, var body] && int.TryParse(code, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
-            ? form.Answers.FirstOrDefault(rule => rule.When.Fits(new HttpOutcome.Answered(status, body, null, null))) is { } rule
+        return $"{failed.Error} ".Split(' ', 2) is [var code, var body] && int.TryParse(code, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
+            ? form.Answers.FirstOrDefault(rule => rule.When.Fits(new HttpOutcome.Answered(status, body.TrimEnd(), null, null))) is { } rule
                 && rule.Then == (failed.Type == EventType.Ok ? Meaning.Absent : Meaning.Fail) ? rule : null
             : null;
     }

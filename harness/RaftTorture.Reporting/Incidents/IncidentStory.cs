@@ -1,0 +1,109 @@
+using RaftTorture.Checking.Results;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Reporting.Incidents;
+
+/// <summary>Tells an incident in a few sentences, in the order of time.</summary>
+/// <param name="decisiveNs">The moment at which the likely cause acted; null if there is none.</param>
+internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, List<Failure> failures, long? decisiveNs)
+{
+    private const int MaxFaults = 4;
+
+    /// <summary>A fault that ended at most this long before a moment is told with it.</summary>
+    private const long RecentNs = 1_000_000_000;
+
+    private Failure First => failures[0];
+
+    /// <summary>That of the last fault before the cluster went wrong, if that fault was recent.</summary>
+    public string? Situation
+    {
+        get
+        {
+            var atNs = decisiveNs ?? (First.Wrong is null && !First.IsCrash && First.Conflict is null ? Outage() : First.SeenNs);
+            var isFromStart = decisiveNs is null && First.Known is not null && First.SeenNs - First.SinceNs > RecentNs;
+            var last = run.Record.Receipts.LastOrDefault(receipt => receipt.StartNs <= atNs && !receipt.IsHeal);
+            var isRecent = run.Faults.Any(fault => fault.StartNs == last?.StartNs && fault.EndNs + (2 * RecentNs) >= atNs);
+            return run.Record.Plan.Nemesis.Contains(PlanDefaults.Paced) && isRecent && !isFromStart && !First.IsUndated ? last!.Cause : null;
+
+            long Outage() => (First.SinceNs + First.SeenNs) / 2;
+        }
+    }
+
+    public IEnumerable<string> Sentences()
+    {
+        if (First.IsUndated)
+            return ViolationContext.AfterHeal(run);
+        (long AtNs, string Text)[] events = [.. Faults(), .. Elections(), .. Observations()];
+        return events.OrderBy(each => each.AtNs).Select(each => $"At {Duration.Moment(each.AtNs)}, {each.Text}.").Distinct();
+    }
+
+    /// <summary>The moments that matter: when all was still right, when the cause acted, and when the failure showed.</summary>
+    private long[] Moments() => [decisiveNs ?? First.SeenNs, First.SinceNs, First.SeenNs];
+
+    private IEnumerable<(long, string)> Faults()
+    {
+        var nodes = run.Record.Plan.Nodes;
+        var inForce = Moments().SelectMany(atNs => run.Faults.Where(fault => fault.StartNs <= atNs && fault.EndNs >= atNs).Reverse());
+        var recent = run.Faults.Where(fault => fault.StartNs <= Moments()[0] && fault.EndNs + RecentNs >= Moments()[0]).Reverse();
+        var last = run.Faults.Where(fault => fault.StartNs <= First.SeenNs).TakeLast(1).Where(_ => !inForce.Concat(recent).Any());
+        return inForce.Concat(recent).Concat(last).Distinct().Take(MaxFaults)
+            .Select(fault => (fault.StartNs, $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - fault.StartNs)}"));
+    }
+
+    private IEnumerable<(long, string)> Elections()
+    {
+        var answering = cluster.ReignOf(First.Node, First.Wrong?.Invoke.TimeNs ?? First.SeenNs, First.SeenNs);
+        return Moments().Select(cluster.LeaderAt).Append(answering).OfType<Reign>().Distinct()
+            .Select(reign => (reign.StartNs, $"{reign.Node} was seen to lead{reign.InTerm}"));
+    }
+
+    private IEnumerable<(long, string)> Observations()
+    {
+        var named = First.Violation?.Named.Where(other => other.Completion?.TimeNs < First.SeenNs)
+            .Select(other => new OperationSpan(other.Invocation, other.Completion));
+        if ((First.Known ?? named?.FirstOrDefault()) is { } known)
+            yield return (known.Completion!.TimeNs, $"{known.Completion.Node ?? "the cluster"} {Answered(known)}");
+        if (First.Wrong is { } wrong)
+        {
+            yield return (First.SeenNs, $"{First.Node ?? "the cluster"}{Role(wrong)} {Answered(wrong)}");
+        }
+        else if (First.Conflict is { Later: { IsLeader: false } fallen })
+        {
+            yield return (First.SeenNs, $"{fallen.Node} reported term {fallen.Term}");
+        }
+        else if (First.IsCrash)
+        {
+            yield return (First.SeenNs, $"{First.Node} {(First.Part.Checker == ProcessesVerdict.Name ? "ended" : "logged a failure")}");
+        }
+        else if (First.Conflict is null)
+        {
+            yield return (First.SinceNs, "the last write was acknowledged");
+            yield return (First.SeenNs, "there had still been no other, and the faults were healed");
+        }
+    }
+
+    private string Role(OperationSpan wrong)
+    {
+        if (cluster.ReignOf(First.Node, wrong.Invoke.TimeNs, First.SeenNs) is not { } reign)
+            return First.Node is null || cluster.LeaderAt(First.SeenNs) is null ? "" : ", a follower,";
+        var still = cluster.SuccessorOf(reign, First.SeenNs) is null ? "" : "still ";
+        return $", {still}the leader{(reign.Term > 0 ? $" of term {reign.Term}" : "")},";
+    }
+
+    private static string Answered(OperationSpan span)
+    {
+        const int maxValueLength = 30;
+        var (key, value) = (span.Invoke.Key is { } name ? $" of key {name}" : "", span.Completion!.Value.Shown());
+        return (span.Invoke.F, span.Outcome) switch
+        {
+            (Functions.Read, Outcome.Ok) => $"answered a read{key} with {VisibleText.Of(value, maxValueLength)}",
+            (Functions.Write, Outcome.Ok) => $"acknowledged a write{key} with the value {VisibleText.Of(value, maxValueLength)}",
+            _ => $"answered a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
+        };
+    }
+}
