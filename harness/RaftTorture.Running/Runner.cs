@@ -318,7 +318,7 @@ internal sealed class Runner : IDisposable
     {
         _writes.Ended(completedOperation.Invocation);
         _journal.Completed(completedOperation.Invocation, completedOperation.Completed);
-        if (completedOperation.Completion is Completion.Ok { AbsentAnswer: { } answer })
+        if (completedOperation.AbsentAnswer is { } answer)
             _journal.ReadAsAbsent(completedOperation.Completed, answer);
         _clientsServedCheck.Saw(completedOperation);
         _finalReads.Saw(completedOperation);

@@ -78,7 +78,7 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
     public string? WhyUnsupported(FaultKind kind) => Of(kind) switch
     {
         null when kind == FaultKind.Custom => null, // Nothing of the machine is needed.
-        null => "this world does not support it: leave it out of --nemesis, or use another --world",
+        null => WorldCatalog.NoSuchFamily,
         { Works: true } => null,
         { Remedy: { } remedy } missing => $"{missing.Words}: {remedy}",
         var missing => missing.Words,

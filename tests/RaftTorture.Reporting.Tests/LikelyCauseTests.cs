@@ -98,6 +98,14 @@ public class LikelyCauseTests
         Assert.That(CauseOf(Failover().Read("n1", "y", 1, 4.5)), Is.EqualTo("mismatched-answer"));
 
     [Test]
+    public void A_missed_cas_that_found_a_later_value_was_applied_twice() => Assert.That(
+        CauseOf(Failover().Miss("n1", "x", 2, 3, 4.2).Write("n1", "x", 2, 4.4).Read("n2", "x", 3, 8)), Is.EqualTo("applied-twice"));
+
+    [Test]
+    public void A_cas_that_missed_on_one_node_only_shows_that_another_skipped_a_write() => Assert.That(
+        CauseOf(Failover().Write("n1", "x", 2, 4.2).Miss("n1", "x", 1, 3, 4.4).Read("n2", "x", 3, 8)), Is.EqualTo("diverged-replica"));
+
+    [Test]
     public void A_value_from_nowhere_has_no_cause() => Assert.That(CauseOf(Failover().Read("n1", "y", 99, 4.5)), Is.Null);
 
     [Test]

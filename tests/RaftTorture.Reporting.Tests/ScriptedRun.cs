@@ -43,6 +43,12 @@ internal sealed class ScriptedRun
     public ScriptedRun Write(string node, string key, int value, double at, double took = 0.01, string? error = null) =>
         Call(node, "write", key, Value.Of(value), Value.Of(value), at, took, error);
 
+    public ScriptedRun Miss(string node, string key, int expected, int next, double at)
+    {
+        var both = Value.Cas(Value.Of(expected), Value.Of(next));
+        return Call(node, "cas", key, both, both, at, 0.01, HistoryEvent.CasMiss);
+    }
+
     public ScriptedRun Read(string node, string key, int? value, double at) =>
         Call(node, "read", key, Value.Absent, value is { } number ? Value.Of(number) : Value.Absent, at, 0.01, null);
 

@@ -40,8 +40,9 @@ internal static class FailureRuleExplanation
             };
         }
 
-        if (directory.ReadAbsentAnswer(read.Index) is not { } answer || AppliedRuleFinder.Find(source, read with { Error = answer }) is not var (line, text))
+        if (directory.ReadAbsentAnswer(read.Index) is not var (_, answer, line))
             return verdict;
+        var text = File.ReadLines(source.File).ElementAtOrDefault((int)line - 1)?.Trim(' ', '-');
         var rule = $"line {line} of {Path.GetFileName(source.File)} takes the answer \"{answer}\" for an absent key: {text}";
         return verdict with { Facts = [.. verdict.Facts, new(Diagnosis.TargetRuleFact, rule), new(Diagnosis.RawAnswerFact, answer)] };
     }

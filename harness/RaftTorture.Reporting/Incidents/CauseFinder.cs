@@ -77,7 +77,7 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             ViolationClass.GarbageRead => OfOtherKey(answer),
             ViolationClass.AbortedRead when violation.Named.FirstOrDefault(IsRefused)?.Completion is { } failed =>
                 new(Mistake.FailedWriteApplied, failed.TimeNs, $"Its value was read, although {failed.Node} had answered: {failed.Error}"),
-            ViolationClass.AbortedRead => MissedOnOneReplica(violation, answer),
+            ViolationClass.AbortedRead => MissedAndApplied(violation, answer),
             ViolationClass.DuplicateApply or ViolationClass.DuplicateElement => _missed.IsExplainedByLoss(failure)
                 ? null
                 : new(Mistake.AppliedTwice, answer.TimeNs, "A value came back after a later write had replaced it, or was there twice."),
@@ -89,12 +89,22 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
         static bool IsRefused(CoreOperation write) => write.Completion is { Type: EventType.Fail, Error: not HistoryEvent.CasMiss };
     }
 
-    /// <summary>One entry had two results, so the states to which it was applied differed.</summary>
-    private static Guess? MissedOnOneReplica(Violation violation, HistoryEvent answer) =>
-        violation.Named.Select(other => other.Completion).FirstOrDefault(done => done?.Error == HistoryEvent.CasMiss) is { } miss
-        && miss.Node != answer.Node
-            ? new(Mistake.DivergedReplica, miss.TimeNs, $"The same compare-and-set missed on {miss.Node} and succeeded on {answer.Node}.")
-            : null;
+    /// <summary>One entry had two results. It was applied again after later ones, or to states that differed.</summary>
+    private Guess? MissedAndApplied(Violation violation, HistoryEvent answer)
+    {
+        if (violation.Named.FirstOrDefault(other => other.Completion?.Error == HistoryEvent.CasMiss)
+            is not { Invocation: { Value: Value.Items { Content: [var expected, _] } } asked, Completion: { } miss })
+        {
+            return null;
+        }
+
+        var writer = run.Spans.FirstOrDefault(span => span.Invoke.Key == asked.Key && MissedWrites.ValueOf(span.Invoke) == expected);
+        if (writer?.Invoke.Index > asked.Index)
+            return new(Mistake.AppliedTwice, answer.TimeNs, "A compare-and-set missed, and succeeded after a later one had set its value.");
+        return miss.Node == answer.Node
+            ? null
+            : new(Mistake.DivergedReplica, miss.TimeNs, $"The same compare-and-set missed on {miss.Node} and succeeded on {answer.Node}.");
+    }
 
     private Guess? OfOtherKey(HistoryEvent answer)
     {

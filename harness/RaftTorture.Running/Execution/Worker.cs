@@ -79,6 +79,7 @@ internal sealed class Worker : IAsyncDisposable
         var result = new CompletedOperation(invocation, completed, completion, answeredBy)
         {
             Home = _home,
+            AbsentAnswer = completed is { Type: EventType.Ok, F: Functions.Read, Value: Value.Nil } ? client.LastAnswer : null,
             IsWrite = operation.IsWrite,
             IsTimedOut = completion is not Completion.Ok && _deadline.IsCancellationRequested,
         };
@@ -159,6 +160,9 @@ internal sealed record CompletedOperation(HistoryEvent Invocation, HistoryEvent 
 {
     /// <summary>The home node of its client. The invocation has the node that it was sent to.</summary>
     public required string Home { get; init; }
+
+    /// <summary>The answer that a target file has taken for an absent key; null for any other.</summary>
+    public RawAnswer? AbsentAnswer { get; init; }
 
     /// <inheritdoc cref="Operation.IsWrite"/>
     public bool IsWrite { get; init; }

@@ -207,8 +207,8 @@ public sealed class RunDirectory
         [.. JsonLines.Read<StatusSpan>(Statuses, notice).OrderBy(span => span.FirstNs)];
 
     /// <summary>The answer that a target file has taken for an absent key; null if none was recorded for this event of the history.</summary>
-    internal string? ReadAbsentAnswer(long index) =>
-        JsonLines.Read<AbsentAnswer>(AbsentAnswers, notice: null).FirstOrDefault(answer => answer.Index == index)?.Answer;
+    internal AbsentAnswer? ReadAbsentAnswer(long index) =>
+        JsonLines.Read<AbsentAnswer>(AbsentAnswers, notice: null).FirstOrDefault(answer => answer.Index == index);
 
     internal void WriteChecks(NodeChecks checks) => File.WriteAllText(Checks, JsonSerializer.Serialize(checks, RunJson.Document));
 
@@ -304,8 +304,11 @@ public sealed class RunDirectory
     }
 }
 
-/// <summary>A line of <c>absent.jsonl</c>: the position of a completed read in the history, and the status and body of its answer.</summary>
-internal sealed record AbsentAnswer(long Index, string Answer);
+/// <summary>A line of <c>absent.jsonl</c>.</summary>
+/// <param name="Index">The position of a completed read in the history.</param>
+/// <param name="Answer">The status and body of its answer.</param>
+/// <param name="Line">The line of the target file with the rule that matched.</param>
+internal sealed record AbsentAnswer(long Index, string Answer, long Line);
 
 /// <summary>The content of <c>results.json</c>.</summary>
 internal sealed record ResultsFile(

@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Running.Recording;
@@ -93,10 +95,11 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
         _statuses.Append(span);
     }
 
-    public void ReadAsAbsent(HistoryEvent completion, string answer)
+    public void ReadAsAbsent(HistoryEvent completion, RawAnswer answer)
     {
+        var absent = new AbsentAnswer(completion.Index, LogPatterns.Shorten($"{answer.Status} {answer.Body}".Trim()), answer.RuleLine ?? 0);
         lock (_gate)
-            directory.Try(directory.AbsentAnswers, () => _absent.Value.Append(new(completion.Index, answer)));
+            directory.Try(directory.AbsentAnswers, () => _absent.Value.Append(absent));
     }
 
     public void Completed(HistoryEvent invocation, HistoryEvent completion) =>

@@ -139,15 +139,7 @@ public abstract record Completion
         || !(Functions.All.Contains(f) || f is Functions.Broadcast or Functions.Assign or Functions.Publish or Functions.Acknowledge);
 
     /// <summary>It took effect and returned this value.</summary>
-    public sealed record Ok(Value Value) : Completion
-    {
-        /// <summary>The answer that a rule of a target file has taken for an absent key. It is evidence, and no part of the result.</summary>
-        internal string? AbsentAnswer { get; init; }
-
-        public bool Equals(Ok? other) => other is not null && Equals(Value, other.Value);
-
-        public override int GetHashCode() => HashCode.Combine(Value);
-    }
+    public sealed record Ok(Value Value) : Completion;
 
     /// <summary>It certainly did not take effect. <paramref name="Observed"/> is the value that a missed cas found, else null.</summary>
     public sealed record Fail(string Error, Value? Observed = null) : Completion;

@@ -21,6 +21,9 @@ public static class WorldCatalog
     /// <summary>Processes whose traffic and clocks the harness holds, and moves one step at a time.</summary>
     public const string Lockstep = "lockstep";
 
+    /// <summary>What an opened world says of a family that it lacks, or that it has not tried because the plan does not name it.</summary>
+    internal const string NoSuchFamily = "this world does not support it: leave it out of --nemesis, or use another --world";
+
     private static readonly ImmutableArray<FaultKind> AllKinds = [.. Enum.GetValues<FaultKind>()];
 
     private static readonly ImmutableArray<WorldTraits> All =

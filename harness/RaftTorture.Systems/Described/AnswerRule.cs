@@ -119,7 +119,7 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
         Meaning.Ok => (rule.Value ?? new Extraction(null, null, false)).From(answer) is { } value
             ? new Completion.Ok(ValueText.Read(value, ValueShape.Scalar))
             : Unclear(operation, $"no value in the answer {words}"),
-        Meaning.Absent => new Completion.Ok(Value.Absent) { AbsentAnswer = words },
+        Meaning.Absent => new Completion.Ok(Value.Absent),
         Meaning.Miss => new Completion.Fail(
             HistoryEvent.CasMiss, rule.Value?.From(answer) is { } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
         Meaning.Fail => new Completion.Fail(words),

@@ -10,7 +10,7 @@ namespace RaftTorture.Systems.Described;
 internal static class AppliedRuleFinder
 {
     /// <param name="source">The target file of the run.</param>
-    /// <param name="failed">The completion of the operation. For a read that found nothing, its error is the answer.</param>
+    /// <param name="failed">The completion of the operation.</param>
     /// <returns>The line and its text; null if the file cannot be read any more, or if no single rule can be told from the history.</returns>
     public static (long Line, string Text)? Find(TargetSource source, HistoryEvent failed)
     {
@@ -33,9 +33,8 @@ internal static class AppliedRuleFinder
     {
         if (failed.Error == HistoryEvent.CasMiss)
             return form.Answers.Where(rule => rule.Then == Meaning.Miss).ToArray() is [var only] ? only : null;
-        return $"{failed.Error} ".Split(' ', 2) is [var code, var body] && int.TryParse(code, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
-            ? form.Answers.FirstOrDefault(rule => rule.When.Fits(new HttpOutcome.Answered(status, body.TrimEnd(), null, null))) is { } rule
-                && rule.Then == (failed.Type == EventType.Ok ? Meaning.Absent : Meaning.Fail) ? rule : null
+        return failed.Error?.Split(' ', 2) is [var code, var body] && int.TryParse(code, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
+            ? form.Answers.FirstOrDefault(rule => rule.When.Fits(new HttpOutcome.Answered(status, body, null, null))) is { Then: Meaning.Fail } rule ? rule : null
             : null;
     }
 }

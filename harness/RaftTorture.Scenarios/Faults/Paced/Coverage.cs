@@ -60,7 +60,7 @@ public static class Coverage
         {
             var why = !WorldCatalog.Has(Plan.World, kind) ? $"use --world {WorldCatalog.With(kind)[0]}, as root"
                 : WhyUnsupported is null ? "--nemesis did not name it, or the machine or the system lacked it"
-                : WhyUnsupported(kind) is not { } lack ? "add it to --nemesis"
+                : WhyUnsupported(kind) is not ({ } lack and not WorldCatalog.NoSuchFamily) ? "add it to --nemesis"
                 : kind is FaultKind.Transfer or FaultKind.Snapshot ? $"add '{kind.Word()}' under 'operator' in the target file"
                 : WithoutAdviceToOmit(lack);
             return $"needs the family {kind.Word()}: {why}";
