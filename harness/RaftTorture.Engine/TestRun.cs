@@ -150,8 +150,10 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
             Moves = [.. journal.Moves],
             Coverage = evidence.Coverage,
         };
+        directory.WriteResults(record); // Before the diagnosis, so that a failure of that cannot lose the verdict.
         record = Diagnosis.Add(record);
-        directory.WriteResults(record);
+        if (!record.Incidents.IsEmpty)
+            directory.WriteResults(record);
         ArtifactWriter.Write(directory, record, WritesReport(verdict.Validity), withScript: Program is not null, Warn);
         if (verdict.Validity == Validity.Valid)
             NodeData.DeleteIfLarge(directory, Warn);

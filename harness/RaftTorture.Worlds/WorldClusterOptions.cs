@@ -17,6 +17,7 @@ internal sealed record WorldClusterOptions
             Abilities = abilities,
             Seed = plan.Seed,
             Workload = plan.Workload,
+            MayInferLeader = !plan.IsPaced || !plan.IsFirstRevision,
             DemandsService = plan.System != Plan.ReferenceSystem,
             VerifiesPause = NemesisCatalog.Kinds(plan).Contains(FaultKind.Pause),
             StartStrike = PlannedStrikes.AtStart(plan),
@@ -31,6 +32,9 @@ internal sealed record WorldClusterOptions
 
     /// <summary>Whether the start includes a successful read and a test kill. Used for all systems but the reference system.</summary>
     public bool DemandsService { get; init; }
+
+    /// <summary>Whether a leader that nodes do not report may be inferred. A recorded paced plan would draw other situations with it.</summary>
+    public bool MayInferLeader { get; init; } = true;
 
     /// <summary>Whether it also includes a test pause, if the clients do not know which node answers them.</summary>
     public bool VerifiesPause { get; init; }
