@@ -33,7 +33,9 @@ internal sealed record WorldClusterOptions
     /// <summary>Whether the start includes a successful read and a test kill. Used for all systems but the reference system.</summary>
     public bool DemandsService { get; init; }
 
-    /// <summary>Whether a leader that nodes do not report may be inferred. A recorded paced plan would draw other situations with it.</summary>
+    /// <summary>
+    /// Whether a leader that nodes do not report may be inferred. A recorded paced plan would draw other situations with it.
+    /// </summary>
     public bool MayInferLeader { get; init; } = true;
 
     /// <summary>Whether it also includes a test pause, if the clients do not know which node answers them.</summary>

@@ -54,7 +54,8 @@ public sealed record RaftConfig
     public bool CountsUnmatchedAsInFlight { get; init; }
 
     /// <summary>
-    /// Whether the replica's log time is never behind its monotonic clock, so that a leader with a longer uptime expires live sessions. Only
+    /// Whether the replica's log time is never behind its monotonic clock, so that a leader with a longer uptime expires live sessions.
+    /// Only
     /// for simulated runs, whose recorded plans and seeds must stay the same.
     /// </summary>
     public bool CountsUptimeAsLogTime { get; init; }

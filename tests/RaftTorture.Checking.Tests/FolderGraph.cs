@@ -19,7 +19,8 @@ internal sealed class FolderGraph
             {
                 // Resolving a name is slow, so only those that may add an edge are resolved.
                 if (declared[name.Identifier.Text].Any(to => to != from && !Uses.ContainsKey((from, to)))
-                    && model.GetSymbolInfo(name).Symbol is (INamedTypeSymbol or IMethodSymbol) and { Locations: [{ SourceTree: { } source }, ..] }
+                    && model.GetSymbolInfo(name)
+                        .Symbol is (INamedTypeSymbol or IMethodSymbol) and { Locations: [{ SourceTree: { } source }, ..] }
                     && FolderOf(source) != from)
                     Uses.TryAdd((from, FolderOf(source)), $"{tree.FilePath} uses {name.Identifier.Text} of {source.FilePath}");
             }

@@ -22,7 +22,8 @@ public class PlanFilesTests
 
     [Test]
     public void Every_family_and_every_fault_sequence_has_a_plan_of_its_own() => Assert.That(
-        Files, Is.SupersetOf(FamilyCatalog.All.Select(family => $"{family.Name}.yaml").Concat(FaultSequenceCatalog.All.Select(sequence => $"{sequence.Name}.yaml"))));
+        Files, Is.SupersetOf(FamilyCatalog.All.Select(family => $"{family.Name}.yaml")
+            .Concat(FaultSequenceCatalog.All.Select(sequence => $"{sequence.Name}.yaml"))));
 
     /// <summary>Without links, which are former names.</summary>
     private static IEnumerable<string> Files =>

@@ -64,7 +64,8 @@ public partial class CampaignPageTests
     {
         CaseResult Valid(int number, int blackouts) => new(number, Validity.Valid)
         {
-            Coverage = [new("blackout", 2, blackouts, ["durable-entry"], blackouts > 0 ? null : "too slow"), new("clock jump", 0, 0, [], "needs root")],
+            Coverage = [new("blackout", 2, blackouts, ["durable-entry"], blackouts > 0 ? null : "too slow"), new(
+                "clock jump", 0, 0, [], "needs root")],
         };
 
         var page = CampaignPage.Render(CampaignSummary.Of(Plan, Shard.Whole, new([Valid(0, 0), Valid(1, 1), Valid(2, 2)], [], [])), []);

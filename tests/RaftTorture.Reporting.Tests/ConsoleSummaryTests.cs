@@ -31,7 +31,8 @@ public class ConsoleSummaryTests
     {
         var verdict = Scenarios.Plans.SkippedChecks.Add(new Verdict("run", Validity.Valid, "why"), [("logs", "no node logged anything")]);
 
-        Assert.That(Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }), Does.Match("logs +not run +no node logged anything"));
+        Assert.That(
+            Written(SyntheticRun.Of(operations: 50) with { Verdict = verdict }), Does.Match("logs +not run +no node logged anything"));
     }
 
     [Test]

@@ -40,7 +40,8 @@ public class LikelyCauseTests
 
     [Test]
     public void A_follower_may_have_asked_a_deposed_leader() =>
-        Assert.That(CauseOf(new ScriptedRun().Leads("n1", 1, 1, 9).Leads("n2", 2, 6).Write("n2", "x", 1, 7).Read("n3", "x", null, 8)), Is.Null);
+        Assert.That(
+            CauseOf(new ScriptedRun().Leads("n1", 1, 1, 9).Leads("n2", 2, 6).Write("n2", "x", 1, 7).Read("n3", "x", null, 8)), Is.Null);
 
     [TestCase(FaultKind.Power, "missing-flush")]
     [TestCase(FaultKind.Kill, "lost-in-restart")]
@@ -64,7 +65,8 @@ public class LikelyCauseTests
 
     [Test]
     public void A_leader_that_has_a_later_write_has_diverged_even_after_a_power_cut() => Assert.That(
-        CauseOf(Failover().Write("n1", "y", 2, 4.1).Fault(FaultKind.Power, "n1 n2 n3", 5, 5.5).Read("n2", "x", null, 8).Read("n2", "y", 2, 8)),
+        CauseOf(Failover().Write("n1", "y", 2, 4.1).Fault(FaultKind.Power, "n1 n2 n3", 5, 5.5)
+            .Read("n2", "x", null, 8).Read("n2", "y", 2, 8)),
         Is.EqualTo("diverged-replica"));
 
     [Test]
@@ -113,7 +115,8 @@ public class LikelyCauseTests
     {
         var cause = Failover().Write("n1", "y", 2, 4.5, error: "503 no leader").Read("n2", "y", 2, 8).Diagnosed().Incidents[0].Cause!;
 
-        Assert.That((cause.Id, cause.Evidence.EndsWith("503 no leader", StringComparison.Ordinal)), Is.EqualTo(("failed-write-applied", true)));
+        Assert.That(
+            (cause.Id, cause.Evidence.EndsWith("503 no leader", StringComparison.Ordinal)), Is.EqualTo(("failed-write-applied", true)));
     }
 
     [Test]
@@ -123,7 +126,8 @@ public class LikelyCauseTests
         var keys = run.Verdict.Parts[0];
         keys = keys with { Parts = [keys.Parts[0] with { Facts = [new(Diagnosis.RawAnswerFact, "503 not ready")] }] };
 
-        Assert.That(Diagnosis.Add(run with { Verdict = Verdict.Compose("run", [keys]) }).Incidents[0].Cause!.Id, Is.EqualTo("error-as-absent"));
+        Assert.That(
+            Diagnosis.Add(run with { Verdict = Verdict.Compose("run", [keys]) }).Incidents[0].Cause!.Id, Is.EqualTo("error-as-absent"));
     }
 
     [Test]
@@ -131,7 +135,8 @@ public class LikelyCauseTests
         CauseOf(Failover().Fault(FaultKind.Power, "n3", 7, 8).Exit("n3", 8, ProcessesVerdict.NoStart)), Is.EqualTo("unreadable-data"));
 
     [Test]
-    public void An_outage_with_a_leader_is_stuck_replication() => Assert.That(CauseOf(Failover().With(Outage)), Is.EqualTo("stuck-replication"));
+    public void An_outage_with_a_leader_is_stuck_replication() =>
+        Assert.That(CauseOf(Failover().With(Outage)), Is.EqualTo("stuck-replication"));
 
     [TestCase(30, "no-election")]
     [TestCase(2, null)]
@@ -153,7 +158,8 @@ public class LikelyCauseTests
     private static ScriptedRun Failover() => new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).Leads("n2", 2, 6);
 
     /// <summary>n1 is cut off at 5 s, and claims to lead until the heal. n2 leads from 6 s to 11 s.</summary>
-    private static ScriptedRun Deposed(double until) => new ScriptedRun().Leads("n1", 1, 1, until).Isolated("n1", 5, until).Leads("n2", 2, 6, 11.5);
+    private static ScriptedRun Deposed(double until) =>
+        new ScriptedRun().Leads("n1", 1, 1, until).Isolated("n1", 5, until).Leads("n2", 2, 6, 11.5);
 
     private static string? CauseOf(ScriptedRun run) => run.Diagnosed().Incidents[0].Cause?.Id;
 }

@@ -53,7 +53,8 @@ internal sealed class ScriptedRun
         Call(node, "read", key, Value.Absent, value is { } number ? Value.Of(number) : Value.Absent, at, 0.01, null);
 
     public ScriptedRun Exit(string node, double at, string how = " ended by itself with code 2") =>
-        With(ProcessesVerdict.Of([new NodeExit(node, 2, $"{node}{how}; its log ends: leads | panic: no such entry | bye") { ClockNs = Ns(at) }]));
+        With(ProcessesVerdict.Of(
+            [new NodeExit(node, 2, $"{node}{how}; its log ends: leads | panic: no such entry | bye") { ClockNs = Ns(at) }]));
 
     public ScriptedRun With(Verdict part)
     {

@@ -31,7 +31,8 @@ public sealed class ClientRouterTests
     [Test]
     public void A_deposed_leader_keeps_its_own_clients_as_long_as_it_does_not_refuse()
     {
-        var router = RouterAfter(leader: "n3", ("n1", new Completion.Unknown("timeout")), ("n1", new Completion.Fail(HistoryEvent.CasMiss)));
+        var router =
+            RouterAfter(leader: "n3", ("n1", new Completion.Unknown("timeout")), ("n1", new Completion.Fail(HistoryEvent.CasMiss)));
 
         Assert.That(Choices(router), Is.EqualTo("n1 n1 n1 n1 n1 n1"));
     }

@@ -130,7 +130,8 @@ public sealed class PlanYamlTests
     [TestCase("seed: 1\n\nnemesis: kill", "plan, line 3: nemesis must be a list: write [kill]")]
     [TestCase("seed: 1\nnemesis: {kill: yes}", "plan, line 2: nemesis must be a list: write [one, two]")]
     [TestCase("seed: 1\nnemesis: [[kill]]", "plan, line 2: an item of nemesis is a list itself")]
-    [TestCase("seed: 1\nscenario:\n- kill: leader", "plan, line 3: an item of scenario is a mapping, not a text: leave out its colon, or put it in quotes")]
+    [TestCase("seed: 1\nscenario:\n- kill: leader",
+        "plan, line 3: an item of scenario is a mapping, not a text: leave out its colon, or put it in quotes")]
     [TestCase("seed: 1\nratehz: 3", "plan, line 2: unknown field 'ratehz': did you mean rate-hz?")]
     [TestCase("seed: 1\nspeed: 3", "plan, line 2: unknown field 'speed': did you mean seed?")]
     public void A_plan_that_is_none_is_refused_in_words_that_say_where_and_what_should_stand_there(string yaml, string message) =>

@@ -34,5 +34,6 @@ internal static class LostWriteEvidence
             : reads.LastOrDefault(call => call.Invocation.Node == node && call.CompletedAt < culprit.InvokedAt);
     }
 
-    private static int CountNodes(IEnumerable<Call> calls) => calls.Select(call => call.Invocation.Node).OfType<string>().Distinct().Count();
+    private static int CountNodes(IEnumerable<Call> calls) =>
+        calls.Select(call => call.Invocation.Node).OfType<string>().Distinct().Count();
 }

@@ -71,7 +71,8 @@ internal static class HelperTools
             tree.AddFile(root + path, path);
     }
 
-    internal static string CommandFor(IEnumerable<string> packages) => $"apt-get install -y --no-install-recommends {string.Join(' ', packages)}";
+    internal static string CommandFor(IEnumerable<string> packages) =>
+        $"apt-get install -y --no-install-recommends {string.Join(' ', packages)}";
 
     private static string? Find(string program) => Places.Select(place => Path.Combine(place, program)).FirstOrDefault(File.Exists);
 }

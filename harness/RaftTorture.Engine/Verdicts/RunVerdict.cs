@@ -137,7 +137,9 @@ internal static class RunVerdict
             (ReplicaCheck.Name, common ?? replicas),
             (StatusVerdict.Name, WhyNoStatus(plan, directory)),
             (LogsVerdict.Name, directory.ReadChecks() is { DefaultPatterns: true } ? "no node logged anything" : null),
-            (TraceVerdictBuilder.Checker, traceFile is not null || TraceVerdictBuilder.IsAskedFor(plan) ? "nodes keep damaged files" : null),
+            (TraceVerdictBuilder.Checker, traceFile is not null || TraceVerdictBuilder.IsAskedFor(plan)
+                ? "nodes keep damaged files"
+                : null),
         ];
     }
 
@@ -145,7 +147,8 @@ internal static class RunVerdict
     {
         if (plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses)))
             return null;
-        return directory.ReadChecks()?.Skipped is { } off && off.Contains(StatusVerdict.OneLeader) && off.Contains(StatusVerdict.RisingTerms)
+        return directory.ReadChecks()?.Skipped is { } off
+            && off.Contains(StatusVerdict.OneLeader) && off.Contains(StatusVerdict.RisingTerms)
             ? "it is switched off for this system"
             : directory.ReadStatuses().Any(span => span.Term > 0) ? "no leader was seen for long enough"
             : "the nodes report no term: it needs 'term' under 'leader' in a target file";

@@ -23,7 +23,8 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     public static TrendPoint Of(CampaignSummary outcome, DateTimeOffset now) =>
         new(now, outcome.Plan.Name, [.. outcome.Systems.Where(system => system.Played > 0).Select(SystemTrendPoint.Of)])
         {
-            Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl).Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
+            Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl)
+                .Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
             NextSeed = outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
             Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome.Plan))],
         };

@@ -127,13 +127,15 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     private Guess? LowTerm(Failure exit)
     {
         var statuses = run.Record.Statuses;
-        foreach (var low in statuses.Where(span => Math.Abs(span.FirstNs - exit.SeenNs) < AssertionNs && span.LastNs > span.FirstNs + SecondNs))
+        foreach (
+            var low in statuses.Where(span => Math.Abs(span.FirstNs - exit.SeenNs) < AssertionNs && span.LastNs > span.FirstNs + SecondNs))
         {
             var crash = cluster.Crashes.FindLast(crash => crash.HealNs <= low.FirstNs && FaultWords.NodesOf(crash).Contains(low.Node));
             var led = cluster.Reigns.FindLast(reign => reign.StartNs < crash?.StartNs
                 && statuses.Any(span => span.Node == low.Node && span.Term == reign.Term));
             if (low.Term > 0 && low.Term < led?.Term)
-                return new(Mistake.ForgottenTerm, crash!.InForceNs, $"{low.Node} was in term {led.Term}, and in term {low.Term} after a restart.");
+                return new(
+                    Mistake.ForgottenTerm, crash!.InForceNs, $"{low.Node} was in term {led.Term}, and in term {low.Term} after a restart.");
         }
 
         return null;

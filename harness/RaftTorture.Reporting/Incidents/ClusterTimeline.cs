@@ -40,7 +40,8 @@ internal sealed class ClusterTimeline
         _stops = Crashes.Concat(confirmed.Where(fault => fault.Kind == FaultKind.Pause))
             .SelectMany(fault => FaultWords.NodesOf(fault).Select(node => (node, fault))).ToLookup(each => each.node, each => each.fault);
         _cuts = confirmed.Where(fault => fault.Kind == FaultKind.Partition)
-            .SelectMany(fault => fault.Description.Split(' ').Select(link => (link, fault))).ToLookup(each => each.link, each => each.fault);
+            .SelectMany(fault => fault.Description.Split(' ').Select(link => (link, fault)))
+                .ToLookup(each => each.link, each => each.fault);
         Reigns = [.. (_run.Statuses.IsEmpty ? FromLeaders() : FromStatuses()).Select(UntilCrash).OrderBy(reign => reign.StartNs)];
     }
 
@@ -94,7 +95,8 @@ internal sealed class ClusterTimeline
     }
 
     /// <summary>An open link proves no contact. A node that never reported a leader's term has not followed it for long.</summary>
-    private bool MayHaveFollowed(string node, Reign leader) => leader.Term == 0 || _terms.Count == 0 || _terms.Contains((node, leader.Term));
+    private bool MayHaveFollowed(string node, Reign leader) =>
+        leader.Term == 0 || _terms.Count == 0 || _terms.Contains((node, leader.Term));
 
     private IEnumerable<FaultPeriod> Between(string one, string other) =>
         _stops[one].Concat(_stops[other]).Concat(_cuts[$"{one}>{other}"]).Concat(_cuts[$"{other}>{one}"]);
@@ -104,7 +106,9 @@ internal sealed class ClusterTimeline
         .Where(each => each.First.IsLeader)
         .Select(each => new Reign(spans.Key, each.First.Term, each.First.FirstNs, each.Second)));
 
-    /// <summary>Earlier versions recorded only new leaders, and who claimed to lead. A paused node claims nothing, but may still lead.</summary>
+    /// <summary>
+    /// Earlier versions recorded only new leaders, and who claimed to lead. A paused node claims nothing, but may still lead.
+    /// </summary>
     private IEnumerable<Reign> FromLeaders() => _run.Leaders.Where(leader => !leader.IsInferred).Select((leader, i) => new Reign(
         leader.Node,
         leader.Term,
@@ -114,7 +118,8 @@ internal sealed class ClusterTimeline
     private long EndOfClaim(LeaderSeen leader)
     {
         var endNs = _run.Claims.FirstOrDefault(claims => claims.TimeNs > leader.TimeNs && !claims.Nodes.Contains(leader.Node))?.TimeNs;
-        var pause = _stops[leader.Node].FirstOrDefault(fault => fault.Kind == FaultKind.Pause && fault.StartNs <= endNs && endNs <= fault.EndNs);
+        var pause =
+            _stops[leader.Node].FirstOrDefault(fault => fault.Kind == FaultKind.Pause && fault.StartNs <= endNs && endNs <= fault.EndNs);
         return pause?.EndNs + PollDelayNs ?? endNs ?? long.MaxValue;
     }
 

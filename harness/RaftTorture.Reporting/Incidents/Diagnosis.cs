@@ -84,7 +84,8 @@ public static class Diagnosis
         var kinds = keyed.CountBy(failure => failure.Violation!.Class).OrderByDescending(kind => kind.Value)
             .Select(kind => $"{ViolationWords.Name(kind.Key)} on {kind.Value:N0}");
         var all = run.Spans.Select(span => span.Invoke.Key).OfType<string>().Distinct().Count();
-        string[] others = [.. failures.Where(each => each.Owner?.Key is null).Select(each => each.Part.Checker).Except([failures[0].Part.Checker])];
+        string[] others =
+            [.. failures.Where(each => each.Owner?.Key is null).Select(each => each.Part.Checker).Except([failures[0].Part.Checker])];
         string?[] sentences =
         [
             keyed.Count == 0 ? null : $"{keyed.Count:N0} of {Math.Max(all, keyed.Count):N0} keys: {string.Join(", ", kinds)}.",

@@ -28,7 +28,9 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
             var isFromStart = decisiveNs is null && First.Known is not null && First.SeenNs - First.SinceNs > RecentNs;
             var last = run.Record.Receipts.LastOrDefault(receipt => receipt.StartNs <= atNs && !receipt.IsHeal);
             var isRecent = run.Faults.Any(fault => fault.StartNs == last?.StartNs && fault.EndNs + (2 * RecentNs) >= atNs);
-            return run.Record.Plan.Nemesis.Contains(PlanDefaults.Paced) && isRecent && !isFromStart && !First.IsUndated ? last!.Cause : null;
+            return run.Record.Plan.Nemesis.Contains(PlanDefaults.Paced) && isRecent && !isFromStart && !First.IsUndated
+                ? last!.Cause
+                : null;
 
             long Outage() => (First.SinceNs + First.SeenNs) / 2;
         }

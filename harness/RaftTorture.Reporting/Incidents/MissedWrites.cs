@@ -43,7 +43,8 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         if (own is not null && cluster.SuccessorOf(own, End(known) + PollDelayNs) is { } next && known.Completion!.Node != own.Node)
         {
             return new(
-                Mistake.DeposedRead, End(read), $"{own.Node} still led{own.InTerm}, and missed what {next.Node} had committed{next.InTerm}.");
+                Mistake.DeposedRead, End(
+                    read), $"{own.Node} still led{own.InTerm}, and missed what {next.Node} had committed{next.InTerm}.");
         }
 
         if ((own ?? cluster.LeaderAt(End(read))) is not { } leader)
@@ -56,7 +57,8 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         if (!isBack && write is not null && End(write) < leader.StartNs && Missed(leader, write))
             return OldLogElected(write, leader);
         if (isBack && Start(read) < FirstCommitNs(leader) && End(known) < leader.StartNs + PollDelayNs)
-            return new(Mistake.EarlyRead, End(read), $"{leader.Node} had just been elected{leader.InTerm}. It had the write a moment later.");
+            return new(
+                Mistake.EarlyRead, End(read), $"{leader.Node} had just been elected{leader.InTerm}. It had the write a moment later.");
         var isGone = ReadsIn(leader, read).Any(later => Start(later) >= FirstCommitNs(leader) && !Shows(later, known)
             && later.Completion!.Value == read.Completion!.Value);
         return isGone && !isBack && write is not null ? Loss(write, leader) : null;
@@ -183,7 +185,8 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         var hadKills = cluster.Crashes.Exists(kill => kill.Kind == FaultKind.Kill && kill.EndNs < Start(lost));
         return crash.Kind == FaultKind.Kill
             ? new(Mistake.LostInRestart, crash.InForceNs, what)
-            : new(Mistake.MissingFlush, crash.InForceNs, what + (hadKills ? " Earlier kills, which spare the page cache, lost nothing." : ""));
+            : new(Mistake.MissingFlush, crash.InForceNs, what + (
+                hadKills ? " Earlier kills, which spare the page cache, lost nothing." : ""));
     }
 
     /// <summary>Whether a node was the leader before the one that committed a write, and had not yet heard of that one.</summary>

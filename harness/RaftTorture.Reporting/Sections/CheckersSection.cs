@@ -21,7 +21,8 @@ public static class CheckersSection
 
         """);
 
-    private static Html Skipped((string Check, string Why) skipped) => Html.Of($"<p><b>{skipped.Check}</b> was not run: {skipped.Why}.</p>");
+    private static Html Skipped((string Check, string Why) skipped) =>
+        Html.Of($"<p><b>{skipped.Check}</b> was not run: {skipped.Why}.</p>");
 
     private static Html Whole(Verdict verdict, RunSummary summary) =>
         verdict.Parts.Count == 0
@@ -48,7 +49,9 @@ public static class CheckersSection
 
         """);
 
-    /// <summary>Worst verdicts first. Many parts, such as one for each key, are folded together, so that they do not hide the rest.</summary>
+    /// <summary>
+    /// Worst verdicts first. Many parts, such as one for each key, are folded together, so that they do not hide the rest.
+    /// </summary>
     private static Html Children(Verdict verdict, RunSummary summary, bool isWhole = false)
     {
         const int manyValid = 8, manyInvalid = 3;

@@ -19,11 +19,14 @@ public static class RepeatCommand
     public static string For(RunRecord record) =>
         record.Environment.FirstOrDefault(entry => entry.Key == EnvironmentName).Value ?? For(record.Plan, FromSources);
 
-    /// <summary>The command that tests one rule on the system of a run; null unless a command ran that as processes on this machine.</summary>
+    /// <summary>
+    /// The command that tests one rule on the system of a run; null unless a command ran that as processes on this machine.
+    /// </summary>
     public static string? ForRule(RunRecord record, string rule)
     {
         var (plan, world) = (record.Plan, record.Plan.Traits());
-        if (world.HasContainers || world.HasRemoteHosts || world.SpeaksMaelstrom || !For(record).Contains(" run --seed ", StringComparison.Ordinal))
+        if (world.HasContainers || world.HasRemoteHosts || world.SpeaksMaelstrom
+            || !For(record).Contains(" run --seed ", StringComparison.Ordinal))
             return null;
         var rules = new Plan { Seed = plan.Seed, World = WorldCatalog.Lockstep, Rules = [rule] };
         rules = rules with { System = plan.System, SystemOptions = plan.SystemOptions, NodeArguments = plan.NodeArguments };

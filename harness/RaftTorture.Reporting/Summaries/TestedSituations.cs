@@ -34,7 +34,9 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
         }),
     ]);
 
-    /// <summary>Whether a paced run ended its faults without a kill or a power cut. The restart of all nodes at the end is not one.</summary>
+    /// <summary>
+    /// Whether a paced run ended its faults without a kill or a power cut. The restart of all nodes at the end is not one.
+    /// </summary>
     public static bool HadNoCrash(RunRecord run)
     {
         var healNs = run.Phases.FirstOrDefault(phase => phase.Phase == Phase.Heal)?.TimeNs ?? long.MaxValue;

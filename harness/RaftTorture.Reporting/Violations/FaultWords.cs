@@ -61,7 +61,8 @@ internal static class FaultWords
         // The table of faults has the links of other shapes, which are too many for a sentence.
         return groups.Split(" > ") is [var from, var to]
             ? $"no message from {Listed(from.Split(' '))} reached {Listed(to.Split(' '))}"
-            : links.StartsWith("only ", StringComparison.Ordinal) ? $"links were cut so that {links.Split(": ")[0].Replace(" can ", " could ")}"
+            : links.StartsWith("only ", StringComparison.Ordinal)
+                ? $"links were cut so that {links.Split(": ")[0].Replace(" can ", " could ")}"
             : $"the network was cut in the shape {links.Split(": ")[0]}";
     }
 

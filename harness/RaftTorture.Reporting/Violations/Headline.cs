@@ -37,7 +37,8 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
         var example = ViolationContext.InHeadline(run.Verdict) is { } violation
             ? ("example", headline.Example?.Sentence ?? violation.Sentence)
             : ((string, string)?)null;
-        var totals = first.Keys.IsEmpty || Deciding(run.Verdict).Any(part => part.Summary.Contains($"; {FirstViolation}: ", StringComparison.Ordinal));
+        var totals = first.Keys.IsEmpty
+            || Deciding(run.Verdict).Any(part => part.Summary.Contains($"; {FirstViolation}: ", StringComparison.Ordinal));
         return totals && headline.Example is not null
             ? headline
             : headline with { Lead = first.Title + Options(run.Plan), Example = example };

@@ -53,12 +53,15 @@ internal sealed class Leadership(RunSummary summary, long atNs)
     }
 
     /// <summary>Leaders of different terms are normal, so the terms are named.</summary>
-    private string Rivals() => $"{FaultWords.Listed([.. _claims!.Select(WithTerm)])} {(_claims!.Length == 2 ? "both" : "all")} claimed to lead";
+    private string Rivals() =>
+        $"{FaultWords.Listed([.. _claims!.Select(WithTerm)])} {(_claims!.Length == 2 ? "both" : "all")} claimed to lead";
 
     private string WithTerm(string node)
     {
         var reported = summary.Record.Statuses.LastOrDefault(span => span.Node == node && span.IsLeader && span.FirstNs <= atNs)?.Term;
-        return (reported ?? _leaders.LastOrDefault(leader => leader.Node == node)?.Term) is > 0 and var term ? $"{node} (term {term})" : node;
+        return (reported ?? _leaders.LastOrDefault(leader => leader.Node == node)?.Term) is > 0 and var term
+            ? $"{node} (term {term})"
+            : node;
     }
 
     private bool IsLeading(string node) => _claims?.Contains(node) ?? !summary.Faults.Any(fault =>

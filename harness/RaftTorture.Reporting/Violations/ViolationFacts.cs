@@ -53,7 +53,8 @@ public static class ViolationFacts
         foreach (var forced in violation.Forced.Take(MostForced))
         {
             var within = violation.Core.FirstOrDefault(operation => operation.Completion is { Type: EventType.Ok } done
-                && operation.Invocation.Index > (forced.From?.Index ?? -1) && done.Index < forced.Until.Index && $"{done.Value}" != forced.Value);
+                && operation.Invocation.Index > (forced.From?.Index ?? -1)
+                    && done.Index < forced.Until.Index && $"{done.Value}" != forced.Value);
             if (within is var (invocation, completion, _))
                 return $"but within that time, process {invocation.Process} completed {OperationWords.Cut(invocation, completion)}";
         }

@@ -161,7 +161,9 @@ internal sealed class ReplicaCheck(
     {
         var states = digests.GroupBy(digest => digest.Value).OrderBy(state => state.Count()).ToList();
         var sides = string.Join("; of ", states.Select(state => $"{string.Join(", ", state.Select(each => each.Node))}: {state.Key}"));
-        return states.Count > 1 ? $"the replicas differ {when}, {(areAll ? "all " : "")}at position {digests.Key}; digests of {sides}" : null;
+        return states.Count > 1
+            ? $"the replicas differ {when}, {(areAll ? "all " : "")}at position {digests.Key}; digests of {sides}"
+            : null;
     }
 
     private async Task ReadLocallyAsync(

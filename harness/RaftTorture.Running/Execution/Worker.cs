@@ -33,7 +33,8 @@ internal sealed class Worker : IAsyncDisposable
     /// <param name="number">From 0 to the plan's concurrency - 1. Also selects the home node.</param>
     /// <param name="invoked">Called before an operation is sent.</param>
     public Worker(
-        int number, Plan plan, ICluster cluster, ClientRouter router, HistoryRecorder recorder, RunClock clock, Action<HistoryEvent> invoked)
+        int number, Plan plan, ICluster cluster, ClientRouter router,
+            HistoryRecorder recorder, RunClock clock, Action<HistoryEvent> invoked)
     {
         _invoked = invoked;
         _cluster = cluster;

@@ -206,7 +206,9 @@ public sealed class RunDirectory
     internal ImmutableArray<StatusSpan> ReadStatuses(Action<string>? notice = null) =>
         [.. JsonLines.Read<StatusSpan>(Statuses, notice).OrderBy(span => span.FirstNs)];
 
-    /// <summary>The answer that a target file has taken for an absent key; null if none was recorded for this event of the history.</summary>
+    /// <summary>
+    /// The answer that a target file has taken for an absent key; null if none was recorded for this event of the history.
+    /// </summary>
     internal AbsentAnswer? ReadAbsentAnswer(long index) =>
         JsonLines.Read<AbsentAnswer>(AbsentAnswers, notice: null).FirstOrDefault(answer => answer.Index == index);
 

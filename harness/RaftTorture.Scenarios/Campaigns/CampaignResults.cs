@@ -27,7 +27,9 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>Identifies the bug behind an invalid run. Failures of a system with the same signature count as one bug.</summary>
     public string? Signature { get; init; }
 
-    /// <summary>The likely cause of a real run's first incident; null if none is known. It tells bugs apart better than the signature.</summary>
+    /// <summary>
+    /// The likely cause of a real run's first incident; null if none is known. It tells bugs apart better than the signature.
+    /// </summary>
     public LikelyCause? Cause { get; init; }
 
     /// <summary>The situations of a paced run; null for any other.</summary>

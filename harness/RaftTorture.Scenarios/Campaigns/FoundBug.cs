@@ -33,7 +33,8 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
 
     /// <summary>The name of its files, such as <c>sim-d01-invariant-persistbeforesend</c>.</summary>
     public string FileName =>
-        string.Join('-', $"{First.World} {First.System} {Id}".Split([.. " /\\:.,"], StringSplitOptions.RemoveEmptyEntries)).ToLowerInvariant();
+        string.Join('-', $"{First.World} {First.System} {Id}".Split([.. " /\\:.,"], StringSplitOptions.RemoveEmptyEntries))
+            .ToLowerInvariant();
 
     /// <param name="runs">The cases of one system in one world, in the campaign's order. The result is null if the case has not run.</param>
     /// <param name="journal">Contains the reruns and the results of shrinking.</param>

@@ -81,6 +81,8 @@ public sealed record Outcome<T>(int Worker, T Item, Completion Completion)
     /// <summary>The node that answered; null if none did, or the client does not know.</summary>
     public string? AnsweredBy { get; init; }
 
-    /// <summary>The node that it was sent to, which differs from the worker's home node while that refuses; null for the home node.</summary>
+    /// <summary>
+    /// The node that it was sent to, which differs from the worker's home node while that refuses; null for the home node.
+    /// </summary>
     internal string? SentTo { get; init; }
 }

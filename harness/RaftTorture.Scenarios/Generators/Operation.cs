@@ -154,7 +154,8 @@ public abstract record Completion
 
 #pragma warning disable RS0016 // Only for the built-in workloads, and may change.
 /// <summary>
-/// A part of a transaction: <c>[r, key, value]</c>, <c>[append, key, element]</c> or <c>[w, key, value]</c>. A read has a value in the answer only.
+/// A part of a transaction: <c>[r, key, value]</c>, <c>[append, key, element]</c> or <c>[w, key, value]</c>. A read has a value in the
+/// answer only.
 /// </summary>
 public sealed record MicroOperation(string F, string Key, Value Value)
 {
@@ -164,7 +165,8 @@ public sealed record MicroOperation(string F, string Key, Value Value)
     public static Operation Transaction(IEnumerable<MicroOperation> parts) => new(Functions.Txn, Operation.NoKey, ValueOf(parts));
 
     /// <summary>The argument of a transaction, or its result.</summary>
-    public static Value ValueOf(IEnumerable<MicroOperation> parts) => Value.Of(parts.Select(part => Value.Of([Value.Of(part.F), Value.Of(part.Key), part.Value])));
+    public static Value ValueOf(IEnumerable<MicroOperation> parts) =>
+        Value.Of(parts.Select(part => Value.Of([Value.Of(part.F), Value.Of(part.Key), part.Value])));
 
     /// <summary>The parts of an argument that <see cref="ValueOf"/> made.</summary>
     public static ImmutableArray<MicroOperation> In(Value transaction) => [.. ((Value.Items)transaction).Content

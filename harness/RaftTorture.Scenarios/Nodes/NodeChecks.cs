@@ -64,7 +64,8 @@ public static partial class LogPatterns
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Fatal();
 
-    [GeneratedRegex(@"(error|exception)\b|^E\d{4} ", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"(error|exception)\b|^E\d{4} ", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Error();
 
     /// <summary>Matches the errors that every node sees when a peer or a client is down or cut off.</summary>

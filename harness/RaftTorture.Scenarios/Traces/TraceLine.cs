@@ -35,7 +35,9 @@ public sealed record TraceLine(long Ts, TraceHeader? Header, TraceEvent? Event, 
     {
         try
         {
-            return JsonSerializer.Deserialize<TraceLine>(json, ForCheck) is { } line ? Checked(line) : throw new FormatException("null is not a line of a trace");
+            return JsonSerializer.Deserialize<TraceLine>(json, ForCheck) is { } line
+                ? Checked(line)
+                : throw new FormatException("null is not a line of a trace");
         }
         catch (JsonException damage)
         {
@@ -57,7 +59,8 @@ public sealed record TraceLine(long Ts, TraceHeader? Header, TraceEvent? Event, 
     private static TraceLine Checked(TraceLine line) => line switch
     {
         { Header: { } header } when header.Format != "raft-trace" || header.Version != 1 =>
-            throw new FormatException($"this reads raft-trace in version 1, not {header.Format ?? "a format without a name"} in version {header.Version}"),
+            throw new FormatException(
+                $"this reads raft-trace in version 1, not {header.Format ?? "a format without a name"} in version {header.Version}"),
         { Header.Nid: null } and { Header: not null } => throw new FormatException("header.nid is missing"),
         { Event: { Name: null } } => throw new FormatException("event.name is missing"),
         { Event: { Nid: null } } => throw new FormatException("event.nid is missing"),

@@ -63,7 +63,9 @@ public static class LivenessVerdict
         };
     }
 
-    /// <summary>The nodes of which a verdict of this check says that they did not catch up, as text; null if it says something else.</summary>
+    /// <summary>
+    /// The nodes of which a verdict of this check says that they did not catch up, as text; null if it says something else.
+    /// </summary>
     public static string? Behind(Verdict liveness) => liveness.Summary.Split(NoCatchUp) is [var nodes, _] ? nodes : null;
 
     /// <summary>The verdict for a system whose nodes report no status: it does not claim that they caught up.</summary>

@@ -133,7 +133,8 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
         new EtcdClient(new Uri($"http://{endpoint.ReachOf(ClientPort)}"), setting.ValueShape, isSerializable: true);
 
     /// <remarks>
-    /// The revision is state, and the position is the Raft index: a node that applied an entry twice has a higher revision at the same index.
+    /// The revision is state, and the position is the Raft index: a node that applied an entry twice has a higher revision at the same
+    /// index.
     /// <c>HashKV</c> covers the revisions since the last compaction, so that is part of the position. The gateway of 3.4 does not have it.
     /// </remarks>
     public async Task<StateDigest?> ReadDigestAsync(NodeEndpoint endpoint, CancellationToken cancellation)

@@ -18,7 +18,8 @@ internal sealed class KernelPartitionInjector(KernelNetwork network) : IInjector
 {
     public FaultKind Kind => FaultKind.Partition;
 
-    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) => kernel.AskAsync(new TryFirewall(), cancellation);
+    public static Task<Ability> ProbeAsync(IKernel kernel, CancellationToken cancellation) =>
+        kernel.AskAsync(new TryFirewall(), cancellation);
 
     public Task<FaultEffect> ApplyAsync(Fault fault, CancellationToken cancellation) => fault switch
     {

@@ -144,5 +144,6 @@ internal readonly record struct LinkLatency(int DelayMs, int JitterMs)
 {
     /// <summary>None in the <c>maelstrom</c> world, which delays messages itself.</summary>
     public static LinkLatency Of(Plan plan) =>
-        plan.Traits().SpeaksMaelstrom ? default : new((int)plan.LatencyMs, plan.LatencyDist == Scenarios.Plans.Latency.Uniform ? (int)plan.LatencyMs : 0);
+        plan.Traits().SpeaksMaelstrom ? default
+            : new((int)plan.LatencyMs, plan.LatencyDist == Scenarios.Plans.Latency.Uniform ? (int)plan.LatencyMs : 0);
 }

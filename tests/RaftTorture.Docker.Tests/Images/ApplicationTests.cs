@@ -89,6 +89,7 @@ public sealed class ApplicationTests
 
         Application.At(Path.Combine(directory.Path, Application.OfTests)).AddTo(tree, "agent");
 
-        Assert.That((tree.Holds($"agent/{Application.OfTests}"), tree.Holds("agent/RaftTorture.Testing.runtimeconfig.json"), tree.Count), Is.EqualTo((true, true, 6)));
+        Assert.That((tree.Holds($"agent/{Application.OfTests}"), tree.Holds("agent/RaftTorture.Testing.runtimeconfig.json"), tree.Count),
+            Is.EqualTo((true, true, 6)));
     }
 }

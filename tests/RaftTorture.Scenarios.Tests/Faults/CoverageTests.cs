@@ -16,7 +16,8 @@ public sealed class CoverageTests
     {
         var rows = new ObedientCluster(Default with { TimeLimitSeconds = 120 }).Run();
 
-        Assert.That(rows.Where(row => row.Built > 0).Select(row => row.Name), Is.SupersetOf(new[] { "paused leader", "blackout", "return" }));
+        Assert.That(
+            rows.Where(row => row.Built > 0).Select(row => row.Name), Is.SupersetOf(new[] { "paused leader", "blackout", "return" }));
         Assert.That(rows.Select(row => row.WhyNot is null), Is.EqualTo(rows.Select(row => row.Built > 0)));
         Assert.That(rows.SelectMany(row => row.Rules).Distinct(), Is.Not.Empty.And.SubsetOf(Rule.All.Select(rule => rule.Name)));
     }

@@ -58,7 +58,8 @@ public sealed class PacedPlanTests
     [Test]
     public void The_plan_of_a_run_names_the_families_that_were_available()
     {
-        var plan = NemesisCatalog.WithFamilies(Default with { World = WorldCatalog.Netns }, kind => kind is FaultKind.Kill or FaultKind.Power);
+        var plan =
+            NemesisCatalog.WithFamilies(Default with { World = WorldCatalog.Netns }, kind => kind is FaultKind.Kill or FaultKind.Power);
 
         Assert.That(plan.Nemesis, Is.EqualTo(new[] { "paced", "kill", "power" }));
         Assert.That(NemesisCatalog.WithFamilies(plan, _ => true).Nemesis, Is.EqualTo(plan.Nemesis));

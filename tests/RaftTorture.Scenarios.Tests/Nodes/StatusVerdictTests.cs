@@ -6,14 +6,17 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Tests.Nodes;
 
-/// <summary>Each node's polls are a text, one a second: <c>L3@7</c> leads term 3 and has applied 7 entries, and <c>-</c> is silence.</summary>
+/// <summary>
+/// Each node's polls are a text, one a second: <c>L3@7</c> leads term 3 and has applied 7 entries, and <c>-</c> is silence.
+/// </summary>
 public class StatusVerdictTests
 {
     private const long SecondNs = 1_000_000_000;
 
     [Test]
     public void Leaders_of_different_terms_are_valid() =>
-        Assert.That(Check(["F1@5 F1@5 L2@5 L2@5 L2@5 L2@5", "F1@5 F1@5 F2@5 F2@5 L3@5 L3@5"])!.Summary, Does.EndWith("(2 seen with a leader)"));
+        Assert.That(
+            Check(["F1@5 F1@5 L2@5 L2@5 L2@5 L2@5", "F1@5 F1@5 F2@5 F2@5 L3@5 L3@5"])!.Summary, Does.EndWith("(2 seen with a leader)"));
 
     [Test]
     public void Two_leaders_of_one_term_are_invalid_although_neither_has_committed_anything()
@@ -34,7 +37,8 @@ public class StatusVerdictTests
 
     [Test]
     public void A_new_leader_may_report_the_term_of_its_last_applied_entry() => Assert.That(
-        Check(["F1@4 F1@4 L2@5 L2@6 F2@6 F2@6", "F1@4 F1@4 F2@5 F2@6 L2@6 L2@6"], writes: [("n1", 2.5)])!.Validity, Is.EqualTo(Validity.Valid));
+        Check(["F1@4 F1@4 L2@5 L2@6 F2@6 F2@6", "F1@4 F1@4 F2@5 F2@6 L2@6 L2@6"], writes: [("n1", 2.5)])!.Validity, Is.EqualTo(
+            Validity.Valid));
 
     [Test]
     public void A_write_between_two_polls_proves_a_leader_in_any_system() => Assert.That(
@@ -46,7 +50,8 @@ public class StatusVerdictTests
 
     [Test]
     public void A_starting_node_may_report_an_old_term_and_a_candidate_may_lose_its_own() => Assert.That(
-        Check(["F1@5 F1@5 L2@5 L2@5 - F0@0 F0@0 F1@3 F1@3 F2@5", "L1@5 L1@5 F2@5 F9@5 F9@5 - F2@5 F2@5"])!.Validity, Is.EqualTo(Validity.Valid));
+        Check(["F1@5 F1@5 L2@5 L2@5 - F0@0 F0@0 F1@3 F1@3 F2@5", "L1@5 L1@5 F2@5 F9@5 F9@5 - F2@5 F2@5"])!.Validity, Is.EqualTo(
+            Validity.Valid));
 
     [Test]
     public void A_check_can_be_switched_off() =>
@@ -60,11 +65,13 @@ public class StatusVerdictTests
     [TestCase("L0@1 L0@1 L0@1")]
     [TestCase("F1@1 F2@1 F3@1")]
     [TestCase("-")]
-    public void Without_a_proven_leader_there_is_no_verdict(string polls) => Assert.That(Check([polls, polls], writes: [("n1", 0.5)]), Is.Null);
+    public void Without_a_proven_leader_there_is_no_verdict(string polls) =>
+        Assert.That(Check([polls, polls], writes: [("n1", 0.5)]), Is.Null);
 
     private static string[] Forgetful => ["F3@5 F3@5 L4@5 L4@5 - F1@0 F1@0", "F3@5 F3@5 F4@5 F4@5 - L1@0 L1@0"];
 
-    private static Verdict? Check(string[] nodes, NodeChecks? checks = null, (string Node, double At)[]? writes = null, Receipt[]? receipts = null) =>
+    private static Verdict? Check(
+        string[] nodes, NodeChecks? checks = null, (string Node, double At)[]? writes = null, Receipt[]? receipts = null) =>
         StatusVerdict.Check(
             checks ?? new NodeChecks(),
             [.. nodes.SelectMany((polls, i) => Spans($"n{i + 1}", polls))],
@@ -80,7 +87,8 @@ public class StatusVerdictTests
         StatusSpan?[] ended =
         [
             .. polls.Split(' ').Index().Where(poll => poll.Item != "-").Select(poll => builder.Add(
-                poll.Item[1] - '0', poll.Item[0] == 'L', poll.Item[3] - '0', poll.Index * SecondNs, (poll.Index * SecondNs) + (SecondNs / 10))),
+                poll.Item[1] - '0', poll.Item[0] == 'L', poll.Item[3] - '0', poll.Index * SecondNs, (
+                    poll.Index * SecondNs) + (SecondNs / 10))),
         ];
         return ended.Append(builder.Open).OfType<StatusSpan>();
     }

@@ -71,22 +71,28 @@ public static class FamilyCatalog
 {
     public static ImmutableArray<FaultFamily> All { get; } =
     [
-        new("partition", FaultKind.Partition, PartitionFaultGenerator.Shapes, (plan, shapes) => PartitionFaultGenerator.Among(plan.Traits().HasPackets, shapes)),
+        new("partition", FaultKind.Partition, PartitionFaultGenerator.Shapes, (plan, shapes) =>
+            PartitionFaultGenerator.Among(plan.Traits().HasPackets, shapes)),
         new("kill", FaultKind.Kill, NodeTargets.Choices, (_, targets) => KillFaultGenerator.Among(targets)),
         new("pause", FaultKind.Pause, PauseFaultGenerator.Choices, (_, targets) => PauseFaultGenerator.Among(targets)),
         new("packet", FaultKind.Packet, [], (plan, _) => PacketFaultGenerator.Among(FaultFilter.PacketBehaviors.Of(plan))),
-        new("clock", FaultKind.Clock, NodeTargets.Choices, (plan, targets) => ClockFaultGenerator.Among(FaultFilter.ClockFaults.Of(plan), targets)),
-        new("power", FaultKind.Power, NodeTargets.Choices, (plan, targets) => PowerFaultGenerator.Among(FaultFilter.PowerTails.Of(plan), targets)),
-        new("disk", FaultKind.Disk, NodeTargets.Choices, (plan, targets) => DiskFaultGenerator.Among(FaultFilter.DiskFaults.Of(plan), targets)),
+        new("clock", FaultKind.Clock, NodeTargets.Choices, (plan, targets) =>
+            ClockFaultGenerator.Among(FaultFilter.ClockFaults.Of(plan), targets)),
+        new("power", FaultKind.Power, NodeTargets.Choices, (plan, targets) =>
+            PowerFaultGenerator.Among(FaultFilter.PowerTails.Of(plan), targets)),
+        new("disk", FaultKind.Disk, NodeTargets.Choices, (plan, targets) =>
+            DiskFaultGenerator.Among(FaultFilter.DiskFaults.Of(plan), targets)),
         new("corruption", FaultKind.Corruption, CorruptionFaultGenerator.Choices, CorruptionFaultGenerator.For),
         new("cpu", FaultKind.Cpu, NodeTargets.Choices, (_, targets) => CpuFaultGenerator.Among(targets)),
         new("memory", FaultKind.Memory, NodeTargets.Choices, (_, targets) => MemoryFaultGenerator.Among(targets)),
-        new("restart", FaultKind.Restart, NodeTargets.Choices, (plan, targets) => RestartFaultGenerator.Among(plan.HasOtherVersion, targets)),
+        new("restart", FaultKind.Restart, NodeTargets.Choices, (plan, targets) =>
+            RestartFaultGenerator.Among(plan.HasOtherVersion, targets)),
         new("transfer", FaultKind.Transfer, [], (_, _) => TransferFaultGenerator.Draw),
         new("snapshot", FaultKind.Snapshot, NodeTargets.Choices, (_, targets) => SnapshotFaultGenerator.Among(targets)),
         new("membership", FaultKind.Membership, MembershipFaultGenerator.Choices, (plan, targets) => plan.System == Plan.ReferenceSystem
             ? MembershipFaultGenerator.Among(mayStay: true, mayReplace: WorldCatalog.Has(plan.World, FaultKind.Corruption), targets)
             : MembershipFaultGenerator.Among(mayStay: false, mayReplace: true, targets)),
-        new("point", FaultKind.Point, NodeTargets.Choices, (plan, targets) => PointFaultGenerator.Among(FaultFilter.PointEffects.Of(plan), targets)),
+        new("point", FaultKind.Point, NodeTargets.Choices, (plan, targets) =>
+            PointFaultGenerator.Among(FaultFilter.PointEffects.Of(plan), targets)),
     ];
 }

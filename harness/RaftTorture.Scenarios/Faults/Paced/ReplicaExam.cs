@@ -107,7 +107,9 @@ public sealed class ReplicaExam
         }
     }
 
-    /// <summary>Transfers and partitions come first. Pauses take turns with them, for systems that elect nobody in such a partition.</summary>
+    /// <summary>
+    /// Transfers and partitions come first. Pauses take turns with them, for systems that elect nobody in such a partition.
+    /// </summary>
     private bool UsesPauses(int attempt) =>
         _scene.Traits.CanPause && (attempt % 2 == 1 || !(_scene.Has(FaultKind.Partition) || _scene.Has(FaultKind.Transfer)));
 

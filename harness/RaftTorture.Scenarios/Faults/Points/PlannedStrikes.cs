@@ -17,7 +17,9 @@ public static class PlannedStrikes
         StrikesOf(plan).Any(strike => strike.NeedsDisks)
         || (plan.Nemesis.Contains("point") && FaultFilter.PointEffects.Of(plan).Contains(PointFault.Word(PointFaultKind.Power)));
 
-    /// <summary>The strike of a plan that waits for the first start of the nodes, before there is a nemesis; null if there is none.</summary>
+    /// <summary>
+    /// The strike of a plan that waits for the first start of the nodes, before there is a nemesis; null if there is none.
+    /// </summary>
     public static Fault.StrikePoint? AtStart(Plan plan)
     {
         var random = new SeededRandom(plan.Seed).Fork("start");

@@ -65,7 +65,8 @@ public static class TriggerText
 
     private static Trigger AtPoint(string text, string[] words) => PointFault.Parse(words, out var strike, out var target) is { } problem
         ? throw Refusal(text, problem)
-        : new Trigger(text, FamilyCatalog.All.First(family => family.Kind == FaultKind.Point), target, new Condition.AtPoint(strike!), AfterMs: 0);
+        : new Trigger(
+            text, FamilyCatalog.All.First(family => family.Kind == FaultKind.Point), target, new Condition.AtPoint(strike!), AfterMs: 0);
 
     private static FaultFamily Family(string text, string name) => FamilyCatalog.All.FirstOrDefault(family => family.Name == name)
         ?? throw Refusal(text, $"strikes with '{name}': choose from {string.Join(", ", FamilyCatalog.All.Select(family => family.Name))}");
