@@ -94,9 +94,9 @@ internal sealed class ClusterTimeline
             .Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs);
     }
 
-    /// <summary>An open link proves no contact. A node that never reported a leader's term has not followed it for long.</summary>
-    private bool MayHaveFollowed(string node, Reign leader) =>
-        leader.Term == 0 || _terms.Count == 0 || _terms.Contains((node, leader.Term));
+    /// <summary>An open link proves no contact. A node that reported only earlier terms under a leader has not followed it.</summary>
+    private bool MayHaveFollowed(string node, Reign leader) => _terms.Contains((node, leader.Term))
+        || !_run.Statuses.Any(span => span.Node == node && span.Term < leader.Term && span.LastNs >= leader.StartNs);
 
     private IEnumerable<FaultPeriod> Between(string one, string other) =>
         _stops[one].Concat(_stops[other]).Concat(_cuts[$"{one}>{other}"]).Concat(_cuts[$"{other}>{one}"]);
