@@ -138,6 +138,10 @@ public class LikelyCauseTests
     public void An_outage_with_a_leader_is_stuck_replication() =>
         Assert.That(CauseOf(Failover().With(Outage)), Is.EqualTo("stuck-replication"));
 
+    [Test]
+    public void An_outage_after_a_request_for_a_transfer_has_no_cause() =>
+        Assert.That(CauseOf(Failover().Fault(FaultKind.Transfer, "to n3", 7, 8).With(Outage)), Is.Null);
+
     [TestCase(30, "no-election")]
     [TestCase(2, null)]
     public void An_outage_without_a_leader_is_a_failed_election_if_terms_rise(int term, string? cause) => Assert.That(

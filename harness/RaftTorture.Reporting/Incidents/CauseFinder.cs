@@ -152,7 +152,10 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
         var (startNs, endNs) = ((outage.SinceNs + outage.SeenNs) / 2, outage.SeenNs - PollDelayNs);
         var reigns = cluster.Reigns.FindAll(reign => reign.StartNs <= endNs && reign.EndNs >= startNs
             && !cluster.LackedMajority(reign.Node, startNs, endNs));
-        if (reigns is [var only] && only.StartNs <= startNs && only.EndNs >= endNs)
+
+        // A leader also refuses writes while it hands over, which has nothing to do with replication.
+        var wasAsked = run.Faults.Any(fault => fault.Kind == FaultKind.Transfer && reigns.Exists(reign => reign.StartNs <= fault.StartNs));
+        if (reigns is [var only] && only.StartNs <= startNs && only.EndNs >= endNs && !wasAsked)
             return new(Mistake.StuckReplication, startNs, $"{only.Node} led{only.InTerm} all the while, and committed nothing.");
 
         // If terms stand still, nobody may be running at all, for example because a node has lost its data.

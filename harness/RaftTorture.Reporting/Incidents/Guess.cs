@@ -35,7 +35,7 @@ internal sealed record Mistake(string Id, string Sentence, string Rule)
             "error-as-absent", "The target file takes an error for an absent key.", "Only an answer that says so means 'absent'."),
         UnreadableData = new(
             "unreadable-data",
-            "A node's own data keep it from starting: a write is not atomic, or files are flushed in the wrong order.",
+            "A node's own data keep it from starting: a file is torn or unflushed, or the wrong one was kept.",
             "A node recovers from its stable storage after a crash (§2)."),
         StuckReplication = new(
             "stuck-replication",
