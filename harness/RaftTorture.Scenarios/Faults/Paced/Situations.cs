@@ -69,10 +69,10 @@ internal static partial class Situations
     public static readonly Situation LostLeader = new("lost leader", LoseLeader, Removals) { Leader = Guessed };
 
     public static readonly Situation PausedLeader = new("paused leader", WakeLeader, [Pause])
-        { Leader = Guessed, Rules = ["deposed-read", "deposed-append", "old-leader"] };
+    { Leader = Guessed, Rules = ["deposed-read", "deposed-append", "old-leader"] };
 
     public static readonly Situation NewLeader = new("new leader", ProbeNewLeader, [Partition], [Packet])
-        { Urgency = First, Leader = Required, NeedsProbes = true, Rules = ["first-read"] };
+    { Urgency = First, Leader = Required, NeedsProbes = true, Rules = ["first-read"] };
 
     /// <summary>Revision 1. Recorded plans draw from it, so neither its order nor the moves of its situations may change.</summary>
     private static readonly ImmutableArray<Situation> Original =
