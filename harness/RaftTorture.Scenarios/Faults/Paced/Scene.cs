@@ -31,8 +31,8 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
     private long _situationNs, _faultNs, _pollNs = DefaultPollNs;
     private bool _isApplying, _mayBeBuilt;
 
-    /// <summary>Whether the last fault took the leader away, and it has no successor yet.</summary>
-    private bool _isDeposed;
+    /// <summary>When a fault took the leader away; null if it has a successor, or if other faults have spoiled the measurement.</summary>
+    private long? _deposedNs;
 
     public Plan Plan => plan;
 
@@ -84,11 +84,15 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
 
         // A busy machine may take seconds to apply a fault, but the probes after it take a fixed time.
         if (_isApplying)
-            (_isApplying, _faultNs) = (false, Math.Max(_faultNs, NowNs - ProbeNs));
-        if (_isDeposed && View.Observations.Election is { } election && election.AtNs > _faultNs)
         {
-            _isDeposed = false;
-            RecordElection(election.AtNs - _faultNs);
+            var inForceNs = Math.Max(_faultNs, NowNs - ProbeNs);
+            (_isApplying, _faultNs, _deposedNs) = (false, inForceNs, _deposedNs == _faultNs ? inForceNs : _deposedNs);
+        }
+
+        if (_deposedNs is { } deposedNs && View.Observations.Election is { } election && election.AtNs > deposedNs)
+        {
+            _deposedNs = null;
+            RecordElection(election.AtNs - deposedNs);
         }
     }
 
@@ -126,8 +130,12 @@ internal sealed partial class Scene(Plan plan, PacedLoad load, ClusterTraits tra
         NoteGrace(fault);
         (_faultNs, _isApplying) = (NowNs, true);
         var isUndisturbed = View.InForce.All(other => other.Kind != FaultKind.Packet);
-        _isDeposed = isUndisturbed && LeaderAmong(Up) is { } leader && fault is Fault.Partition or Fault.Pause
+        var isRemoval = isUndisturbed && fault is Fault.Partition or Fault.Pause;
+        var deposes = isRemoval && LeaderAmong(Up) is { } leader
             && (fault.Holds.Contains(leader) || (fault as Fault.Partition)?.Cut.Count(link => link.From == leader) >= Quorum - 1);
+
+        // A paused leader may be cut off too. Without that election, a split vote in the first one would set the pace of the whole run.
+        _deposedNs = isRemoval && !plan.IsFirstRevision && _deposedNs is not null ? _deposedNs : deposes ? NowNs : null;
         return new FaultCause.Situation(_situation);
     }
 
