@@ -69,7 +69,7 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <summary>What the rule needs and is known to be missing before a node has started; null for nothing.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>
         (Needs & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
-        : RestartsNodes && abilities.WhyNoRestart is { } why ? $"needs restarts, but {why}"
+        : RestartsNodes && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
         : NodeCount > abilities.Voters ? $"needs {NodeCount} voters, but 'voters' is {abilities.Voters}"
         : null;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Scenarios.Plans;
@@ -58,6 +59,10 @@ public static class WorldCatalog
 
     /// <summary>The traits of the plan's world.</summary>
     public static WorldTraits Traits(this Plan plan) => Find(plan.World);
+
+    /// <summary>A world's reason why it lacks a family, for a user who has not asked for that family with --nemesis.</summary>
+    internal static string WithoutAdviceToOmit(string reason) =>
+        Regex.Replace(reason, @"leave \w+ out of --nemesis, or |(:|, or) leave \w+ out of --nemesis$", "");
 }
 
 /// <summary>What a world can do. Code asks for a trait, not for the name of a world.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.RegularExpressions;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Faults.Paced;
@@ -50,25 +49,24 @@ public static class Coverage
             new(situation.Name, begun, built, situation.Rules, (built ?? begun) > 0 ? null : WhyNot(situation, begun));
 
         private string WhyNot(Situation situation, int begun) =>
-            situation.Needs.FirstOrDefault(kinds => !kinds.Any(_kinds.Contains)) is [var kind, ..] ? WhyMissing(kind)
+            situation.Needs.FirstOrDefault(kinds => !kinds.Any(_kinds.Contains)) is [var kind, ..] ? WhyMissing(kind, situation)
             : situation.Leader != LeaderNeed.None && !ReportsLeader ? "needs to know the leader: add 'leader' to the target file"
             : situation.NeedsProbes && Plan.Workload != PlanDefaults.Mixed ? $"needs the workload {PlanDefaults.Mixed}"
             : begun > 0 ? "began, but did not reach its decisive state: increase --time-limit, or try another seed"
             : "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
 
-        private string WhyMissing(FaultKind kind)
+        private string WhyMissing(FaultKind kind, Situation situation)
         {
+            const string add = "add it to --nemesis";
             var why = !WorldCatalog.Has(Plan.World, kind) ? $"use --world {WorldCatalog.With(kind)[0]}, as root"
                 : WhyUnsupported is null ? "--nemesis did not name it, or the machine or the system lacked it"
-                : WhyUnsupported(kind) is not ({ } lack and not WorldCatalog.NoSuchFamily) ? "add it to --nemesis"
+                : WhyUnsupported(kind) is not ({ } lack and not WorldCatalog.NoSuchFamily) ? add
                 : kind is FaultKind.Transfer or FaultKind.Snapshot ? $"add '{kind.Word()}' under 'operator' in the target file"
-                : WithoutAdviceToOmit(lack);
-            return $"needs the family {kind.Word()}: {why}";
-        }
+                : WorldCatalog.WithoutAdviceToOmit(lack);
 
-        /// <summary>A world words its reason for a plan that asks for the family, and this plan does not.</summary>
-        private static string WithoutAdviceToOmit(string reason) =>
-            Regex.Replace(reason, @"leave \w+ out of --nemesis, or |(:|, or) leave \w+ out of --nemesis$", "");
+            // Reports list the situations with one reason together.
+            return $"needs the family {(situation.Name == kind.Word() && why == add ? "of that name" : kind.Word())}: {why}";
+        }
     }
 }
 
