@@ -26,7 +26,8 @@ public static class StatusVerdict
     public static Verdict? Check(
         NodeChecks checks, IReadOnlyList<StatusSpan> spans, IReadOnlyList<HistoryEvent> history, IReadOnlyList<Receipt> receipts)
     {
-        var leaders = ProvenLeaders(spans, history);
+        var loss = FirstLossOfData(receipts);
+        var leaders = ProvenLeaders(spans, history).FindAll(leader => !(leader.FirstNs >= loss?.StartNs));
         string?[] held =
         [
             checks.Skipped.Contains(OneLeader) ? null : "no term had two leaders",
@@ -35,10 +36,11 @@ public static class StatusVerdict
         if (leaders.Count == 0 || held is [null, null])
             return null;
         var conflicts = Conflicts(checks, spans, leaders, receipts).ToList();
-        var terms = leaders.DistinctBy(leader => leader.Term).Count();
+        var scope = $"{leaders.DistinctBy(leader => leader.Term).Count()} seen with a leader"
+            + (loss is null ? "" : $"; not checked after the first {loss.Kind.Word()} fault, which may take a node's term and vote");
         return conflicts is [var first, ..]
             ? new Verdict(Name, Validity.Invalid, first.Sentence) { Facts = [.. conflicts.Select(conflict => conflict.ToFact())] }
-            : new Verdict(Name, Validity.Valid, $"{string.Join(", and ", held.OfType<string>())} ({terms} seen with a leader)");
+            : new Verdict(Name, Validity.Valid, $"{string.Join(", and ", held.OfType<string>())} ({scope})");
     }
 
     /// <summary>The conflicts that the verdict of a run names, with the spans that show them; empty if it has none.</summary>
@@ -54,9 +56,7 @@ public static class StatusVerdict
     private static IEnumerable<StatusConflict> Conflicts(
         NodeChecks checks, IReadOnlyList<StatusSpan> spans, List<StatusSpan> leaders, IReadOnlyList<Receipt> receipts)
     {
-        // These faults may take a node's data, and with them its term and its vote.
-        var intactNs = receipts.FirstOrDefault(receipt => receipt.Kind is FaultKind.Corruption or FaultKind.Membership or FaultKind.Custom)
-            ?.StartNs ?? long.MaxValue;
+        var intactNs = FirstLossOfData(receipts)?.StartNs ?? long.MaxValue;
         leaders = leaders.FindAll(leader => leader.FirstNs < intactNs);
         var fallen = checks.Skipped.Contains(RisingTerms) ? null : FallenTerm(spans.Where(span => span.FirstNs < intactNs), leaders);
         var rivals = checks.Skipped.Contains(OneLeader) ? null : TwoLeaders(leaders);
@@ -65,6 +65,10 @@ public static class StatusVerdict
         if (fallen is not null)
             yield return fallen;
     }
+
+    /// <summary>These faults may take a node's data, and with them its term and its vote.</summary>
+    private static Receipt? FirstLossOfData(IReadOnlyList<Receipt> receipts) =>
+        receipts.FirstOrDefault(receipt => receipt.Kind is FaultKind.Corruption or FaultKind.Membership or FaultKind.Custom);
 
     private static StatusConflict? TwoLeaders(List<StatusSpan> leaders)
     {

@@ -58,9 +58,13 @@ public class StatusVerdictTests
         Assert.That(Check(Forgetful, new NodeChecks { Skipped = [StatusVerdict.RisingTerms] })!.Validity, Is.EqualTo(Validity.Valid));
 
     [Test]
-    public void Nodes_whose_data_were_taken_may_forget_their_term() => Assert.That(
-        Check(Forgetful, receipts: [new(FaultKind.Corruption, "wipe", "n1", false, true, "", 4 * SecondNs, 4 * SecondNs)])!.Validity,
-        Is.EqualTo(Validity.Valid));
+    public void Nodes_whose_data_were_taken_may_forget_their_term()
+    {
+        var verdict = Check(Forgetful, receipts: [new(FaultKind.Corruption, "wipe", "n1", false, true, "", 4 * SecondNs, 4 * SecondNs)])!;
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(verdict.Summary, Does.Contain("(1 seen with a leader; not checked after the first corruption fault"));
+    }
 
     [TestCase("L0@1 L0@1 L0@1")]
     [TestCase("F1@1 F2@1 F3@1")]
