@@ -41,6 +41,9 @@ internal sealed partial class ZooKeeperSystem(SystemContext setting, string prog
 
     public ImmutableArray<int> ServedPorts => [ClientPort];
 
+    /// <remarks>Among equal logs the highest server number wins, so the replicas cannot be examined as leaders.</remarks>
+    public bool HasLocalReads => true;
+
     /// <summary>Debian keeps JVM settings below <c>/etc</c>.</summary>
     public SystemImage Image =>
         new() { Needs = ["java", "mkdir", "/usr/lib/jvm", Jars, program, .. Directory.GetDirectories("/etc", "java*")] };
@@ -67,6 +70,9 @@ internal sealed partial class ZooKeeperSystem(SystemContext setting, string prog
 
     public IClient OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all) =>
         new ZooKeeperClient(all.Single(endpoint => endpoint.Node == node).ReachOf(ClientPort), Reads.In(setting.Plan) == "sync");
+
+    public IClient OpenLocalClient(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
+        new ZooKeeperClient(endpoint.ReachOf(ClientPort), isCurrent: false);
 
     private static string ClassPathOf(string program) =>
         Directory.Exists(program) ? $"{program}/lib/*" : $"{program}:{Jars}/slf4j-simple.jar";
