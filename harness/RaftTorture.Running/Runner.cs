@@ -20,6 +20,8 @@ internal sealed class Runner : IDisposable
 {
     private const long StatusIntervalNs = 2_000_000_000;
 
+    private static readonly TimeSpan ReadAgainLimit = TimeSpan.FromSeconds(2);
+
     private readonly Plan _plan;
     private readonly ICluster _cluster;
     private readonly HistoryRecorder _recorder;
@@ -136,6 +138,7 @@ internal sealed class Runner : IDisposable
             await WithLoadAsync(interpreter, PhasesAsync, cut.Token);
             await (_watch?.EndAsync() ?? Task.CompletedTask); // The final reads use keys that the streaming check has retired.
             await FinalReadsAsync(interpreter, workload, cut.Token);
+            await ReadAgainAsync(interpreter, workload, interrupt);
             _logs = await CommittedLogReader.ReadAsync(_cluster, interrupt);
         }
         finally
@@ -205,6 +208,7 @@ internal sealed class Runner : IDisposable
         var verdict = LivenessVerdict.Of(
             _plan.LivenessSeconds, _nemesis.View.InForce.IsEmpty, _catchUpCheck.Behind, unserved,
             _finalReads.UnreadKeys(), _clientsServedCheck.Writes, _cluster.UnexpectedExits);
+        verdict = _catchUpCheck.Explain(verdict);
         if (unserved.Count > 0 || _clientsServedCheck.Writes == Validity.Invalid)
             verdict = LivenessVerdict.WithError(verdict, _clientsServedCheck.LastError);
         verdict = _catchUpCheck.HasSeenStatus ? verdict : LivenessVerdict.ByClientsAlone(verdict);
@@ -277,6 +281,12 @@ internal sealed class Runner : IDisposable
         await served.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await caughtUp;
     }
+
+    /// <summary>Reads the key whose violation has stopped the run once more. That tells a stale answer from a lost write.</summary>
+    private Task ReadAgainAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt) =>
+        _watch?.Violation?.Key is { } key && !interrupt.IsCancellationRequested
+            ? _finalReads.PlayAsync(interpreter, workload, [.. _recorder.Snapshot().Where(e => e.Key == key)], ReadAgainLimit, interrupt)
+            : Task.CompletedTask;
 
     private async Task FinalReadsAsync(Interpreter interpreter, Workload workload, CancellationToken interrupt)
     {

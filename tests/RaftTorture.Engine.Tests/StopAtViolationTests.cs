@@ -42,6 +42,18 @@ public sealed class StopAtViolationTests
     }
 
     [Test]
+    public async Task The_key_of_the_violation_is_read_again_at_the_end()
+    {
+        var watcher = new Watcher();
+        var run = await _store.RunAsync(Long with { Workload = "register" }, new MemoryCluster { StaleNode = "n4" }, watcher);
+
+        var last = run.History.Last(e => e.Type == EventType.Invoke);
+        Assert.That(last.F, Is.EqualTo("read"));
+        Assert.That(last.TimeNs, Is.GreaterThan(run.Phases.Single(phase => phase.Phase == Phase.Heal).TimeNs));
+        Assert.That(watcher.Notices, Has.One.StartsWith($"stopped at the first violation: key {last.Key}:"));
+    }
+
+    [Test]
     public async Task A_node_that_ends_by_itself_ends_the_run()
     {
         var watcher = new Watcher();

@@ -216,7 +216,8 @@ public sealed class TestRunTests
 
         var liveness = run.Verdict.Parts.Single(part => part.Checker == "liveness");
         Assert.That(liveness.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(liveness.Summary, Is.EqualTo("n4 did not catch up within 0.5 s of the last heal"));
+        Assert.That(
+            liveness.Summary, Is.EqualTo("n4 did not catch up within 0.5 s of the last heal; n4 answered no request for its status"));
     }
 
     [TestCase(70, Validity.Invalid, TestName = "A_node_that_ended_by_itself_is_a_finding")]

@@ -17,6 +17,28 @@ public class LikelyCauseTests
         Assert.That(CauseOf(TwoLeaders().Fault(FaultKind.Kill, "n3", 2, 3)), Is.EqualTo("forgotten-vote"));
 
     [Test]
+    public void A_node_that_wins_a_term_that_it_had_reached_before_its_restart_forgot_the_term() => Assert.That(
+        CauseOf(TwoLeaders().Reports("n2", 4, 1, 2).Fault(FaultKind.Kill, "n2", 2, 3)), Is.EqualTo("forgotten-term"));
+
+    [Test]
+    public void A_restart_counts_from_the_first_attempt_to_start() => Assert.That(
+        CauseOf(TwoLeaders().Fault(FaultKind.Kill, "n3", 2, 7).FailedHeal(FaultKind.Kill, "n3", 3)), Is.EqualTo("forgotten-vote"));
+
+    [TestCase("fail-disk", FaultKind.Kill, "ignored-disk-error")]
+    [TestCase("fail-disk", FaultKind.Power, "missing-flush")]
+    [TestCase("slow-disk", FaultKind.Kill, "lost-in-restart")]
+    public void A_write_is_missing_on_a_node_whose_disk_had_a_fault(string f, FaultKind crash, string cause) => Assert.That(
+        CauseOf(Failover().Fault(FaultKind.Disk, "n2", 3, 4.5, f: f).Fault(crash, "n2", 5, 5.5).Read("n2", "x", null, 8)),
+        Is.EqualTo(cause));
+
+    [TestCase(9, "kept-conflict")]
+    [TestCase(12, null)]
+    public void A_value_from_a_minority_is_a_kept_conflict_if_the_node_has_followed_since(double heal, string? cause) => Assert.That(
+        CauseOf(Deposed(until: heal).Write("n1", "x", 1, 5.5, error: ScriptedRun.Timeout).Read("n2", "x", 1, 6.2)
+            .Write("n2", "x", 7, 6.5).Leads("n1", 3, 12).Miss("n1", "x", 7, 8, 14, saw: 1)),
+        Is.EqualTo(cause));
+
+    [Test]
     public void A_term_that_falls_after_a_kill_was_forgotten() => Assert.That(
         CauseOf(new ScriptedRun().Reports("n1", 5, 1, 9, isLeader: true).Fault(FaultKind.Kill, "n1 n2 n3", 9, 10)
             .Reports("n1", 1, 11, 20).Leads("n2", 1, 11)),
@@ -53,8 +75,22 @@ public class LikelyCauseTests
         Assert.That(CauseOf(Failover().Isolated("n2", 3, 5.9).Read("n2", "x", null, 8)), Is.EqualTo("old-log-elected"));
 
     [Test]
-    public void An_old_log_may_also_win_because_the_voters_lost_theirs() => Assert.That(
-        CauseOf(Failover().Isolated("n2", 3, 5.9).Fault(FaultKind.Power, "n3", 5, 5.5).Read("n2", "x", null, 8)), Is.Null);
+    public void An_old_log_may_also_win_because_the_voters_lost_theirs_so_both_rules_are_named()
+    {
+        var run = Failover().Isolated("n2", 3, 5.9).Fault(FaultKind.Power, "n3", 5, 5.5).Read("n2", "x", null, 8);
+
+        var cause = run.Diagnosed().Incidents[0].Cause!;
+
+        Assert.That(cause.Id, Is.EqualTo("lost-or-old-log"));
+        Assert.That(cause.Command, Does.EndWith("--rule durable-entry,up-to-date"));
+    }
+
+    [TestCase(7.5, "old-log-elected")]
+    [TestCase(6.99, null)]
+    public void Voters_are_not_blamed_if_a_deposed_leader_may_have_overwritten_their_logs(double heal, string? cause) => Assert.That(
+        CauseOf(new ScriptedRun().Reports("n1", 1, 1, 7.6, isLeader: true).Isolated("n1", 5, heal).Leads("n2", 2, 6, 7.6)
+            .Write("n2", "x", 1, 7).Leads("n1", 3, 7.7).Read("n1", "x", null, 10)),
+        Is.EqualTo(cause));
 
     [Test]
     public void A_crash_just_after_such_an_election_has_the_same_cause() =>
@@ -138,14 +174,24 @@ public class LikelyCauseTests
     public void An_outage_with_a_leader_is_stuck_replication() =>
         Assert.That(CauseOf(Failover().With(Outage)), Is.EqualTo("stuck-replication"));
 
+    [TestCase("n3", "The others served writes after the last heal, but n3 had applied 7 of 90 entries.")]
+    [TestCase("n2", null)]
+    public void A_follower_that_stays_behind_is_stuck_unless_it_does_not_answer(string answering, string? evidence)
+    {
+        var applied = new Dictionary<string, long> { [answering] = 7 };
+        var liveness = LivenessVerdict.WithLags(LivenessVerdict.Of(20, isHealed: true, ["n3"], [], []), ["n3"], applied, 90);
+
+        Assert.That(Failover().With(liveness).Diagnosed().Incidents[0].Cause?.Evidence, Is.EqualTo(evidence));
+    }
+
     [Test]
     public void An_outage_after_a_request_for_a_transfer_has_no_cause() =>
-        Assert.That(CauseOf(Failover().Fault(FaultKind.Transfer, "to n3", 7, 8).With(Outage)), Is.Null);
+        Assert.That(CauseOf(Failover().Fault(FaultKind.Transfer, "to n3", 5.5, 8).With(Outage)), Is.Null);
 
     [TestCase(30, "no-election")]
     [TestCase(2, null)]
     public void An_outage_without_a_leader_is_a_failed_election_if_terms_rise(int term, string? cause) => Assert.That(
-        CauseOf(new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).Reports("n2", term, 80, 81).With(Outage)), Is.EqualTo(cause));
+        CauseOf(new ScriptedRun().Leads("n1", 1, 1, 5).Write("n1", "x", 1, 4).Reports("n2", term, 60, 61).With(Outage)), Is.EqualTo(cause));
 
     [Test]
     public void A_cause_has_the_words_of_its_rule_and_the_command_that_tests_it()

@@ -10,6 +10,9 @@ namespace RaftTorture.Reporting.Tests;
 /// <summary>A paced run of three nodes, told step by step and judged by the real checkers. Times are seconds.</summary>
 internal sealed class ScriptedRun
 {
+    /// <summary>The error of an operation whose outcome is unknown.</summary>
+    public const string Timeout = "timeout";
+
     private static readonly string[] Nodes = ["n1", "n2", "n3"];
 
     private readonly List<HistoryEvent> _events = [];
@@ -33,20 +36,29 @@ internal sealed class ScriptedRun
         until,
         situation);
 
-    public ScriptedRun Fault(FaultKind kind, string description, double from, double until, string situation = "blackout")
+    public ScriptedRun Fault(
+        FaultKind kind, string description, double from, double until, string situation = "blackout", string f = "fault")
     {
-        _receipts.Add(new(kind, "fault", description, false, true, "", Ns(from), Ns(from)) { Cause = situation });
+        _receipts.Add(new(kind, f, description, false, true, "", Ns(from), Ns(from)) { Cause = situation });
         _receipts.Add(new(kind, "heal", description, true, true, "", Ns(until), Ns(until)) { Cause = situation });
+        return this;
+    }
+
+    public ScriptedRun FailedHeal(FaultKind kind, string description, double at)
+    {
+        _receipts.Add(new(kind, "heal", description, true, false, "", Ns(at), Ns(at)));
         return this;
     }
 
     public ScriptedRun Write(string node, string key, int value, double at, double took = 0.01, string? error = null) =>
         Call(node, "write", key, Value.Of(value), Value.Of(value), at, took, error);
 
-    public ScriptedRun Miss(string node, string key, int expected, int next, double at)
+    public ScriptedRun Miss(string node, string key, int expected, int next, double at, int? saw = null)
     {
         var both = Value.Cas(Value.Of(expected), Value.Of(next));
-        return Call(node, "cas", key, both, both, at, 0.01, HistoryEvent.CasMiss);
+        Call(node, "cas", key, both, both, at, 0.01, HistoryEvent.CasMiss);
+        _events[^1] = _events[^1] with { Observed = saw is { } value ? Value.Of(value) : null };
+        return this;
     }
 
     public ScriptedRun Read(string node, string key, int? value, double at) =>
@@ -103,7 +115,7 @@ internal sealed class ScriptedRun
             Value = argument,
             Node = node,
         };
-        var type = error is null ? EventType.Ok : EventType.Fail;
+        var type = error is null ? EventType.Ok : error == Timeout ? EventType.Info : EventType.Fail;
         _events.AddRange(invocation, invocation with { Type = type, Value = result, TimeNs = Ns(at + took), Error = error });
         return this;
     }

@@ -47,6 +47,15 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
         var (one, other) = (conflict.Earlier, conflict.Later);
         var both = $"{one.Node} and {other.Node} both led term {one.Term}";
         var termNs = run.Record.Statuses.First(span => span.Term == one.Term).FirstNs;
+
+        // A candidate raises its term, so it cannot win a term that it had already reached.
+        var reached = run.Record.Statuses.FirstOrDefault(span => span.Node == other.Node && span.Term >= one.Term);
+        if (LastCrash(other.Node, other.FirstNs) is { } own && reached?.FirstNs < own.InForceNs)
+        {
+            var before = $"{other.Node} had reached term {reached.Term} before its {Name(own)}";
+            return new(Mistake.ForgottenTerm, own.InForceNs, $"{both}, although {before}.");
+        }
+
         var restart = cluster.Crashes.Find(crash => crash.InForceNs >= termNs - PollDelayNs && crash.HealNs <= other.FirstNs
             && FaultWords.NodesOf(crash).Except([one.Node]).Any());
         return restart is null
@@ -58,10 +67,9 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     private Guess? FallenTerm(StatusConflict conflict, List<Failure> incident)
     {
         var (led, fallen) = (conflict.Earlier, conflict.Later);
-        var crash = cluster.Crashes.FindLast(crash => crash.HealNs <= fallen.FirstNs && FaultWords.NodesOf(crash).Contains(led.Node));
-        if (crash is null)
+        if (LastCrash(led.Node, fallen.FirstNs) is not { } crash)
             return null;
-        var term = $"{led.Node} led term {led.Term}, and reported term {fallen.Term} after the {Name(crash)} at {Moment(crash.StartNs)}";
+        var term = $"{led.Node} led term {led.Term}, and reported term {fallen.Term} after the {Name(crash)} at {Moment(crash.InForceNs)}";
         return crash.Kind == FaultKind.Power && _missed.LostAll(crash) && incident.Exists(each => each.Known is not null)
             ? new(Mistake.MissingFlush, crash.InForceNs, $"{term}. The writes before it are gone too.")
             : new(Mistake.ForgottenTerm, crash.InForceNs, $"{term}.");
@@ -72,6 +80,9 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
         var (violation, answer) = (failure.Violation!, failure.Wrong!.Completion!);
         if (failure.Owner!.Facts.FirstOrDefault(fact => fact.Key == Diagnosis.RawAnswerFact).Value is ['5', ..] error)
             return new(Mistake.ErrorAsAbsent, answer.TimeNs, $"The read that missed the write was answered with: {error}");
+        var leader = cluster.PeriodOf(answer.Node, failure.Wrong.Invoke.TimeNs, answer.TimeNs);
+        if (leader is not null && (AfterDiskError(failure, leader) ?? OwnTail(answer, leader)) is { } guess)
+            return guess;
         return violation.Class switch
         {
             ViolationClass.GarbageRead => OfOtherKey(answer),
@@ -87,6 +98,39 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
         };
 
         static bool IsRefused(CoreOperation write) => write.Completion is { Type: EventType.Fail, Error: not HistoryEvent.CasMiss };
+    }
+
+    /// <summary>The leader lacks what was written while its disk failed. After a power cut, a missing flush looks the same.</summary>
+    private Guess? AfterDiskError(Failure failure, LeaderPeriod leader)
+    {
+        var disk = run.Faults.LastOrDefault(fault => fault is { Kind: FaultKind.Disk, IsConfirmed: true }
+            && fault.StartNs <= failure.SinceNs && failure.SinceNs <= fault.EndNs + SecondNs && fault.EndNs < leader.StartNs
+            && FaultWords.NodesOf(fault).Contains(leader.Node));
+        var hasFailed = run.Record.Receipts.Any(receipt => receipt.StartNs == disk?.StartNs && receipt.F is "fill-disk" or "fail-disk");
+        return hasFailed && LastCrash(leader.Node, failure.SeenNs) is var crash
+            && !(crash?.Kind == FaultKind.Power && crash.StartNs > disk!.StartNs)
+            ? new(Mistake.IgnoredDiskError, disk!.StartNs, $"{leader.Node} lacks what was written while its disk failed, or just after.")
+            : null;
+    }
+
+    /// <summary>A leader answers with a value that it got in a minority, and that its successor's entries should have replaced.</summary>
+    private Guess? OwnTail(HistoryEvent answer, LeaderPeriod leader)
+    {
+        if (WriterOf(answer.Observed ?? answer.Value) is not { Outcome: not (Outcome.Ok or Outcome.Fail), Invoke.TimeNs: var sentNs } writer
+            || writer.Invoke.Key != answer.Key)
+        {
+            return null;
+        }
+
+        var cutNs = sentNs + PollDelayNs; // The last writes before a cut are in the tail too.
+        var old = cluster.Leaders.FindLast(period => period != leader && period.StartNs <= sentNs && period.EndNs >= sentNs
+            && cluster.LackedMajority(period.Node, cutNs, cutNs)
+            && (period.Node == leader.Node || !cluster.WereApart(period.Node, leader.Node, cutNs, cutNs)));
+        return old is not null && cluster.SuccessorOf(old, leader.StartNs - 1) is { } next
+            && cluster.HasFollowed(leader.Node, next.StartNs, leader.StartNs)
+            ? new(Mistake.KeptConflict, cutNs, $"The value that {leader.Node} found was sent at {Moment(sentNs)}, when {old.Node} led"
+                + $"{old.InTerm} without a majority. {leader.Node} had followed another leader since.")
+            : null;
     }
 
     /// <summary>One entry had two results. It was applied again after later ones, or to states that differed.</summary>
@@ -106,13 +150,15 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             : new(Mistake.DivergedReplica, miss.TimeNs, $"The same compare-and-set missed on {miss.Node} and succeeded on {answer.Node}.");
     }
 
-    private Guess? OfOtherKey(HistoryEvent answer)
-    {
-        var value = answer.Observed ?? answer.Value;
-        return run.Spans.FirstOrDefault(span => span.Invoke.Key != answer.Key && MissedWrites.ValueOf(span.Invoke) == value) is { } owner
-            ? new(Mistake.MismatchedAnswer, answer.TimeNs, $"The value that key {answer.Key} returned belongs to key {owner.Invoke.Key}.")
-            : null;
-    }
+    private Guess? OfOtherKey(HistoryEvent answer) => WriterOf(answer.Observed ?? answer.Value) is { } owner
+        ? new(Mistake.MismatchedAnswer, answer.TimeNs, $"The value that key {answer.Key} returned belongs to key {owner.Invoke.Key}.")
+        : null;
+
+    private OperationSpan? WriterOf(Value value) => run.Spans.FirstOrDefault(span => MissedWrites.ValueOf(span.Invoke) == value);
+
+    /// <summary>The last crash of a node after which it had been started again by a moment.</summary>
+    private FaultPeriod? LastCrash(string node, long atNs) =>
+        cluster.Crashes.FindLast(crash => crash.HealNs <= atNs && FaultWords.NodesOf(crash).Contains(node));
 
     /// <summary>The heal of a crash lasts until its nodes are ready.</summary>
     private Guess? FailedStart(Failure exit)
@@ -127,12 +173,12 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     private Guess? LowTerm(Failure exit)
     {
         var statuses = run.Record.Statuses;
-        foreach (
-            var low in statuses.Where(span => Math.Abs(span.FirstNs - exit.SeenNs) < AssertionNs && span.LastNs > span.FirstNs + SecondNs))
+        var lasting = statuses.Where(span => Math.Abs(span.FirstNs - exit.SeenNs) < AssertionNs && span.LastNs > span.FirstNs + SecondNs);
+        foreach (var low in lasting)
         {
-            var crash = cluster.Crashes.FindLast(crash => crash.HealNs <= low.FirstNs && FaultWords.NodesOf(crash).Contains(low.Node));
-            var led = cluster.Reigns.FindLast(reign => reign.StartNs < crash?.StartNs
-                && statuses.Any(span => span.Node == low.Node && span.Term == reign.Term));
+            var crash = LastCrash(low.Node, low.FirstNs);
+            var led = cluster.Leaders.FindLast(period => period.StartNs < crash?.StartNs
+                && statuses.Any(span => span.Node == low.Node && span.Term == period.Term));
             if (low.Term > 0 && low.Term < led?.Term)
                 return new(
                     Mistake.ForgottenTerm, crash!.InForceNs, $"{low.Node} was in term {led.Term}, and in term {low.Term} after a restart.");
@@ -141,26 +187,26 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
         return null;
     }
 
-    private Guess? BeforeCrash(Failure exit) => cluster.Reigns
-        .Where(reign => reign.StartNs <= exit.SeenNs + PollDelayNs && reign.StartNs >= exit.SeenNs - AssertionNs)
+    private Guess? BeforeCrash(Failure exit) => cluster.Leaders
+        .Where(period => period.StartNs <= exit.SeenNs + PollDelayNs && period.StartNs >= exit.SeenNs - AssertionNs)
         .Select(_missed.OfElection)
         .FirstOrDefault(guess => guess is not null);
 
-    /// <summary>Looks at the second half, when the faults that began the outage have had their effect.</summary>
+    /// <summary>Looks at the third quarter: the faults that began the outage have had their effect, and the heal has not begun.</summary>
     private Guess? Outage(Failure outage)
     {
-        var (startNs, endNs) = ((outage.SinceNs + outage.SeenNs) / 2, outage.SeenNs - PollDelayNs);
-        var reigns = cluster.Reigns.FindAll(reign => reign.StartNs <= endNs && reign.EndNs >= startNs
-            && !cluster.LackedMajority(reign.Node, startNs, endNs));
+        var (startNs, endNs) = ((outage.SinceNs + outage.SeenNs) / 2, (outage.SinceNs + 3 * outage.SeenNs) / 4);
+        var periods = cluster.Leaders.FindAll(period => period.StartNs <= endNs && period.EndNs >= startNs
+            && !cluster.LackedMajority(period.Node, startNs, endNs));
 
         // A leader also refuses writes while it hands over, which has nothing to do with replication.
-        var wasAsked = run.Faults.Any(fault => fault.Kind == FaultKind.Transfer && reigns.Exists(reign => reign.StartNs <= fault.StartNs));
-        if (reigns is [var only] && only.StartNs <= startNs && only.EndNs >= endNs && !wasAsked)
+        var wasAsked = run.Faults.Any(fault => fault.Kind == FaultKind.Transfer && periods.Exists(led => led.StartNs <= fault.EndNs));
+        if (periods is [var only] && only.StartNs <= startNs && only.EndNs >= endNs && !wasAsked)
             return new(Mistake.StuckReplication, startNs, $"{only.Node} led{only.InTerm} all the while, and committed nothing.");
 
         // If terms stand still, nobody may be running at all, for example because a node has lost its data.
         var (before, after) = (TermAt(startNs), TermAt(endNs));
-        return reigns.Count == 0 && after > before
+        return periods.Count == 0 && after > before
             ? new(Mistake.NoElection, startNs, $"No node of the majority was seen to lead, while the term rose from {before} to {after}.")
             : null;
 
@@ -171,8 +217,8 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     {
         var healNs = run.Faults.Select(fault => fault.EndNs).DefaultIfEmpty().Max();
         var isServing = run.Spans.Any(span => span.Invoke.TimeNs > healNs && Failure.IsAcknowledgedWrite(span));
-        return isServing && LivenessVerdict.Behind(failure.Part) is { } nodes
-            ? new(Mistake.StuckReplication, healNs, $"The others served writes after the last heal, but {nodes} stayed behind.")
+        return isServing && LivenessVerdict.Lags(failure.Part) is { } lags
+            ? new(Mistake.StuckReplication, healNs, $"The others served writes after the last heal, but {lags}.")
             : null;
     }
 

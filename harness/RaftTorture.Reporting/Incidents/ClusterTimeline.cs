@@ -7,8 +7,14 @@ namespace RaftTorture.Reporting.Incidents;
 
 /// <summary>The time in which a node claimed to lead, from the first poll that showed it until a poll or a crash ended it.</summary>
 /// <param name="Term">0 if the system reports none.</param>
-internal sealed record Reign(string Node, long Term, long StartNs, long EndNs)
+internal sealed record LeaderPeriod(string Node, long Term, long StartNs, long EndNs)
 {
+    /// <summary>When it may have been elected: after the last poll that showed it in another role or term.</summary>
+    public long EarliestNs { get; init; } = StartNs - ClusterTimeline.PollDelayNs;
+
+    /// <summary>Until when it surely led.</summary>
+    public long LastSeenNs { get; init; } = EndNs;
+
     /// <summary>Such as " in term 4"; empty without terms.</summary>
     public string InTerm => Term > 0 ? $" in term {Term}" : "";
 }
@@ -42,25 +48,25 @@ internal sealed class ClusterTimeline
         _cuts = confirmed.Where(fault => fault.Kind == FaultKind.Partition)
             .SelectMany(fault => fault.Description.Split(' ').Select(link => (link, fault)))
                 .ToLookup(each => each.link, each => each.fault);
-        Reigns = [.. (_run.Statuses.IsEmpty ? FromLeaders() : FromStatuses()).Select(UntilCrash).OrderBy(reign => reign.StartNs)];
+        Leaders = [.. (_run.Statuses.IsEmpty ? FromLeaders() : FromStatuses()).Select(UntilCrash).OrderBy(period => period.StartNs)];
     }
 
     /// <summary>In the order of their start.</summary>
-    public List<Reign> Reigns { get; }
+    public List<LeaderPeriod> Leaders { get; }
 
     /// <summary>Kills and power cuts, in the order of time.</summary>
     public List<FaultPeriod> Crashes { get; }
 
     /// <summary>The last leader that had been seen by then.</summary>
-    public Reign? LeaderAt(long atNs) => Reigns.FindLast(reign => reign.StartNs <= atNs);
+    public LeaderPeriod? LeaderAt(long atNs) => Leaders.FindLast(period => period.StartNs <= atNs);
 
-    /// <summary>The reign in which a node got or answered a request; null if it was a follower.</summary>
-    public Reign? ReignOf(string? node, long startNs, long endNs) =>
-        Reigns.FindLast(reign => reign.Node == node && reign.StartNs <= endNs + PollDelayNs && reign.EndNs >= startNs);
+    /// <summary>The time as leader in which a node got or answered a request; null if it was a follower.</summary>
+    public LeaderPeriod? PeriodOf(string? node, long startNs, long endNs) =>
+        Leaders.FindLast(period => period.Node == node && period.EarliestNs <= endNs && period.EndNs >= startNs);
 
     /// <summary>The first other node that was seen to lead after a leader, and by the given time.</summary>
-    public Reign? SuccessorOf(Reign old, long byNs) =>
-        Reigns.Find(next => next.StartNs > old.StartNs && next.StartNs <= byNs && next.Node != old.Node && next.Term >= old.Term);
+    public LeaderPeriod? SuccessorOf(LeaderPeriod old, long byNs) =>
+        Leaders.Find(next => next.StartNs > old.StartNs && next.StartNs <= byNs && next.Node != old.Node && next.Term >= old.Term);
 
     /// <summary>Whether one of two nodes was stopped, or a link between them was cut, for the whole of a time.</summary>
     /// <remarks>A receipt includes the probes before and after its fault, so the fault is taken to begin in its middle.</remarks>
@@ -94,26 +100,38 @@ internal sealed class ClusterTimeline
             .Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs);
     }
 
+    /// <summary>Whether a node surely had the time to catch up with another one that led.</summary>
+    public bool HasFollowed(string node, long startNs, long endNs) => Leaders.Exists(leader => leader.Node != node
+        && ContactNs(node, Math.Max(startNs, leader.StartNs), Math.Min(endNs, leader.LastSeenNs)) >= CatchUpNs);
+
     /// <summary>An open link proves no contact. A node that reported only earlier terms under a leader has not followed it.</summary>
-    private bool MayHaveFollowed(string node, Reign leader) => _terms.Contains((node, leader.Term))
+    private bool MayHaveFollowed(string node, LeaderPeriod leader) => _terms.Contains((node, leader.Term))
         || !_run.Statuses.Any(span => span.Node == node && span.Term < leader.Term && span.LastNs >= leader.StartNs);
 
     private IEnumerable<FaultPeriod> Between(string one, string other) =>
         _stops[one].Concat(_stops[other]).Concat(_cuts[$"{one}>{other}"]).Concat(_cuts[$"{other}>{one}"]);
 
-    private IEnumerable<Reign> FromStatuses() => _run.Statuses.GroupBy(span => span.Node).SelectMany(spans => spans
-        .Zip(spans.Skip(1).Select(next => next.FirstNs).Append(long.MaxValue))
-        .Where(each => each.First.IsLeader)
-        .Select(each => new Reign(spans.Key, each.First.Term, each.First.FirstNs, each.Second)));
+    private IEnumerable<LeaderPeriod> FromStatuses() =>
+        from spans in _run.Statuses.GroupBy(span => span.Node, (_, spans) => spans.ToList())
+        from each in spans.Index()
+        let span = each.Item
+        where span.IsLeader
+        select new LeaderPeriod(span.Node, span.Term, span.FirstNs, spans.ElementAtOrDefault(each.Index + 1)?.FirstNs ?? long.MaxValue)
+        {
+            EarliestNs = Math.Clamp(
+                spans.ElementAtOrDefault(each.Index - 1)?.LastNs ?? span.FirstNs, span.FirstNs - SecondNs, span.FirstNs - PollDelayNs),
+            LastSeenNs = span.LastNs,
+        };
 
     /// <summary>
     /// Earlier versions recorded only new leaders, and who claimed to lead. A paused node claims nothing, but may still lead.
     /// </summary>
-    private IEnumerable<Reign> FromLeaders() => _run.Leaders.Where(leader => !leader.IsInferred).Select((leader, i) => new Reign(
-        leader.Node,
-        leader.Term,
-        leader.TimeNs,
-        _run.Claims.IsEmpty ? _run.Leaders.ElementAtOrDefault(i + 1)?.TimeNs ?? long.MaxValue : EndOfClaim(leader)));
+    private IEnumerable<LeaderPeriod> FromLeaders() => _run.Leaders.Where(leader => !leader.IsInferred)
+        .Select((leader, i) => new LeaderPeriod(
+            leader.Node,
+            leader.Term,
+            leader.TimeNs,
+            _run.Claims.IsEmpty ? _run.Leaders.ElementAtOrDefault(i + 1)?.TimeNs ?? long.MaxValue : EndOfClaim(leader)));
 
     private long EndOfClaim(LeaderSeen leader)
     {
@@ -123,8 +141,8 @@ internal sealed class ClusterTimeline
         return pause?.EndNs + PollDelayNs ?? endNs ?? long.MaxValue;
     }
 
-    private Reign UntilCrash(Reign reign) =>
-        _stops[reign.Node].FirstOrDefault(fault => fault.Kind != FaultKind.Pause && fault.InForceNs > reign.StartNs) is { } crash
-            ? reign with { EndNs = Math.Min(reign.EndNs, crash.InForceNs) }
-            : reign;
+    private LeaderPeriod UntilCrash(LeaderPeriod period) =>
+        _stops[period.Node].FirstOrDefault(fault => fault.Kind != FaultKind.Pause && fault.InForceNs > period.StartNs) is { } crash
+            ? period with { EndNs = Math.Min(period.EndNs, crash.InForceNs) }
+            : period;
 }

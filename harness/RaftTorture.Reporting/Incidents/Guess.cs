@@ -5,8 +5,8 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Reporting.Incidents;
 
 /// <summary>A mistake that implementations of Raft make, and that leaves traces which can be seen from outside.</summary>
-/// <param name="Rule">The name of the rule of <c>rules</c> that it breaks, or the text of a rule that has no scenario there.</param>
-internal sealed record Mistake(string Id, string Sentence, string Rule)
+/// <param name="Rules">The names of the rules of <c>rules</c> that it may break, or the text of a rule that has no scenario there.</param>
+internal sealed record Mistake(string Id, string Sentence, params string[] Rules)
 {
     private const string SameState = "All nodes apply the same entries in the same order (figure 3).";
 
@@ -16,7 +16,13 @@ internal sealed record Mistake(string Id, string Sentence, string Rule)
         ForgottenTerm = new("forgotten-term", "Nodes do not store their term, or do not read it when they start.", "durable-term"),
         MissingFlush = new("missing-flush", "A flush is missing: nodes answer before their data are on the disk.", "durable-entry"),
         LostInRestart = new("lost-in-restart", "Nodes acknowledge entries that they do not have after a restart.", "durable-entry"),
+        IgnoredDiskError = new("ignored-disk-error", "A node went on after a write to its disk had failed.", "durable-entry"),
         OldLogElected = new("old-log-elected", "Voters elected a node whose log lacked committed entries.", "up-to-date"),
+        LostOrOldLog = new(
+            "lost-or-old-log",
+            "A voter either lost acknowledged entries in a crash, or voted for a node whose log lacked them.",
+            "durable-entry",
+            "up-to-date"),
         MinorityCommit = new("minority-commit", "A leader counts an entry as committed without a majority.", "majority"),
         KeptConflict = new("kept-conflict", "A deposed leader kept its own entries where its successor had others.", "previous-entry"),
         DivergedReplica = new("diverged-replica", "One replica has skipped or lost an entry that the others have applied.", SameState),
@@ -48,10 +54,12 @@ internal sealed record Mistake(string Id, string Sentence, string Rule)
 /// <param name="AtNs">When it probably acted.</param>
 internal sealed record Guess(Mistake Mistake, long AtNs, string Evidence)
 {
-    public LikelyCause ToCause(RunRecord run) => Rule.Find(Mistake.Rule) is { } rule
-        ? new(Mistake.Id, Mistake.Sentence, Evidence, $"{rule.Statement.TrimEnd('.')} ({rule.Source}).")
+    public LikelyCause ToCause(RunRecord run)
+    {
+        var texts = Mistake.Rules.Select(name => Rule.Find(name) is { } rule ? $"{rule.Statement.TrimEnd('.')} ({rule.Source})." : name);
+        return new(Mistake.Id, Mistake.Sentence, Evidence, string.Join(' ', texts))
         {
-            Command = RepeatCommand.ForRule(run, rule.Name),
-        }
-        : new(Mistake.Id, Mistake.Sentence, Evidence, Mistake.Rule);
+            Command = Rule.Find(Mistake.Rules[0]) is null ? null : RepeatCommand.ForRule(run, string.Join(',', Mistake.Rules)),
+        };
+    }
 }

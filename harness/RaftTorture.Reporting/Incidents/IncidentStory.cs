@@ -27,9 +27,9 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
             var atNs = decisiveNs ?? (First.Wrong is null && !First.IsCrash && First.Conflict is null ? Outage() : First.SeenNs);
             var isFromStart = decisiveNs is null && First.Known is not null && First.SeenNs - First.SinceNs > RecentNs;
             var last = run.Record.Receipts.LastOrDefault(receipt => receipt.StartNs <= atNs && !receipt.IsHeal);
-            var isRecent = run.Faults.Any(fault => fault.StartNs == last?.StartNs && fault.EndNs + (2 * RecentNs) >= atNs);
+            var isRecent = run.Faults.Any(fault => fault.StartNs <= atNs && fault.EndNs + (2 * RecentNs) >= atNs);
             return run.Record.Plan.Nemesis.Contains(PlanDefaults.Paced) && isRecent && !isFromStart && !First.IsUndated
-                ? last!.Cause
+                ? last?.Cause
                 : null;
 
             long Outage() => (First.SinceNs + First.SeenNs) / 2;
@@ -54,14 +54,18 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         var recent = run.Faults.Where(fault => fault.StartNs <= Moments()[0] && fault.EndNs + RecentNs >= Moments()[0]).Reverse();
         var last = run.Faults.Where(fault => fault.StartNs <= First.SeenNs).TakeLast(1).Where(_ => !inForce.Concat(recent).Any());
         return inForce.Concat(recent).Concat(last).Distinct().Take(MaxFaults)
-            .Select(fault => (fault.StartNs, $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - fault.StartNs)}"));
+            .Select(fault => (Since(fault), $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - Since(fault))}"));
+
+        // Nodes crash one after the other, and the last still answers meanwhile.
+        static long Since(FaultPeriod fault) => fault.Kind is FaultKind.Kill or FaultKind.Power ? fault.InForceNs : fault.StartNs;
     }
 
     private IEnumerable<(long, string)> Elections()
     {
-        var answering = cluster.ReignOf(First.Node, First.Wrong?.Invoke.TimeNs ?? First.SeenNs, First.SeenNs);
-        return Moments().Select(cluster.LeaderAt).Append(answering).OfType<Reign>().Distinct()
-            .Select(reign => (reign.StartNs, $"{reign.Node} was seen to lead{reign.InTerm}"));
+        var answering = cluster.PeriodOf(First.Node, First.Wrong?.Invoke.TimeNs ?? First.SeenNs, First.SeenNs);
+        return Moments().Select(cluster.LeaderAt).Append(answering).OfType<LeaderPeriod>().Distinct()
+            .Where(period => period.StartNs <= First.SeenNs)
+            .Select(period => (period.StartNs, $"{period.Node} was seen to lead{period.InTerm}"));
     }
 
     private IEnumerable<(long, string)> Observations()
@@ -91,10 +95,10 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
 
     private string Role(OperationSpan wrong)
     {
-        if (cluster.ReignOf(First.Node, wrong.Invoke.TimeNs, First.SeenNs) is not { } reign)
+        if (cluster.PeriodOf(First.Node, wrong.Invoke.TimeNs, First.SeenNs) is not { } period)
             return First.Node is null || cluster.LeaderAt(First.SeenNs) is null ? "" : ", a follower,";
-        var still = cluster.SuccessorOf(reign, First.SeenNs) is null ? "" : "still ";
-        return $", {still}the leader{(reign.Term > 0 ? $" of term {reign.Term}" : "")},";
+        var still = cluster.SuccessorOf(period, First.SeenNs) is null ? "" : "still ";
+        return $", {still}the leader{(period.Term > 0 ? $" of term {period.Term}" : "")},";
     }
 
     private static string Answered(OperationSpan span)
@@ -105,6 +109,8 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         {
             (Functions.Read, Outcome.Ok) => $"answered a read{key} with {VisibleText.Of(value, maxValueLength)}",
             (Functions.Write, Outcome.Ok) => $"acknowledged a write{key} with the value {VisibleText.Of(value, maxValueLength)}",
+            (Functions.Cas, Outcome.Ok) => $"acknowledged a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
+            (_, Outcome.Info) => $"gave no result for a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
             _ => $"answered a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
         };
     }

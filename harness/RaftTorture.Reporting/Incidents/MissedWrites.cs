@@ -17,7 +17,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     /// <summary>Less contact than this is within the error of the times of faults.</summary>
     private const long NoContactNs = 50_000_000;
 
-    private readonly Dictionary<Reign, long> _firstCommitNs = [];
+    private readonly Dictionary<LeaderPeriod, long> _firstCommitNs = [];
     private readonly List<OperationSpan> _writes = [.. run.Spans.Where(Failure.IsAcknowledgedWrite)];
     private readonly ILookup<string?, OperationSpan> _reads =
         run.Spans.Where(span => span is { Outcome: Outcome.Ok, Invoke.F: Functions.Read }).ToLookup(span => span.Invoke.Key);
@@ -39,19 +39,18 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
             return guess;
         if (read.Invoke.F != Functions.Read || known.Invoke.F == Functions.Txn)
             return null;
-        var own = ReignOf(read);
+        var own = PeriodOf(read);
         if (own is not null && cluster.SuccessorOf(own, End(known) + PollDelayNs) is { } next && known.Completion!.Node != own.Node)
         {
-            return new(
-                Mistake.DeposedRead, End(
-                    read), $"{own.Node} still led{own.InTerm}, and missed what {next.Node} had committed{next.InTerm}.");
+            var evidence = $"{own.Node} still led{own.InTerm}, and missed what {next.Node} had committed{next.InTerm}.";
+            return new(Mistake.DeposedRead, End(read), evidence);
         }
 
         if ((own ?? cluster.LeaderAt(End(read))) is not { } leader)
             return null;
         if (own is null && FollowerRead(known, read, leader) is { } stale)
             return stale;
-        if (own is null && cluster.Reigns.Exists(other => other != leader && Overlaps(other, read)))
+        if (own is null && cluster.Leaders.Exists(other => other != leader && Overlaps(other, read)))
             return null; // The follower may have passed the read on to either.
         var isBack = ReadsIn(leader, read).Any(later => Shows(later, known));
         if (!isBack && write is not null && End(write) < leader.StartNs && Missed(leader, write))
@@ -65,7 +64,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     }
 
     /// <summary>Whether the node that won an election cannot have had a write that was acknowledged before.</summary>
-    public Guess? OfElection(Reign winner)
+    public Guess? OfElection(LeaderPeriod winner)
     {
         var missed = _writes.FindLast(write => End(write) < winner.StartNs && write.Completion!.Node is { } node
             && cluster.WereApart(node, winner.Node, Start(write), End(write)));
@@ -84,23 +83,24 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
 
     private static long End(OperationSpan span) => span.Completion!.TimeNs;
 
-    private static bool Overlaps(Reign reign, OperationSpan span) => reign.StartNs <= End(span) + PollDelayNs && reign.EndNs >= Start(span);
+    private static bool Overlaps(LeaderPeriod period, OperationSpan span) =>
+        period.EarliestNs <= End(span) && period.EndNs >= Start(span);
 
     /// <summary>Whether a read returned what an operation wrote or read, or a list that has it.</summary>
     private static bool Shows(OperationSpan read, OperationSpan known) =>
         (ValueOf(known.Invoke) ?? known.Completion!.Value) is var value
         && (read.Completion!.Value == value || (read.Completion.Value is Value.Items items && items.Content.Contains(value)));
 
-    private Reign? ReignOf(OperationSpan span) => cluster.ReignOf(span.Completion!.Node, Start(span), End(span));
+    private LeaderPeriod? PeriodOf(OperationSpan span) => cluster.PeriodOf(span.Completion!.Node, Start(span), End(span));
 
     /// <summary>A read, and the later ones of its key under the same leader.</summary>
-    private IEnumerable<OperationSpan> ReadsIn(Reign leader, OperationSpan read) =>
+    private IEnumerable<OperationSpan> ReadsIn(LeaderPeriod leader, OperationSpan read) =>
         _reads[read.Invoke.Key].Where(later => Start(later) >= Start(read) && IsUnder(leader, later));
 
-    private bool IsUnder(Reign leader, OperationSpan span) => (ReignOf(span) ?? cluster.LeaderAt(End(span))) == leader;
+    private bool IsUnder(LeaderPeriod leader, OperationSpan span) => (PeriodOf(span) ?? cluster.LeaderAt(End(span))) == leader;
 
     /// <summary>When a leader had surely committed an entry of its term. One that has led for a second is taken to have.</summary>
-    private long FirstCommitNs(Reign leader)
+    private long FirstCommitNs(LeaderPeriod leader)
     {
         if (_firstCommitNs.TryGetValue(leader, out var atNs))
             return atNs;
@@ -110,7 +110,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
 
     private Guess? WrongAcknowledgement(OperationSpan write)
     {
-        if (cluster.ReignOf(write.Completion!.Node, Start(write), Start(write)) is not { } leader)
+        if (cluster.PeriodOf(write.Completion!.Node, Start(write), Start(write)) is not { } leader)
             return null;
         if (cluster.LackedMajority(leader.Node, Start(write), End(write)))
         {
@@ -118,50 +118,50 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
             return new(Mistake.MinorityCommit, End(write), $"{leader.Node} acknowledged the write while its side had {reach}.");
         }
 
-        return cluster.SuccessorOf(leader, End(write)) is { } next && ReignOf(write) == leader && Start(write) < leader.EndNs
+        return cluster.SuccessorOf(leader, End(write)) is { } next && PeriodOf(write) == leader && Start(write) < leader.EndNs
             ? new(Mistake.MismatchedAnswer, End(write), $"{leader.Node} took the write as the leader{leader.InTerm}, and acknowledged it "
                 + $"after {next.Node} had replaced it. Another entry was probably applied at its index.")
             : null;
     }
 
     /// <summary>A follower may have asked the leader. So the leader must have been out of its reach, or must have had the write.</summary>
-    private Guess? FollowerRead(OperationSpan known, OperationSpan read, Reign leader)
+    private Guess? FollowerRead(OperationSpan known, OperationSpan read, LeaderPeriod leader)
     {
-        if (read.Completion!.Node is not { } node || cluster.ReignOf(node, Start(read) - PollDelayNs, End(read)) is not null)
+        if (read.Completion!.Node is not { } node || cluster.PeriodOf(node, Start(read) - PollDelayNs, End(read)) is not null)
             return null;
-        var reigning = cluster.Reigns.FindAll(reign => Overlaps(reign, read));
-        if (reigning.TrueForAll(reign => cluster.WereApart(reign.Node, node, Start(read), End(read))))
+        var leading = cluster.Leaders.FindAll(period => Overlaps(period, read));
+        if (leading.TrueForAll(period => cluster.WereApart(period.Node, node, Start(read), End(read))))
             return new(Mistake.FollowerRead, End(read), $"{node} was a follower, and could reach no leader.");
         var hadWrite = IsUnder(leader, known)
             || (Start(read) >= FirstCommitNs(leader) && ReadsIn(leader, read).Any(later => Shows(later, known)));
-        var isLasting = ReadsIn(leader, read).Any(later => ReignOf(later) == leader && later.Completion!.Value == read.Completion.Value);
-        return reigning is [_] && hadWrite && !isLasting
+        var isLasting = ReadsIn(leader, read).Any(later => PeriodOf(later) == leader && later.Completion!.Value == read.Completion.Value);
+        return leading is [_] && hadWrite && !isLasting
             ? new(Mistake.FollowerRead, End(read), $"{node} was a follower. The leader, {leader.Node}, had the write.")
             : null;
     }
 
     /// <summary>The write is gone from the state of a leader.</summary>
-    private Guess? Loss(OperationSpan lost, Reign leader)
+    private Guess? Loss(OperationSpan lost, LeaderPeriod leader)
     {
         var survivor = _writes.Find(write => Start(write) > End(lost) && Start(write) < leader.EndNs && ValueOf(write.Invoke) is not null
             && _reads[write.Invoke.Key].Any(read => End(read) >= leader.StartNs && Shows(read, write) && IsUnder(leader, read)));
         var untilNs = Math.Min(leader.StartNs, survivor is null ? long.MaxValue : End(survivor) + PollDelayNs);
-        var elected = cluster.Reigns.FindAll(reign => reign.StartNs > End(lost) && reign.StartNs <= untilNs && !IsUnder(reign, lost));
+        var elected = cluster.Leaders.FindAll(period => period.StartNs > End(lost) && period.StartNs <= untilNs && !IsUnder(period, lost));
         if (elected.Count == 0)
             return survivor is null ? null : Diverged(lost, leader, $"It has a write from {Of(Start(survivor) - End(lost))} later.");
-        var (stale, crash) = (elected.Find(reign => Missed(reign, lost)), VoterCrash(lost, elected[^1].StartNs));
+        var (stale, crash) = (elected.Find(period => Missed(period, lost)), VoterCrash(lost, elected[^1].StartNs));
         if (stale is not null)
             return OldLogElected(lost, stale);
         if (_reads[lost.Invoke.Key].LastOrDefault(read => Start(read) > leader.StartNs && Shows(read, lost)) is { } later)
             return Diverged(lost, leader, $"{later.Completion!.Node} still had it at {Moment(End(later))}.");
         if (crash is not null)
             return crash.StartNs < elected[0].StartNs ? LostInCrash(lost, crash) : null;
-        return WasDeposed(leader.Node, lost) && cluster.ContactNs(leader.Node, End(lost), leader.StartNs) >= CatchUpNs
+        return WasDeposed(leader.Node, lost) && cluster.HasFollowed(leader.Node, End(lost), leader.StartNs)
             ? Diverged(lost, leader, "It had followed another leader since.")
             : null;
     }
 
-    private bool Missed(Reign winner, OperationSpan write) => winner.Node != write.Completion!.Node
+    private bool Missed(LeaderPeriod winner, OperationSpan write) => winner.Node != write.Completion!.Node
         && cluster.ContactNs(winner.Node, Start(write), winner.StartNs) <= NoContactNs;
 
     /// <summary>The first crash of a follower after a write. Without one, a majority has the write, whatever it has flushed.</summary>
@@ -169,32 +169,40 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         crash.InForceNs >= Start(write) && crash.StartNs <= untilNs
         && FaultWords.NodesOf(crash).Any(node => node != cluster.LeaderAt(End(write))?.Node));
 
-    /// <returns>Null if the voters may have lacked the write too: they crashed, or its leader was being cut off.</returns>
-    private Guess? OldLogElected(OperationSpan write, Reign winner)
+    /// <returns>Null if the voters may have lacked the write too: its leader was being cut off, or an earlier one reached them.</returns>
+    private Guess? OldLogElected(OperationSpan write, LeaderPeriod winner)
     {
-        if (VoterCrash(write, winner.StartNs) is not null || !cluster.HadMajority(write.Completion!.Node ?? "", End(write)))
+        var (ackNs, term) = (End(write), PeriodOf(write)?.Term);
+        if (!cluster.HadMajority(write.Completion!.Node ?? "", ackNs)
+            || cluster.Leaders.Exists(old => old.Term < term && old.EndNs > ackNs && cluster.HadMajority(old.Node, ackNs)))
+        {
             return null;
-        var since = $"since a write that was acknowledged at {Moment(End(write))}";
-        return new(Mistake.OldLogElected, winner.StartNs, $"{winner.Node} won{winner.InTerm}, but had heard from no leader {since}.");
+        }
+
+        var won = $"{winner.Node} won{winner.InTerm}, but had heard from no leader since a write that was acknowledged at {Moment(ackNs)}.";
+        return VoterCrash(write, winner.StartNs) is { } crash
+            ? new(Mistake.LostOrOldLog, winner.StartNs, $"{won} The {CauseFinder.Name(crash)} of {CauseFinder.Nodes(crash)} lay between.")
+            : new(Mistake.OldLogElected, winner.StartNs, won);
     }
 
     private Guess LostInCrash(OperationSpan lost, FaultPeriod crash)
     {
         var what = $"The write was acknowledged {Of(Math.Max(0, crash.InForceNs - End(lost)))} before the {CauseFinder.Name(crash)} of "
             + $"{CauseFinder.Nodes(crash)}, and was gone after it.";
-        var hadKills = cluster.Crashes.Exists(kill => kill.Kind == FaultKind.Kill && kill.EndNs < Start(lost));
+        var spared = cluster.Crashes.Exists(kill => kill.Kind == FaultKind.Kill && kill.EndNs < Start(lost))
+            ? " Earlier kills, which spare the page cache, lost nothing."
+            : "";
         return crash.Kind == FaultKind.Kill
             ? new(Mistake.LostInRestart, crash.InForceNs, what)
-            : new(Mistake.MissingFlush, crash.InForceNs, what + (
-                hadKills ? " Earlier kills, which spare the page cache, lost nothing." : ""));
+            : new(Mistake.MissingFlush, crash.InForceNs, what + spared);
     }
 
     /// <summary>Whether a node was the leader before the one that committed a write, and had not yet heard of that one.</summary>
     private bool WasDeposed(string node, OperationSpan write) =>
-        cluster.Reigns.FindLast(reign => reign.Node == node && reign.StartNs < End(write)) is { } old && !IsUnder(old, write)
+        cluster.Leaders.FindLast(period => period.Node == node && period.StartNs < End(write)) is { } old && !IsUnder(old, write)
         && cluster.ContactNs(node, cluster.SuccessorOf(old, long.MaxValue)?.StartNs ?? old.EndNs, Start(write)) < CatchUpNs;
 
-    private Guess Diverged(OperationSpan lost, Reign leader, string proof)
+    private Guess Diverged(OperationSpan lost, LeaderPeriod leader, string proof)
     {
         var (node, lacks) = (leader.Node, $"{leader.Node} lacks a write from {Moment(End(lost))}");
         if (WasDeposed(node, lost))

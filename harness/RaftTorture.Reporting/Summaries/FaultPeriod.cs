@@ -46,12 +46,12 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
         foreach (var receipt in receipts)
         {
             if (receipt is { Kind: FaultKind.Partition, IsHeal: false }) // It replaces the one in force.
-                End(receipt with { EndNs = receipt.StartNs }, inForce, ended);
+                End(receipt with { EndNs = receipt.StartNs, Confirmed = true }, inForce, ended);
             if (receipt.IsMomentary())
                 ended.Add(Period(receipt, receipt.EndNs));
             else if (!receipt.IsHeal)
                 inForce.Add(Period(receipt, endNs) with { InForceNs = receipt.EndNs });
-            else if (receipt.Confirmed)
+            else
                 End(receipt, inForce, ended);
         }
 
@@ -67,8 +67,16 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
         var named = family.Where(period => period.Description == heal.Description).ToList();
         foreach (var period in named.Count > 0 ? named : family)
         {
-            inForce.Remove(period);
-            ended.Add(period with { EndNs = heal.EndNs, HealNs = heal.StartNs });
+            if (heal.Confirmed)
+            {
+                inForce.Remove(period);
+                ended.Add(period with { EndNs = heal.EndNs, HealNs = Math.Min(period.HealNs, heal.StartNs) });
+            }
+            else if (heal.Kind is FaultKind.Kill or FaultKind.Power)
+            {
+                // Most nodes run again after the first attempt to start them, even if one of them does not.
+                inForce[inForce.IndexOf(period)] = period with { HealNs = Math.Min(period.HealNs, heal.StartNs) };
+            }
         }
     }
 }

@@ -20,7 +20,8 @@ public static class RepeatCommand
         record.Environment.FirstOrDefault(entry => entry.Key == EnvironmentName).Value ?? For(record.Plan, FromSources);
 
     /// <summary>
-    /// The command that tests one rule on the system of a run; null unless a command ran that as processes on this machine.
+    /// The command that tests a rule on the system of a run, or several that commas separate; null unless a command ran that system as
+    /// processes on this machine.
     /// </summary>
     public static string? ForRule(RunRecord record, string rule)
     {
@@ -28,7 +29,7 @@ public static class RepeatCommand
         if (world.HasContainers || world.HasRemoteHosts || world.SpeaksMaelstrom
             || !For(record).Contains(" run --seed ", StringComparison.Ordinal))
             return null;
-        var rules = new Plan { Seed = plan.Seed, World = WorldCatalog.Lockstep, Rules = [rule] };
+        var rules = new Plan { Seed = plan.Seed, World = WorldCatalog.Lockstep, Rules = [.. rule.Split(',')] };
         rules = rules with { System = plan.System, SystemOptions = plan.SystemOptions, NodeArguments = plan.NodeArguments };
         return For(rules, Parts(record).Program, record.ProgramFlags);
     }

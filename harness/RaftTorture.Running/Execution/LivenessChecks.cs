@@ -18,11 +18,16 @@ internal sealed class CatchUpCheck(ICluster cluster, Func<IReadOnlyList<string>>
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
-    private SortedSet<string> _behind = new(StringComparer.Ordinal);
+    /// <summary>The last answer of each node. On a busy machine, not all nodes answer the same poll in time.</summary>
+    private readonly Dictionary<string, long> _applied = [];
     private long? _target;
 
     /// <summary>Members that do not answer or have not caught up, sorted by name.</summary>
-    public IReadOnlyList<string> Behind => [.. _behind];
+    public IReadOnlyList<string> Behind => _target is null ? [] :
+    [
+        .. members().Except(cluster.DamagedNodes).Where(node => _applied.GetValueOrDefault(node, -1) < _target)
+            .Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>Whether any node has reported its status. If none has, nothing is known about catching up.</summary>
     public bool HasSeenStatus => _target is not null;
@@ -35,19 +40,22 @@ internal sealed class CatchUpCheck(ICluster cluster, Func<IReadOnlyList<string>>
         while (!limit.IsCancellationRequested)
         {
             Update(await StatusesAsync(limit));
-            if (_target is not null && _behind.Count == 0)
+            if (_target is not null && Behind.Count == 0)
                 return;
             await Task.Delay(Interval, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>Adds to a verdict how far each node got that is behind.</summary>
+    public Verdict Explain(Verdict verdict) => LivenessVerdict.WithLags(verdict, Behind, _applied, _target ?? 0);
 
     private void Update(IReadOnlyList<NodeStatus> statuses)
     {
         if (statuses.Count == 0)
             return;
         _target ??= statuses.Max(status => status.CommitIndex);
-        var caughtUp = statuses.Where(status => status.AppliedIndex >= _target).Select(status => status.Node);
-        _behind = new SortedSet<string>(members().Except(cluster.DamagedNodes).Except(caughtUp), StringComparer.Ordinal);
+        foreach (var status in statuses)
+            _applied[status.Node] = status.AppliedIndex;
     }
 
     private async Task<IReadOnlyList<NodeStatus>> StatusesAsync(CancellationToken limit)

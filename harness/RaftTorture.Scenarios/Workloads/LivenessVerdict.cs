@@ -15,7 +15,7 @@ public static class LivenessVerdict
     public const string ProgressName = "progress";
 
     private const int MaxErrorLength = 200;
-    private const string NoCatchUp = " did not catch up";
+    private const string LagFact = "behind";
 
     /// <param name="limitSeconds">The time limit.</param>
     /// <param name="isHealed">Whether every heal was confirmed. Nodes that are still faulty may stay unavailable.</param>
@@ -47,7 +47,7 @@ public static class LivenessVerdict
             ([], [], []) => null,
             ([], [], _) => $"{Some(unreadKeys)} could not be read",
             ([], _, _) => $"clients of {string.Join(", ", silentNodes)} completed no operation",
-            _ => $"{string.Join(", ", behindNodes)}{NoCatchUp}",
+            _ => $"{string.Join(", ", behindNodes)} did not catch up",
         };
         var killed = exits.Where(exit => exit.IsFromOutside).Select(exit => exit.Node).Distinct().ToList();
         return (complaint, isHealed) switch
@@ -63,10 +63,22 @@ public static class LivenessVerdict
         };
     }
 
-    /// <summary>
-    /// The nodes of which a verdict of this check says that they did not catch up, as text; null if it says something else.
-    /// </summary>
-    public static string? Behind(Verdict liveness) => liveness.Summary.Split(NoCatchUp) is [var nodes, _] ? nodes : null;
+    /// <summary>Says how far each node got that did not catch up, or that it did not answer at all.</summary>
+    /// <param name="applied">The last applied index of each node that has answered since the heal.</param>
+    /// <param name="target">The commit index at the heal.</param>
+    public static Verdict WithLags(Verdict verdict, IReadOnlyList<string> behind, IReadOnlyDictionary<string, long> applied, long target)
+    {
+        string[] lags = [.. behind.Where(applied.ContainsKey).Select(node => $"{node} had applied {applied[node]} of {target} entries")];
+        var silent = behind.Where(node => !applied.ContainsKey(node)).Select(node => $"{node} answered no request for its status");
+        return behind.Count == 0 ? verdict : verdict with
+        {
+            Summary = $"{verdict.Summary}; {string.Join(", ", lags.Concat(silent))}",
+            Facts = lags.Length == 0 ? [] : [new(LagFact, string.Join(", ", lags))],
+        };
+    }
+
+    /// <summary>How far the nodes got that answered but did not catch up, as text; null if there were none.</summary>
+    public static string? Lags(Verdict liveness) => liveness.Facts.FirstOrDefault(fact => fact.Key == LagFact).Value;
 
     /// <summary>The verdict for a system whose nodes report no status: it does not claim that they caught up.</summary>
     public static Verdict ByClientsAlone(Verdict verdict) => verdict.Validity == Validity.Valid
