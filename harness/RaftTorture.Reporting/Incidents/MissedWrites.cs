@@ -180,9 +180,10 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         }
 
         var won = $"{winner.Node} won{winner.InTerm}, but had heard from no leader since a write that was acknowledged at {Moment(ackNs)}.";
-        return VoterCrash(write, winner.StartNs) is { } crash
-            ? new(Mistake.LostOrOldLog, winner.StartNs, $"{won} The {CauseFinder.Name(crash)} of {CauseFinder.Nodes(crash)} lay between.")
-            : new(Mistake.OldLogElected, winner.StartNs, won);
+        if (VoterCrash(write, winner.StartNs) is not { } crash)
+            return new(Mistake.OldLogElected, winner.StartNs, won);
+        var between = $"The {CauseFinder.Name(crash)} of {CauseFinder.Nodes(crash)} came between that write and the election.";
+        return new(Mistake.LostOrOldLog, winner.StartNs, $"{won} {between}");
     }
 
     private Guess LostInCrash(OperationSpan lost, FaultPeriod crash)
