@@ -128,8 +128,12 @@ public class LikelyCauseTests
         Assert.That(CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.5).Read("n2", "x", null, 8)), Is.EqualTo("minority-commit"));
 
     [Test]
-    public void A_write_that_a_leader_acknowledged_when_it_stepped_down_got_the_result_of_another() => Assert.That(
-        CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.5, took: 3.55).Read("n2", "x", null, 10)), Is.EqualTo("mismatched-answer"));
+    public void A_follower_without_a_new_leader_does_not_show_that_such_a_write_is_gone() => Assert.That(
+        CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.1).Read("n3", "x", null, 5.2)), Is.EqualTo("follower-read"));
+
+    [Test]
+    public void A_lost_write_that_a_leader_acknowledged_when_it_stepped_down_is_a_deposed_answer() => Assert.That(
+        CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.5, took: 3.55).Read("n2", "x", null, 10)), Is.EqualTo("deposed-answer"));
 
     [Test]
     public void The_value_of_another_key_means_that_answers_are_mixed_up() =>

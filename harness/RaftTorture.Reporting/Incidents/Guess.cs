@@ -31,6 +31,11 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
         EarlyRead = new("early-read", "A new leader answered a read before it had applied all committed entries.", "first-read"),
         FollowerRead = new("follower-read", "A follower answered a read from its own state.", "Only a confirmed leader reads (§8)."),
         MismatchedAnswer = new("mismatched-answer", "Answers are matched with the wrong requests.", "deposed-answer"),
+        DeposedAnswer = new(
+            "deposed-answer",
+            "A deposed leader either answered with the result of another entry at that index, or kept its own entry there.",
+            "deposed-answer",
+            "previous-entry"),
         FailedWriteApplied = new(
             "failed-write-applied",
             "A node reported a failure for a write that was already in its log, or the description takes that answer for a failure.",

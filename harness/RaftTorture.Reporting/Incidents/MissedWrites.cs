@@ -35,7 +35,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     {
         var write = known.Invoke.F != Functions.Read ? known
             : _writes.Find(each => each.Invoke.Key == known.Invoke.Key && Shows(known, each));
-        if (write is not null && WrongAcknowledgement(write) is { } guess)
+        if (write is not null && WrongAcknowledgement(write, read) is { } guess)
             return guess;
         if (read.Invoke.F != Functions.Read || known.Invoke.F == Functions.Txn)
             return null;
@@ -108,10 +108,15 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         return _firstCommitNs[leader] = first is null ? leader.StartNs + SecondNs : End(first);
     }
 
-    private Guess? WrongAcknowledgement(OperationSpan write)
+    /// <summary>Only a later leader shows that the write is gone. Before that, the read may be what is wrong.</summary>
+    private Guess? WrongAcknowledgement(OperationSpan write, OperationSpan read)
     {
-        if (cluster.PeriodOf(write.Completion!.Node, Start(write), Start(write)) is not { } leader)
+        if (cluster.PeriodOf(write.Completion!.Node, Start(write), Start(write)) is not { } leader
+            || (PeriodOf(read) ?? cluster.LeaderAt(End(read))) == leader)
+        {
             return null;
+        }
+
         if (cluster.LackedMajority(leader.Node, Start(write), End(write)))
         {
             var reach = $"{cluster.Reach(leader.Node, Start(write), End(write))} of {run.Record.Plan.Nodes.Length} nodes";
@@ -119,8 +124,8 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         }
 
         return cluster.SuccessorOf(leader, End(write)) is { } next && PeriodOf(write) == leader && Start(write) < leader.EndNs
-            ? new(Mistake.MismatchedAnswer, End(write), $"{leader.Node} took the write as the leader{leader.InTerm}, and acknowledged it "
-                + $"after {next.Node} had replaced it. Another entry was probably applied at its index.")
+            ? new(Mistake.DeposedAnswer, End(write), $"{leader.Node} took the write as the leader{leader.InTerm}, and acknowledged it "
+                + $"after {next.Node} had replaced it.")
             : null;
     }
 
