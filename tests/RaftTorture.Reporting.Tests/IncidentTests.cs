@@ -15,6 +15,12 @@ namespace RaftTorture.Reporting.Tests;
 
 public class IncidentTests
 {
+    [TestCase(LivenessVerdict.Name, "The last fault had ended at 9.000 s")]
+    [TestCase("traces", "The check 'traces' does not say when")]
+    public void Only_a_failed_recovery_is_told_with_the_last_fault(string checker, string start) => Assert.That(
+        new ScriptedRun().Isolated("n1", 5, 9).With(new(checker, Validity.Invalid, "broken")).Diagnosed().Incidents[0].Story[0],
+        Does.StartWith(start));
+
     [Test]
     public void The_story_has_faults_leaders_the_write_and_the_wrong_answer_in_the_order_of_time()
     {

@@ -38,8 +38,13 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
 
     public IEnumerable<string> Sentences()
     {
-        if (First.IsUndated)
-            return ViolationContext.AfterHeal(run);
+        if (First is { IsUndated: true, Part.Checker: var checker })
+        {
+            return checker == LivenessVerdict.Name
+                ? ViolationContext.AfterHeal(run)
+                : [$"The check '{checker}' does not say when the cluster went wrong."];
+        }
+
         (long AtNs, string Text)[] events = [.. Faults(), .. Elections(), .. Observations()];
         return events.OrderBy(each => each.AtNs).Select(each => $"At {Duration.Moment(each.AtNs)}, {each.Text}.").Distinct();
     }
