@@ -25,6 +25,7 @@ public sealed class TortureTests
         Nodes = ["n1", "n2", "n3"],
         Nemesis = ["kill", "partition"],
         NemesisIntervalSeconds = 1,
+        NemesisStablePeriodSeconds = 4,
         QuietSeconds = 1,
         TimeLimitSeconds = 4,
         RateHz = 50,

@@ -18,7 +18,8 @@ public sealed class MaelstromTests
     {
         using var run = TortureRun.Start(
             "--bin", Program("raft.py"), "--workload", "lin-kv", "--latency", "2", "--latency-dist", "exponential", "--node-count", "3",
-            "--nemesis", "partition,kill,pause,packet", "--nemesis-interval", "1.5", "--time-limit", "12", "--seed", "4");
+            "--nemesis", "partition,kill,pause,packet", "--nemesis-interval", "1.5", "--nemesis-stable-period", "12",
+            "--time-limit", "12", "--seed", "4");
         var (exitCode, output, error) = await run.EndAsync();
         Assert.That(exitCode, Is.Zero, output + error);
         Assert.That(run.Lines("faults.jsonl").Select(line => line.GetProperty("kind").GetString()).Distinct().Count(), Is.EqualTo(4));

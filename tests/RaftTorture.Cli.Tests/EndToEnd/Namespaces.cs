@@ -1,20 +1,31 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
-/// <summary>Network namespaces by their names, such as <c>net:[4026531840]</c>.</summary>
-internal static class Namespaces
+/// <summary>The network namespaces of some processes, by their names, such as <c>net:[4026531840]</c>.</summary>
+/// <remarks>They are kept open, because the kernel gives the name of one that has ended to the next, which another test may make.</remarks>
+internal sealed class Namespaces(IReadOnlyList<int> pids) : IDisposable
 {
-    public static HashSet<string> Of(IEnumerable<int> pids) => [.. pids.Select(NameOf).OfType<string>()];
+    private readonly SafeFileHandle[] _open = [.. pids.Select(pid => File.OpenHandle(PathOf(pid), share: FileShare.ReadWrite))];
+    private readonly HashSet<string> _names = [.. pids.Select(NameOf).OfType<string>()];
 
-    /// <summary>Of every process that there is.</summary>
-    public static HashSet<string> OfAll() =>
-        Of(Directory.GetDirectories("/proc").Select(Path.GetFileName).Where(name => int.TryParse(name, out _)).Select(int.Parse!));
+    public int Count => _names.Count;
+
+    public bool Has(int pid) => NameOf(pid) is { } name && _names.Contains(name);
+
+    public bool HasAnyProcess() =>
+        Directory.GetDirectories("/proc").Any(path => int.TryParse(Path.GetFileName(path), out var pid) && Has(pid));
+
+    public void Dispose() => Array.ForEach(_open, handle => handle.Dispose());
+
+    private static string PathOf(int pid) => $"/proc/{pid}/ns/net";
 
     /// <summary>Null for a process that is gone, or of another user.</summary>
     private static string? NameOf(int pid)
     {
         try
         {
-            return File.ResolveLinkTarget($"/proc/{pid}/ns/net", returnFinalTarget: false)?.Name;
+            return File.ResolveLinkTarget(PathOf(pid), returnFinalTarget: false)?.Name;
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
         {

@@ -9,7 +9,6 @@ public class NetnsTests
     [OneTimeSetUp]
     public void NeedNamespaces() => Need.Namespaces();
 
-    /// <remarks>A turn of the families waits for their effects. Slow restarts could otherwise leave no time for one.</remarks>
     [TestCase(Privileges.Own)]
     [TestCase(Privileges.OfUser)]
     public async Task The_reference_node_is_valid_whatever_is_done_to_it(string privileges)
@@ -34,7 +33,7 @@ public class NetnsTests
         var before = SharedMemory();
         using var run = TortureRun.Start(
             "--world", "netns", "--nemesis", "clock,kill", "--clock-method", "faketime", "--clock-faults", "bump,drift", "--node-count", "3",
-            "--nemesis-interval", "2", "--time-limit", "15", "--seed", "3", "--no-report");
+            "--nemesis-interval", "2", "--nemesis-stable-period", "15", "--time-limit", "15", "--seed", "3", "--no-report");
 
         var (exitCode, output, error) = await run.EndAsync();
 
@@ -123,17 +122,17 @@ public class NetnsTests
     [TestCase(Privileges.OfUser)]
     public async Task A_killed_harness_leaves_no_process_no_namespace_and_no_mount(string privileges)
     {
-        var before = Namespaces.OfAll();
         using var run = Endless(privileges, "pause");
         await run.UntilAsync(() => HasFault(run), "a paused node");
-        var inside = Namespaces.Of(run.NodeProcesses());
-        Assert.That(inside, Has.Count.EqualTo(5), "a network of its own for each node");
+        using var inside = new Namespaces(run.NodeProcesses());
+        Assert.That(inside.Count, Is.EqualTo(5), "a network of its own for each node");
+        Assert.That(inside.Has(Environment.ProcessId), Is.False, "they were made for the run");
+        Assert.That(inside.HasAnyProcess());
 
         run.Process.Kill();
 
         await run.UntilAsync(() => run.NodeProcesses().Count == 0, "the end of all nodes, paused ones too,");
-        await run.UntilAsync(() => !Namespaces.OfAll().Overlaps(inside), "the end of their networks");
-        Assert.That(before.Overlaps(inside), Is.False, "they were made for the run");
+        await run.UntilAsync(() => !inside.HasAnyProcess(), "the end of all processes in their networks");
         Assert.That(File.ReadAllText("/proc/mounts"), Does.Not.Contain(run.Store));
     }
 

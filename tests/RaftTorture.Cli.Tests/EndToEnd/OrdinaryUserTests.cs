@@ -46,7 +46,7 @@ public class OrdinaryUserTests
     {
         var (exitCode, output) = await AsUserAsync(
             "run", "--world", "netns", "--nemesis", "partition,packet,kill,pause", "--node-count", "3", "--db-node-targets", "one",
-            "--rate", "50", "--nemesis-interval", "2", "--time-limit", "15", "--seed", "5", "--no-report");
+            "--rate", "50", "--nemesis-interval", "2", "--nemesis-stable-period", "15", "--time-limit", "15", "--seed", "5", "--no-report");
 
         Assert.That(exitCode, Is.Zero, output);
         var confirmed = File.ReadLines(In("home/store/latest/faults.jsonl"))

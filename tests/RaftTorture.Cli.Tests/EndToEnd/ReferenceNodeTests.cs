@@ -16,7 +16,8 @@ public class ReferenceNodeTests
     public async Task The_reference_node_is_valid_whatever_is_done_to_it(string workload)
     {
         using var run = TortureRun.Start(
-            "--workload", workload, "--nemesis", "partition,kill,pause,packet", "--nemesis-interval", "1.5", "--time-limit", "12", "--seed", "7");
+            "--workload", workload, "--nemesis", "partition,kill,pause,packet", "--nemesis-interval", "1.5",
+            "--nemesis-stable-period", "12", "--time-limit", "12", "--seed", "7");
 
         var (exitCode, output, error) = await run.EndAsync();
 
@@ -34,7 +35,7 @@ public class ReferenceNodeTests
     {
         using var run = TortureRun.Start(
             "--workload", workload, "--nemesis", "transfer,snapshot,membership,kill", "--db-node-targets", "one,primary", "--nemesis-interval", "1",
-            "--time-limit", "12", "--seed", "5");
+            "--nemesis-stable-period", "12", "--time-limit", "12", "--seed", "5");
 
         var (exitCode, output, error) = await run.EndAsync();
 

@@ -64,7 +64,8 @@ public sealed class WhiteBoxTests
 
     private TortureRun Torture(params string[] more) => TortureRun.Start([
         "--system", In("tiny-raft.yaml"), "--world", "local", "--node-count", "3", "--rate", "50",
-        "--nemesis", "kill,pause", "--nemesis-interval", "1", "--time-limit", "6", "--seed", "3", "--no-report", .. more]);
+        "--nemesis", "kill,pause", "--nemesis-interval", "1", "--nemesis-stable-period", "6", "--time-limit", "6", "--seed", "3",
+        "--no-report", .. more]);
 
     private static string? Summary(TortureRun run) => run.Results().GetProperty("verdict").GetProperty("summary").GetString();
 
