@@ -23,7 +23,7 @@ internal sealed partial class Conductor
     /// <summary>The node that leads the latest term; null if there is none.</summary>
     private Member? Leader => LeaderAmong(All);
 
-    /// <summary>Measures the heartbeat, and the time of an election by cutting off the leader.</summary>
+    /// <summary>Measures the heartbeat, the time of an election by cutting off the leader, and the time to act on a message.</summary>
     /// <exception cref="NoServiceException">The cluster does not serve, or elects no second leader.</exception>
     public void LearnTimes()
     {
@@ -41,6 +41,7 @@ internal sealed partial class Conductor
         var maxTickNs = (Abilities.ReportsLeader ? 4 : 1) * HeartbeatNs;
         TickNs = Math.Min(Math.Clamp(ElectionNs / 12, HeartbeatNs, maxTickNs), ElectionNs / 5);
         _hasLearned = true;
+        LearnReactionTime();
     }
 
     /// <summary>Brings the cluster to rest under one leader, with equal logs.</summary>
@@ -107,6 +108,22 @@ internal sealed partial class Conductor
         }
 
         return gap;
+    }
+
+    /// <summary>Finds the least <see cref="ReactionNs"/> with which a write is committed while ticks go only to the leader.</summary>
+    private void LearnReactionTime()
+    {
+        foreach (var ns in (long[])[0, TickNs / 4, TickNs])
+        {
+            var leader = Calm();
+            ReactionNs = ns;
+            var write = Send(leader, UnreadKey);
+            if (Drive(leader, Others(leader), () => !write.IsOpen, elections: 0.3) && write.IsOk)
+                return;
+            Abandon(write);
+        }
+
+        ReactionNs = 0;
     }
 
     /// <summary>The leader has just committed a write with all others, so no lease is in doubt.</summary>

@@ -25,6 +25,7 @@ internal sealed partial class Conductor
 
     private readonly List<Burst> _trickling = [];
     private int _writes;
+    private bool _hasLostConnection, _hasReconnected;
 
     public Conductor(ILockstepCluster cluster, IEnumerable<string> nodes, long seed)
     {
@@ -40,8 +41,14 @@ internal sealed partial class Conductor
     /// <summary>The time that one tick lets pass: about a heartbeat.</summary>
     public long TickNs { get; private set; } = 20 * MsNs;
 
+    /// <summary>The time that a node gets after a delivery. Most act at once; some poll their sockets, or collect messages.</summary>
+    public long ReactionNs { get; private set; }
+
     /// <summary>Whether a node reports a new term at once. Some report that of their last applied entry, which proves nothing.</summary>
     public bool HasTerms { get; private set; }
+
+    /// <summary>Whether a connection was ended, and no node has opened any since. Some systems connect only when they start.</summary>
+    public bool NeverReconnected => _hasLostConnection && !_hasReconnected;
 
     /// <summary>The keys that the audit reads.</summary>
     private List<string> Keys { get; } = [];
@@ -77,11 +84,21 @@ internal sealed partial class Conductor
     /// <summary>Releases bursts in their order, and stops in the very step that fulfils the condition.</summary>
     public bool Release(IEnumerable<Burst> bursts, Func<bool>? until = null)
     {
+        var receivers = new List<string>();
         foreach (var burst in bursts)
         {
             if (until?.Invoke() is true)
                 return true;
+            if (ReactionNs > 0 && burst.Bytes > 0)
+                receivers.Add(burst.To);
             Release(burst, burst.Bytes);
+        }
+
+        foreach (var receiver in receivers.Distinct())
+        {
+            if (until?.Invoke() is true)
+                return true;
+            Tick(Named(receiver), ReactionNs);
         }
 
         return until?.Invoke() is true;
@@ -107,8 +124,8 @@ internal sealed partial class Conductor
         {
             var first = bursts.First();
             Record(MoveKind.Lose, first, bursts.Sum(burst => burst.Bytes));
-            Cut(first.Connection, Named(first.From));
-            Cut(first.Connection, Named(first.To));
+            Cut(first, Named(first.From));
+            Cut(first, Named(first.To));
         }
     }
 
@@ -131,8 +148,8 @@ internal sealed partial class Conductor
     {
         var bursts = Park(sender, receiver);
         _trickling.RemoveAll(bursts.Contains);
-        foreach (var connection in bursts.Select(burst => burst.Connection).Distinct())
-            Cut(connection, sender);
+        foreach (var burst in bursts.DistinctBy(burst => burst.Connection))
+            Cut(burst, sender);
         receiver.ReconnectTicks = ReconnectTicks;
         return bursts;
     }
@@ -278,10 +295,11 @@ internal sealed partial class Conductor
             _cluster.Abandon(request);
     }
 
-    private void Cut(int connection, Member node)
+    private void Cut(Burst burst, Member node)
     {
         node.ReconnectTicks = ReconnectTicks;
-        Step(() => _cluster.Nodes.Cut(connection, node.Name));
+        _hasLostConnection |= !burst.IsDatagram;
+        Step(() => _cluster.Nodes.Cut(burst.Connection, node.Name));
     }
 
     private void PassTime(Member node, long ns, MoveKind kind)
@@ -312,6 +330,7 @@ internal sealed partial class Conductor
         {
             var sender = Named(burst.From);
             (burst.SentAtNs, sender.IsReportOld) = (sender.CausalNs, true);
+            _hasReconnected |= _hasLostConnection && burst.IsOpening;
         }
 
         return sent;

@@ -92,6 +92,9 @@ internal abstract class Burst(int connection, string from, string to)
     /// <summary>0 if it only opens or ends the connection.</summary>
     public abstract int Bytes { get; }
 
+    /// <summary>Whether the sender has opened the connection with it.</summary>
+    public bool IsOpening { get; set; }
+
     /// <summary>Whether the sender has closed the connection.</summary>
     public bool IsEnd { get; init; }
 

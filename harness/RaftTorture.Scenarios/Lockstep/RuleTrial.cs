@@ -27,7 +27,8 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster)
         [
             .. _hasBegun ? [RuleOutcome.Reached] : Array.Empty<KeyValuePair<string, string>>(),
             new(RuleOutcome.Clocks, clockMethod),
-            new(RuleOutcome.Times, $"heartbeat {Conductor.HeartbeatNs / 1e6:0} ms, election {Conductor.ElectionNs / 1e6:0} ms"),
+            new(RuleOutcome.Times, $"heartbeat {Conductor.HeartbeatNs / 1e6:0} ms, election {Conductor.ElectionNs / 1e6:0} ms"
+                + (Conductor.ReactionNs > 0 ? $", {Conductor.ReactionNs / 1e6:0} ms to act on a message" : "")),
         ];
         return new[] { situation with { Facts = [.. situation.Facts, .. Nodes.Length > 0 ? facts : []] }, _finding }.OfType<Verdict>();
     }
@@ -61,7 +62,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster)
             var built = Build();
             _situation = built.Validity == Validity.Valid ? NotBuilt("the audit did not end") : built;
             var gap = Conductor.Audit();
-            _situation = built.Validity == Validity.Valid && gap is not null ? NotBuilt($"in the audit, {gap}") : built;
+            _situation = built.Validity == Validity.Valid && gap is not null ? NotBuilt(WithConnections($"in the audit, {gap}")) : built;
             _finding = new Verdict(LivenessVerdict.Name, Validity.Valid, "the cluster served again when all traffic was delivered");
         }
         catch (BrokenElectionException broken)
@@ -73,12 +74,19 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster)
         {
             // A cluster that has never served is probably described wrongly, and stopped processes disturb the timers of a sound one.
             var isFinding = Nodes.Length > 0 && cluster.Abilities.OwnsClocks;
-            _situation = NotBuilt(stuck.Message);
-            _finding = new Verdict(LivenessVerdict.Name, isFinding ? Validity.Invalid : Validity.Unknown, stuck.Message);
+            var why = WithConnections(stuck.Message);
+            if (Conductor.NeverReconnected)
+                CancelTest();
+            _situation = NotBuilt(why);
+            _finding = new Verdict(LivenessVerdict.Name, isFinding ? Validity.Invalid : Validity.Unknown, why);
         }
     }
 
     private static Verdict NotBuilt(string why) => new(RuleOutcome.Situation, Validity.Unknown, why);
+
+    /// <summary>Scenarios lose messages by ending connections, so a system that does not connect again fails whatever the rule.</summary>
+    private string WithConnections(string failure) =>
+        Conductor.NeverReconnected ? $"no node connected again after a connection had ended: {failure}" : failure;
 
     private Verdict Build()
     {

@@ -77,6 +77,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         var connection = _connections[++_lastId] = new Connection(_lastId, address);
         Attach(connection, caller, called, socket);
         Hold(connection, caller, called, [], isEnd: false); // Some protocols begin with a greeting of the called node.
+        _held[^1].IsOpening = true;
     }
 
     private void Attach(Connection connection, SteppedNode node, SteppedNode peer, Socket socket) =>

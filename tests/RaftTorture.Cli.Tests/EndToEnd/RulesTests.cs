@@ -59,6 +59,60 @@ public class RulesTests
     }
 
     [Test]
+    public async Task Nodes_that_wait_before_they_act_on_a_message_get_the_time()
+    {
+        const string answer = "self.answer(200, json.dumps(self.node.on(";
+        var system = TinyRaft((answer, $"time.sleep(0.005); {answer}"), ("self.reads == \"local\"", "self.role == \"leader\""));
+        using var run = Rules("--system", system, "--rule", "deposed-read");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(Fact(run, "deposed-read", "state"), Is.EqualTo("Broken"));
+        Assert.That(output, Does.Contain("ms to act on a message").And.Contain("and gets: absent"));
+    }
+
+    [Test]
+    public async Task Nodes_that_never_connect_again_are_not_said_to_break_the_rule()
+    {
+        const string connectOnce = """
+            LINKS = {}
+
+
+            def connect_once(address):
+                caller = Caller(address)
+                caller.connection.timeout = None
+                while call(caller, "/raft/vote", {"term": -1, "name": "", "last": [0, 0]}) is None:
+                    time.sleep(0.05)
+                caller.connection.auto_open = False
+                LINKS[caller.connection.host] = (threading.Lock(), caller)
+
+
+            def call_by_link(self, path, body):
+                if self.connection.host not in LINKS:
+                    return None
+                lock, caller = LINKS[self.connection.host]
+                with lock:
+                    return call(caller, path, body) or LINKS.clear()
+
+
+            call, Caller.call = Caller.call, call_by_link
+
+
+            def main():
+            """;
+        const string start = "[threading.Thread(target=connect_once, args=(peer,), daemon=True).start() for peer in peers.values()]";
+        var system = TinyRaft(("def main():", connectOnce), ("    Server((host,", $"    {start}\n    Server((host,"));
+        using var run = Rules("--system", system, "--rule", "up-to-date", "--liveness-limit", "1", "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(Fact(run, "up-to-date", "state"), Is.EqualTo("FailedEarlier"));
+        Assert.That($"{run.Results()}", Does.Contain("no node connected again"));
+    }
+
+    [Test]
     public async Task A_sound_system_holds_without_root_and_what_needs_root_is_not_tested()
     {
         string[] flags = ["--system", TinyRaft(), "--rule", "durable-vote,late-request,durable-entry", "--time-limit", "240"];
