@@ -67,7 +67,7 @@ internal static class RunVerdict
         var verdict = Verdict.Compose("run", [.. parts.OfType<Verdict>(), .. own]);
         if (isTrial && verdict.Parts.Any(part => part.Checker == RuleOutcome.Situation))
             return verdict;
-        verdict = SkippedChecks.Add(verdict, WhyMissing(plan, verdict, directory, traceFile));
+        verdict = SkippedChecks.Add(verdict, WhyMissing(plan, verdict, evidence, directory, traceFile));
         if (verdict.Parts.FirstOrDefault(part => part.Checker == StreamingCheckers.VerdictName) is { } violation)
             return Stopped(verdict, violation, isContradicted: seen.Validity == Validity.Valid);
         if (lost is not null)
@@ -116,7 +116,8 @@ internal static class RunVerdict
     ];
 
     /// <summary>Why each check would be missing from the parts of a verdict; null for one that the run does not ask for.</summary>
-    private static (string Check, string? Why)[] WhyMissing(Plan plan, Verdict run, RunDirectory directory, string? traceFile)
+    private static (string Check, string? Why)[] WhyMissing(
+        Plan plan, Verdict run, RunEvidence evidence, RunDirectory directory, string? traceFile)
     {
         const string endedEarly = "the run ended early";
         var liveness = run.Parts.FirstOrDefault(part => part.Checker == LivenessVerdict.Name);
@@ -135,23 +136,14 @@ internal static class RunVerdict
             (LivenessVerdict.ProgressName, common ?? progress),
             (LivenessVerdict.Name, endedEarly),
             (ReplicaCheck.Name, common ?? replicas),
-            (StatusVerdict.Name, WhyNoStatus(plan, directory)),
+            (StatusVerdict.Name, plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses))
+                ? null
+                : StatusVerdict.WhyNone(directory.ReadChecks() ?? new NodeChecks(), directory.ReadStatuses(), evidence.Receipts)),
             (LogsVerdict.Name, directory.ReadChecks() is { DefaultPatterns: true } ? "no node logged anything" : null),
             (TraceVerdictBuilder.Checker, traceFile is not null || TraceVerdictBuilder.IsAskedFor(plan)
                 ? "nodes keep damaged files"
                 : null),
         ];
-    }
-
-    private static string? WhyNoStatus(Plan plan, RunDirectory directory)
-    {
-        if (plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses)))
-            return null;
-        return directory.ReadChecks()?.Skipped is { } off
-            && off.Contains(StatusVerdict.OneLeader) && off.Contains(StatusVerdict.RisingTerms)
-            ? "it is switched off for this system"
-            : directory.ReadStatuses().Any(span => span.Term > 0) ? "no leader was seen for long enough"
-            : "the nodes report no term: it needs 'term' under 'leader' in a target file";
     }
 
     private static Verdict Interrupted(Verdict verdict) => verdict with

@@ -37,11 +37,17 @@ public static class StatusVerdict
             return null;
         var conflicts = Conflicts(checks, spans, leaders, receipts).ToList();
         var scope = $"{leaders.DistinctBy(leader => leader.Term).Count()} seen with a leader"
-            + (loss is null ? "" : $"; not checked after the first {loss.Kind.Word()} fault, which may take a node's term and vote");
+            + (loss is null ? "" : $"; not checked after {Describe(loss)}");
         return conflicts is [var first, ..]
             ? new Verdict(Name, Validity.Invalid, first.Sentence) { Facts = [.. conflicts.Select(conflict => conflict.ToFact())] }
             : new Verdict(Name, Validity.Valid, $"{string.Join(", and ", held.OfType<string>())} ({scope})");
     }
+
+    /// <summary>Why <see cref="Check"/> has returned null.</summary>
+    public static string WhyNone(NodeChecks checks, IReadOnlyList<StatusSpan> spans, IReadOnlyList<Receipt> receipts) =>
+        checks.Skipped.Contains(OneLeader) && checks.Skipped.Contains(RisingTerms) ? "it is switched off for this system"
+        : !spans.Any(span => span.Term > 0) ? "the nodes report no term: it needs 'term' under 'leader' in a target file"
+        : $"no leader was seen for long enough{(FirstLossOfData(receipts) is { } loss ? $" before {Describe(loss)}" : "")}";
 
     /// <summary>The conflicts that the verdict of a run names, with the spans that show them; empty if it has none.</summary>
     public static IEnumerable<StatusConflict> ConflictsOf(RunRecord run)
@@ -69,6 +75,8 @@ public static class StatusVerdict
     /// <summary>These faults may take a node's data, and with them its term and its vote.</summary>
     private static Receipt? FirstLossOfData(IReadOnlyList<Receipt> receipts) =>
         receipts.FirstOrDefault(receipt => receipt.Kind is FaultKind.Corruption or FaultKind.Membership or FaultKind.Custom);
+
+    private static string Describe(Receipt loss) => $"the first {loss.Kind.Word()} fault, which may take a node's term and vote";
 
     private static StatusConflict? TwoLeaders(List<StatusSpan> leaders)
     {

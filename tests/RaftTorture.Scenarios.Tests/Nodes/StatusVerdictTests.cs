@@ -66,6 +66,15 @@ public class StatusVerdictTests
         Assert.That(verdict.Summary, Does.Contain("(1 seen with a leader; not checked after the first corruption fault"));
     }
 
+    [Test]
+    public void A_loss_of_data_before_the_first_leader_is_named_as_the_reason_for_no_verdict()
+    {
+        Receipt[] wipe = [new(FaultKind.Corruption, "wipe", "n1", false, true, "", 0, 0)];
+
+        Assert.That(Check(Forgetful, receipts: wipe), Is.Null);
+        Assert.That(StatusVerdict.WhyNone(new(), [.. Spans("n1", Forgetful[0])], wipe), Does.Contain("before the first corruption fault"));
+    }
+
     [TestCase("L0@1 L0@1 L0@1")]
     [TestCase("F1@1 F2@1 F3@1")]
     [TestCase("-")]
