@@ -38,6 +38,38 @@ public class IncidentTests
     }
 
     [Test]
+    public void A_heal_before_the_wrong_answer_is_a_step_and_a_miss_is_told_by_what_it_saw()
+    {
+        var run = new ScriptedRun().Leads("n1", 1, 1).Write("n1", "x", 1, 2).Write("n1", "x", 2, 4.5).Fault(FaultKind.Kill, "n2", 5, 6)
+            .Miss("n2", "x", 2, 3, 6.5, saw: 1);
+
+        Assert.That(run.Diagnosed().Incidents[0].Story.TakeLast(2), Is.EqualTo(new[]
+        {
+            "At 6.000 s, n2 was started again.",
+            "At 6.510 s, n2, a follower, answered that a cas of key x missed, because the value was 1.",
+        }));
+    }
+
+    [Test]
+    public void The_rules_of_a_situation_are_named_only_without_a_likely_cause()
+    {
+        var run = DeposedRead().Diagnosed();
+
+        Assert.That(Terminal(run), Does.Contain("In the situation 'deposed leader':"));
+        Assert.That(Terminal(run with { Incidents = [run.Incidents[0] with { Cause = null }] }), Does.Contain("', which aims at "));
+    }
+
+    [Test]
+    public void A_decoy_in_the_story_is_explained()
+    {
+        var run = DeposedRead().Diagnosed();
+        var withDecoy = run with { Incidents = [run.Incidents[0] with { Story = ["n1 answered a read with \"7-red-decoy\"."] }] };
+
+        Assert.That(Terminal(run), Does.Not.Contain("meant to miss"));
+        Assert.That(new[] { Terminal(withDecoy), HtmlReport.Render(withDecoy) }, Has.All.Contains("meant to miss"));
+    }
+
+    [Test]
     public void Writes_that_were_lost_together_are_one_incident_however_late_they_are_read()
     {
         var run = new ScriptedRun().Leads("n1", 1, 1, 5).Fault(FaultKind.Power, "n1 n2 n3", 5, 6).Leads("n2", 2, 7);
@@ -61,6 +93,11 @@ public class IncidentTests
         Assert.That($"{Headline.Create(run)}", Is.EqualTo("n3 ended by itself with code 2; it logged: panic: no such entry"));
         Assert.That(ViolationContext.PlaceOf(run), Is.EqualTo((3_000_000_000, "n3")));
     }
+
+    [Test]
+    public void Another_checker_that_fails_in_the_incident_is_named_with_its_reason() => Assert.That(
+        DeposedRead().Exit("n3", 8.5).Diagnosed().Incidents[0].Size,
+        Does.EndWith(" Also invalid (processes): n3 ended by itself with code 2."));
 
     [Test]
     public void Page_terminal_and_summary_lead_with_the_story_then_the_size_an_example_and_the_cause()

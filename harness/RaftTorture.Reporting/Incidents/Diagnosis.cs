@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Plans;
@@ -16,6 +17,9 @@ public static class Diagnosis
 
     /// <summary>Further failures are counted with the last incident.</summary>
     private const int MaxIncidents = 20;
+
+    /// <summary>Of the further checkers of an incident. Their own rows have the whole text.</summary>
+    private const int MaxTitleLength = 120;
 
     /// <summary>Adds the incidents to a run, and gives its verdict the summary of the earliest failure.</summary>
     /// <remarks>A trial of a rule has a story of its own, and a history from elsewhere has nothing to tell one from.</remarks>
@@ -77,19 +81,20 @@ public static class Diagnosis
         first.Violation is { } violation ? ViolationWords.Meaning(violation.Class)
         : first.Conflict?.Sentence ?? Headline.WithoutLog(first.Part.Summary);
 
-    /// <summary>Such as "19 of 812 keys: lost write on 14, stale read on 5. Also invalid: progress."</summary>
+    /// <summary>Such as "19 of 812 keys: lost write on 14, stale read on 5. Also invalid (progress): no client was served."</summary>
     private static string Size(List<Failure> failures, RunSummary run)
     {
         var keyed = failures.FindAll(failure => failure.Owner?.Key is not null);
         var kinds = keyed.CountBy(failure => failure.Violation!.Class).OrderByDescending(kind => kind.Value)
             .Select(kind => $"{ViolationWords.Name(kind.Key)} on {kind.Value:N0}");
         var all = run.Spans.Select(span => span.Invoke.Key).OfType<string>().Distinct().Count();
-        string[] others =
-            [.. failures.Where(each => each.Owner?.Key is null).Select(each => each.Part.Checker).Except([failures[0].Part.Checker])];
+        var others = failures.Where(each => each.Owner?.Key is null && each.Part.Checker != failures[0].Part.Checker)
+            .DistinctBy(each => each.Part.Checker)
+            .Select(each => $"Also invalid ({each.Part.Checker}): {VisibleText.Of(Title(each), MaxTitleLength).TrimEnd('.')}.");
         string?[] sentences =
         [
             keyed.Count == 0 ? null : $"{keyed.Count:N0} of {Math.Max(all, keyed.Count):N0} keys: {string.Join(", ", kinds)}.",
-            others.Length == 0 ? null : $"Also invalid: {FaultWords.Listed(others)}.",
+            .. others,
         ];
         return string.Join(' ', sentences.OfType<string>());
     }

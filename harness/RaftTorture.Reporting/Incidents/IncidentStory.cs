@@ -58,8 +58,12 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         var inForce = Moments().SelectMany(atNs => run.Faults.Where(fault => fault.StartNs <= atNs && fault.EndNs >= atNs).Reverse());
         var recent = run.Faults.Where(fault => fault.StartNs <= Moments()[0] && fault.EndNs + RecentNs >= Moments()[0]).Reverse();
         var last = run.Faults.Where(fault => fault.StartNs <= First.SeenNs).TakeLast(1).Where(_ => !inForce.Concat(recent).Any());
-        return inForce.Concat(recent).Concat(last).Distinct().Take(MaxFaults)
-            .Select(fault => (Since(fault), $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - Since(fault))}"));
+        foreach (var fault in inForce.Concat(recent).Concat(last).Distinct().Take(MaxFaults))
+        {
+            yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - Since(fault))}");
+            if (fault.HealNs < First.SeenNs && FaultWords.Heal(fault, nodes) is { } heal)
+                yield return (fault.HealNs, heal);
+        }
 
         // Nodes crash one after the other, and the last still answers meanwhile.
         static long Since(FaultPeriod fault) => fault.Kind is FaultKind.Kill or FaultKind.Power ? fault.InForceNs : fault.StartNs;
@@ -115,6 +119,8 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
             (Functions.Read, Outcome.Ok) => $"answered a read{key} with {VisibleText.Of(value, maxValueLength)}",
             (Functions.Write, Outcome.Ok) => $"acknowledged a write{key} with the value {VisibleText.Of(value, maxValueLength)}",
             (Functions.Cas, Outcome.Ok) => $"acknowledged a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
+            (Functions.Cas, Outcome.Fail) when span.Completion.Observed is { } seen =>
+                $"answered that a cas{key} missed, because the value was {VisibleText.Of(seen.Shown(), maxValueLength)}",
             (_, Outcome.Info) => $"gave no result for a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
             _ => $"answered a request{key}: {OperationWords.Cut(span.Invoke, span.Completion)}",
         };

@@ -4,6 +4,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using Spectre.Console;
 
 namespace RaftTorture.Reporting.Incidents;
@@ -21,9 +22,10 @@ internal static class IncidentViews
           <div>
             <h2>What happened <small>{(Situation(incident) is { } situation ? $"in {situation}" : "")}</small></h2>
             <ol>{incident.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
-            {(incident.Size.Length == 0 ? Html.Empty : Html.Of($"<p class=\"example\"><b>size:</b> {incident.Size}</p>"))}
+            {Note("size", incident.Size)}
             {example}
-            {(incident.TargetRule is { } rule ? Html.Of($"<p class=\"example\"><b>target file:</b> {rule}</p>") : Html.Empty)}
+            {Note("raw answer", incident.TargetRule)}
+            {Note("decoy", Decoy(incident))}
           </div>
           {(incident.Cause is { } cause ? Cause(cause) : Html.Empty)}
         </div>
@@ -66,9 +68,20 @@ internal static class IncidentViews
     private static IEnumerable<string> Story(Incident incident) =>
         Situation(incident) is { } situation ? incident.Story.Prepend($"In {situation}:") : incident.Story;
 
+    /// <summary>Any bug may show in a situation, so its rules are named only if there is no likely cause to contradict.</summary>
     private static string? Situation(Incident incident) => incident.Situation is not { } name ? null
-        : Coverage.RulesOf(name) is [_, ..] rules ? $"the situation '{name}', which tests {FaultWords.Listed([.. rules])}"
+        : incident.Cause is null && Coverage.RulesOf(name) is [_, ..] rules
+            ? $"the situation '{name}', which aims at {FaultWords.Listed([.. rules])}"
         : $"the situation '{name}'";
+
+    private static string? Decoy(Incident incident) =>
+        incident.Story.Any(sentence => sentence.Contains(MixedWorkload.DecoySuffix, StringComparison.Ordinal))
+            ? $"A cas to a value with '{MixedWorkload.DecoySuffix}' expects the value of the cas after it. It is meant to miss, "
+                + "and succeeds if the two are applied again or change places."
+            : null;
+
+    private static Html Note(string name, string? text) =>
+        string.IsNullOrEmpty(text) ? Html.Empty : Html.Of($"<p class=\"example\"><b>{name}:</b> {text}</p>");
 
     private static IEnumerable<(string Name, string Text)> Notes(Incident incident, params IEnumerable<(string, string)> example)
     {
@@ -76,7 +89,8 @@ internal static class IncidentViews
         [
             ("Size", incident.Size),
             .. example,
-            ("Target file", incident.TargetRule),
+            ("Raw answer", incident.TargetRule),
+            ("Decoy", Decoy(incident)),
             ("Likely cause", incident.Cause?.Sentence),
             ("Evidence", incident.Cause?.Evidence),
             ("Rule", incident.Cause?.Rule),

@@ -12,7 +12,7 @@ internal static class FaultWords
     public static string Of(FaultPeriod fault, IReadOnlyCollection<string> all)
     {
         var (nodes, details) = (NodesOf(fault), LinkWords.Of(fault.Description));
-        var (who, were) = (nodes.Length > 2 && nodes.Length == all.Count ? "all nodes" : Listed(nodes), Were(nodes));
+        var (who, were) = (Who(nodes, all), Were(nodes));
         return fault.Kind switch
         {
             _ when !fault.IsConfirmed => $"a {fault.Kind.Word()} fault was tried but not confirmed ({details})",
@@ -33,6 +33,16 @@ internal static class FaultWords
             _ => $"a {fault.Kind.Word()} fault was active ({details})",
         };
     }
+
+    /// <summary>The heal of a fault that kept nodes apart, which is when old and new states meet; null for other faults.</summary>
+    public static string? Heal(FaultPeriod fault, IReadOnlyCollection<string> all) => fault.Kind switch
+    {
+        _ when !fault.IsConfirmed => null,
+        FaultKind.Kill or FaultKind.Power => $"{Who(NodesOf(fault), all)} {Were(NodesOf(fault))} started again",
+        FaultKind.Pause => $"{Who(NodesOf(fault), all)} {Were(NodesOf(fault))} resumed",
+        FaultKind.Partition => "the partition ended",
+        _ => null,
+    };
 
     /// <summary>What it did at a moment: it may just begin, or its heal may be under way.</summary>
     public static string At(FaultPeriod fault, long atNs, IReadOnlyCollection<string> all) => fault.Kind switch
@@ -65,6 +75,9 @@ internal static class FaultWords
                 ? $"links were cut so that {links.Split(": ")[0].Replace(" can ", " could ")}"
             : $"the network was cut in the shape {links.Split(": ")[0]}";
     }
+
+    private static string Who(string[] nodes, IReadOnlyCollection<string> all) =>
+        nodes.Length > 2 && nodes.Length == all.Count ? "all nodes" : Listed(nodes);
 
     private static string Were(string[] nodes) => nodes.Length == 1 ? "was" : "were";
 

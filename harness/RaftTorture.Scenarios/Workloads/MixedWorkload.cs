@@ -14,6 +14,9 @@ public static class MixedWorkload
 {
     public const string Name = PlanDefaults.Mixed;
 
+    /// <summary>Ends the value of a compare-and-set that is meant to miss.</summary>
+    public const string DecoySuffix = "-decoy";
+
     private const string OncePrefix = "once-", ChainPrefix = "chain-";
 
     /// <summary>One value in so many has the size, in bytes. The largest spans disk pages and packets, and still fits into a URL.</summary>
@@ -79,7 +82,7 @@ public static class MixedWorkload
             return Announced is not null ? Emit(Functions.Cas, Value.Cas(Current, Announced), announced: null)
                 : random.Below(ReadOneIn) == 0 ? Emit(Functions.Read, Value.Absent, announced: null)
                 : Current is Value.Nil ? Emit(Functions.Cas, Value.Cas(Current, fresh), announced: null)
-                : Emit(Functions.Cas, Value.Cas(fresh, Value.Of($"{fresh}-decoy")), announced: fresh);
+                : Emit(Functions.Cas, Value.Cas(fresh, Value.Of($"{fresh}{DecoySuffix}")), announced: fresh);
 
             Step<Operation> Emit(string f, Value value, Value? announced) =>
                 new Step<Operation>.Emit(new(f, Key, value), context.Free[0], this with { Random = random, Announced = announced });
