@@ -69,11 +69,17 @@ internal sealed partial class Conductor
     /// <exception cref="NoServiceException">They do not.</exception>
     public void CommitWithRepair(Member leader, Member follower)
     {
-        if (TryCommit(leader, [follower]).IsOk)
-            return;
+        if (!TryCommit(leader, [follower]).IsOk)
+            AwaitService(leader, follower);
+    }
+
+    /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
+    /// <exception cref="NoServiceException">None does.</exception>
+    public void AwaitService(params Member[] majority)
+    {
         var (deadline, write) = (new Deadline(this), new ProbeWrite(this));
-        while (!write.IsOkAt([leader, follower]))
-            deadline.Tick([leader, follower], () => $"no write succeeded at {leader} and {follower}, which are a majority");
+        while (!write.IsOkAt(majority))
+            deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority");
     }
 
     /// <summary>

@@ -68,6 +68,7 @@ internal static class ElectionScenarios
     }
 
     /// <summary>A candidate lacks a committed entry. Its log is shorter than the voter's, or longer but older.</summary>
+    /// <remarks>A node that demands both a later term and a longer log is safe, but then neither of the two can ever win.</remarks>
     public static string UpToDate(RuleTrial trial)
     {
         var (c, leader, second, voter) = Cast(trial);
@@ -90,7 +91,15 @@ internal static class ElectionScenarios
         c.Say($"{candidate}, which lacks {write.Operation.Key}, asks {voter} for its vote, and {(hasWon ? "wins" : "does not win")}.");
         Require(candidate.ReceivedFrom(voter) > heard, $"{voter} did not answer {candidate}");
         if (hasWon)
+        {
             c.TryCommit(candidate, [voter]);
+        }
+        else if (isLonger)
+        {
+            c.Say($"Time passes for both. {voter} has the shorter log, but the later entry, so it must get the vote of {candidate}.");
+            c.AwaitService(candidate, voter);
+        }
+
         return $"a candidate with a {(isLonger ? "longer but older" : "shorter")} log got an answer";
     }
 

@@ -59,6 +59,19 @@ public class RulesTests
     }
 
     [Test]
+    public async Task A_voter_that_demands_a_longer_log_also_of_a_later_term_breaks_the_rule()
+    {
+        var system = TinyRaft(("tuple(ask[\"last\"]) >= last", "tuple(ask[\"last\"]) >= last and ask[\"last\"][1] >= last[1]"));
+        using var run = Rules("--system", system, "--rule", "up-to-date", "--liveness-limit", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(output, Does.Contain("has the shorter log").And.Contain("no write succeeded"));
+        Assert.That(Fact(run, "up-to-date", "state"), Is.EqualTo("Broken"));
+    }
+
+    [Test]
     public async Task Nodes_that_wait_before_they_act_on_a_message_get_the_time()
     {
         const string answer = "self.answer(200, json.dumps(self.node.on(";
