@@ -77,12 +77,13 @@ internal sealed partial class Conductor
     }
 
     /// <summary>Time passes for a follower that hears nobody, until it asks for votes or pre-votes. Its requests are held.</summary>
+    /// <remarks>Keep-alives of its connections look like pre-votes, so only a new term ends the wait before the longest timeout.</remarks>
     public void TimeOut(Member node)
     {
         var term = node.Term;
-        for (var tick = 0; tick < Ticks(LongestTimeout) && node.Term == term; tick++)
+        for (var tick = 0; tick < Ticks(2 * LongestTimeout) && node.Term == term; tick++)
         {
-            if (SendsToAll(node, Tick(node)) && tick >= Ticks(0.4))
+            if (SendsToAll(node, Tick(node)) && tick >= Ticks(LongestTimeout))
                 return;
         }
     }

@@ -87,7 +87,8 @@ internal static class LogScenarios
         c.Lose([leader], c.Others(leader, late));
         c.Elect(successor, fourth, fifth);
         c.Commit(successor, [leader, fourth, fifth]);
-        c.Exchange(successor, [leader, fourth, fifth]);
+        var applied = successor.Applied;
+        c.Drive(successor, [leader, fourth, fifth], () => leader.Applied >= applied, elections: 1); // It may have to connect again.
         c.Lose([successor], c.All);
         c.Elect(leader, fourth, fifth);
         c.RequireOpen(reply, "reply");
