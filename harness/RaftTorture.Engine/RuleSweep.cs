@@ -63,6 +63,8 @@ internal sealed class RuleSweep(TestRun sweep)
             {
                 while (await TryRunNextAsync(stop.Token))
                     continue;
+                if (IsStopped)
+                    await stop.CancelAsync();
             }
             catch
             {
@@ -116,7 +118,8 @@ internal sealed class RuleSweep(TestRun sweep)
     }
 
     /// <summary>
-    /// Every variant of every rule has its first trial before any has a second, and those that were not built come first.
+    /// Every variant of every rule has its first trial before any has a second, and those that were not built come first. A rule
+    /// whose only variant was not built gets its second chance with the second variants of the others.
     /// </summary>
     private (Tally Tally, int Number)? TakeNext()
     {
@@ -127,12 +130,15 @@ internal sealed class RuleSweep(TestRun sweep)
                 where tally.Outcome?.State is not RuleState.Broken && tally.Rule.NodeCount <= _plan.Nodes.Length
                 from variant in tally.Variants
                 where variant is { Attempts: < MaxAttempts } && variant.Settled < WantedTrials
-                orderby variant.Attempts + (2 * variant.Settled), variant.Number
-                select (tally, variant);
-            if (open.FirstOrDefault() is not ({ } next, { } chosen))
+                let trial = variant.Number + (variant.Attempts * tally.Rule.Variants)
+                let round = trial == 1 && variant.Settled == 0 ? 0 : variant.Attempts + (2 * variant.Settled)
+                orderby round, round == 0 ? trial : variant.Number
+                select (tally, variant, trial);
+            if (open.FirstOrDefault() is not ({ } next, { } chosen, var number))
                 return null;
             chosen.Running++;
-            return (next, chosen.Number + (chosen.Attempts++ * next.Rule.Variants));
+            chosen.Attempts++;
+            return (next, number);
         }
     }
 

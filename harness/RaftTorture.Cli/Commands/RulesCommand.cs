@@ -39,7 +39,7 @@ public static class RulesCommand
         command.Add("Options", jobs, seed, store, nodeBinary);
         Find("--time-limit").Description = "Seconds for all trials. Default: 115.";
         Find("--node-count").Description = "The most nodes that a scenario may have. Most need 3. Default: 5.";
-        Find("--stop-at-violation").Description = "Begin no trial after the first finding.";
+        Find("--stop-at-violation").Description = "End at the first finding.";
         command.SetAction(async parsed =>
         {
             var start = new Plan { Seed = parsed.GetValue(seed) ?? 1, World = WorldCatalog.Lockstep };
