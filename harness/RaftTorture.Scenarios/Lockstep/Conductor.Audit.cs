@@ -109,6 +109,14 @@ internal sealed partial class Conductor
                 leader = Calm();
             }
 
+            if (leader != node)
+            {
+                // One node need not be able to win, but those without the leader must elect somebody.
+                Say($"{node} is not elected. {leader} is cut off, and time passes for {Names(Others(leader))}.");
+                AwaitService(Others(leader));
+                leader = Calm();
+            }
+
             var problem = leader == node ? WhyNotRead(node) : $"{node} did not become the leader";
             gap ??= problem;
         }

@@ -72,6 +72,19 @@ public class RulesTests
     }
 
     [Test]
+    public async Task Followers_that_no_longer_begin_elections_are_a_finding_of_the_audit()
+    {
+        const string waits = "time.monotonic() < self.deadline";
+        var system = TinyRaft((waits, $"{waits} or \"'k\" in repr([(command or {{}}).get('key') for _, command in self.disk.log])"));
+        using var run = Rules("--system", system, "--rule", "previous-entry", "--liveness-limit", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(output, Does.Contain("is not elected.").And.Contain("no write succeeded"));
+    }
+
+    [Test]
     public async Task Nodes_that_wait_before_they_act_on_a_message_get_the_time()
     {
         const string answer = "self.answer(200, json.dumps(self.node.on(";
