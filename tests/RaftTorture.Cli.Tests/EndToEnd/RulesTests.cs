@@ -88,7 +88,7 @@ public class RulesTests
     public async Task Nodes_that_wait_before_they_act_on_a_message_get_the_time()
     {
         const string answer = "self.answer(200, json.dumps(self.node.on(";
-        var system = TinyRaft((answer, $"time.sleep(0.005); {answer}"), ("self.reads == \"local\"", "self.role == \"leader\""));
+        var system = TinyRaft((answer, $"time.sleep(0.01); {answer}"), ("self.reads == \"local\"", "self.role == \"leader\""));
         using var run = Rules("--system", system, "--rule", "deposed-read");
 
         var (exitCode, output, error) = await run.EndAsync();
