@@ -19,7 +19,7 @@ public static class Diagnosis
     private const int MaxIncidents = 20;
 
     /// <summary>Of the further checkers of an incident. Their own rows have the whole text.</summary>
-    private const int MaxTitleLength = 120;
+    private const int MaxTitleLength = 200;
 
     /// <summary>Adds the incidents to a run, and gives its verdict the summary of the earliest failure.</summary>
     /// <remarks>A trial of a rule has a story of its own, and a history from elsewhere has nothing to tell one from.</remarks>
