@@ -263,6 +263,17 @@ public sealed class TestRunTests
     }
 
     [Test]
+    public async Task A_poll_that_fails_when_the_run_ends_costs_no_run()
+    {
+        var watcher = new Watcher();
+        var cluster = new MemoryCluster { IsDumb = true, Observing = end => Task.WhenAny(Task.Delay(Timeout.Infinite, end)) };
+        var run = await _store.RunAsync(Store.Quick with { LivenessSeconds = 2 }, cluster, watcher);
+
+        Assert.That(watcher.Notices, Is.Empty);
+        Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Valid), run.Verdict.Summary);
+    }
+
+    [Test]
     public async Task Whoever_watches_is_told_of_every_operation()
     {
         var watcher = new Watcher();

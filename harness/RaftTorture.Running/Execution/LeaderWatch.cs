@@ -68,8 +68,9 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
             RecordStatuses(nodes, askedNs, clock.NowNs);
             Update(nodes);
         }
-        catch (Exception thrown) when (!stop.IsCancellationRequested)
+        catch (Exception thrown)
         {
+            stop.ThrowIfCancellationRequested(); // The last poll may fail with any exception, not only by its cancellation.
             _isLeaderless = true;
             if (thrown.Message != _problem)
                 journal.Notice($"the leader cannot be determined: {thrown.Message}");

@@ -151,9 +151,14 @@ internal sealed class MemoryCluster : ICluster
 
     public Func<string, NodeStatus> StatusOf { get; init; } = node => new(node, node == "n2" ? 3 : 2, node is "n2" or "n3", 7, 7);
 
-    public Task<IReadOnlyList<NodeStatus>> ObserveAsync(CancellationToken cancellation) => IsDumb
-        ? throw new InvalidOperationException("no answer")
-        : Task.FromResult<IReadOnlyList<NodeStatus>>([.. Nodes.Except(LostNodes).Except(Hidden).Select(StatusOf)]);
+    /// <summary>What a poll of the status waits for: by default nothing.</summary>
+    public Func<CancellationToken, Task> Observing { get; init; } = _ => Task.CompletedTask;
+
+    public async Task<IReadOnlyList<NodeStatus>> ObserveAsync(CancellationToken cancellation)
+    {
+        await Observing(cancellation);
+        return IsDumb ? throw new InvalidOperationException("no answer") : [.. Nodes.Except(LostNodes).Except(Hidden).Select(StatusOf)];
+    }
 
     public Task<IReadOnlyList<CommittedLog>> ReadLogsAsync(CancellationToken cancellation)
     {
