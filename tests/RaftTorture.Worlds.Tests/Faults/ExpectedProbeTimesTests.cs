@@ -28,6 +28,14 @@ public sealed class ExpectedProbeTimesTests
         Assert.That(asked, Is.EqualTo(new ExpectedProbeTimes(Bytes: 1000, LeastMs: 150, MiddleMs: 150, MostMs: 150)));
     }
 
+    [TestCase(50, 10, 40, 1)]
+    [TestCase(150, 150, 3, 5)]
+    public void One_fast_probe_shows_a_heal_only_if_the_fault_allows_none(int delayMs, int jitterMs, double fastMs, int inARow)
+    {
+        var asked = ExpectedProbeTimes.Of(new Fault.Packet([new Link("n1", "n2")], delayMs, jitterMs));
+        Assert.That((asked.FastMs, asked.FastInARow), Is.EqualTo((fastMs, inARow)));
+    }
+
     [Test]
     public void Sightings_are_described_by_kind_with_their_range() =>
         Assert.That(

@@ -18,9 +18,6 @@ internal sealed class PacketInjector(LocalNetwork network) : IInjector
     /// <summary>How long to wait for a probe in addition to its delay, milliseconds.</summary>
     private const int ProbePatienceMs = 1000;
 
-    /// <summary>How many fast probes in a row confirm a heal. A single one may be fast because of the jitter.</summary>
-    private const int HealedInARow = 5;
-
     /// <summary>A fault that was ended but whose end was not confirmed. The next heal must check it again.</summary>
     private Fault.Packet? _unseen;
 
@@ -49,7 +46,7 @@ internal sealed class PacketInjector(LocalNetwork network) : IInjector
         return new FaultEffect(expected.IsSlow(seen), $"{Measured(measurable, packet.Links)}: {ProbeResult.Describe(seen)}; {expected}");
     }
 
-    /// <summary>Restores full speed. Confirmed if every affected link soon delivers a probe in less than half of its former delay.</summary>
+    /// <summary>Restores full speed. Confirmed if every affected link soon delivers a probe faster than the fault allows.</summary>
     private async Task<FaultEffect> HealAsync(CancellationToken cancellation)
     {
         // With nothing to undo, the bound is that of a long delay. A tighter one would measure the machine, not a fault.
@@ -57,7 +54,7 @@ internal sealed class PacketInjector(LocalNetwork network) : IInjector
         network.HealPacket();
         var (measurable, expected) = (Measurable(healed.Links), ExpectedProbeTimes.Of(healed));
         using var probes = await LinkProbes.OpenAsync(network, measurable, cancellation);
-        var seen = await probes.SeekAsync(expected.Bytes, expected.FastMs, HealedInARow, cancellation);
+        var seen = await probes.SeekAsync(expected.Bytes, expected.FastMs, expected.FastInARow, cancellation);
         var isFast = seen.Length > 0 && seen.All(link => link.IsFast);
         _unseen = isFast ? null : healed;
         return new FaultEffect(
@@ -86,8 +83,14 @@ internal sealed record ExpectedProbeTimes(int Bytes, double LeastMs, double Midd
     /// <summary>The maximum size of a probe on a slow line, bytes. Kernel buffers would hide the effect for more.</summary>
     private const int MostBytes = 32 * 1024;
 
-    /// <summary>A probe that is faster than this shows that the fault is over.</summary>
-    public double FastMs => Math.Clamp(LeastMs / 2, 3, 50);
+    /// <summary>The time that a probe may need on an open link of an idle machine.</summary>
+    private const int OpenMs = 3;
+
+    /// <summary>Probes that are faster than this show that the fault is over.</summary>
+    public double FastMs => Math.Max(LeastMs, OpenMs);
+
+    /// <summary>How many fast probes in a row show it: one if the fault lets none be that fast, or else too many for its jitter.</summary>
+    public int FastInARow => LeastMs >= FastMs ? 1 : 5;
 
     public static ExpectedProbeTimes Of(Fault.Packet packet)
     {
