@@ -7,7 +7,7 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45 # .ci/run takes up to 25 minutes on 2 cores, and first installs packages here.
+    timeout-minutes: 60 # .ci/run takes up to 40 minutes on 2 cores, and first installs packages here.
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
