@@ -78,14 +78,17 @@ internal sealed partial class Conductor
 
     /// <summary>Time passes for a follower that hears nobody, until it asks for votes or pre-votes. Its requests are held.</summary>
     /// <remarks>Keep-alives of its connections look like pre-votes, so only a new term ends the wait before the longest timeout.</remarks>
-    public void TimeOut(Member node)
+    /// <returns>Whether it has asked. A node that only votes, such as an arbiter, never does.</returns>
+    public bool TimeOut(Member node)
     {
         var term = node.Term;
         for (var tick = 0; tick < Ticks(2 * LongestTimeout) && node.Term == term; tick++)
         {
             if (SendsToAll(node, Tick(node)) && tick >= Ticks(LongestTimeout))
-                return;
+                return true;
         }
+
+        return node.Term != term;
     }
 
     /// <summary>Time passes for a leader that hears nobody. Many step down then (thesis, section 6.2), but none has to.</summary>

@@ -82,7 +82,7 @@ internal static class ElectionScenarios
 
         var write = c.Commit(leader, [voter]);
         c.Lose([leader, candidate], c.All);
-        c.TimeOut(voter); // From now on only its log keeps it from voting.
+        var mayLead = c.TimeOut(voter); // From now on only its log keeps it from voting.
         c.Lose([voter], c.All);
 
         trial.BeginTest();
@@ -94,7 +94,7 @@ internal static class ElectionScenarios
         {
             c.TryCommit(candidate, [voter]);
         }
-        else if (isLonger)
+        else if (isLonger && mayLead)
         {
             c.Say($"Time passes for both. {voter} has the shorter log, but the later entry, so it must get the vote of {candidate}.");
             c.AwaitService(candidate, voter);

@@ -72,6 +72,18 @@ public class RulesTests
     }
 
     [Test]
+    public async Task A_node_that_only_votes_is_not_blamed_for_never_leading()
+    {
+        const string waits = "time.monotonic() < self.deadline";
+        var system = TinyRaft((waits, $"{waits} or self.name == \"n3\""));
+        using var run = Rules("--system", system, "--rule", "up-to-date", "--liveness-limit", "1", "--trial", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+    }
+
+    [Test]
     public async Task Followers_that_no_longer_begin_elections_are_a_finding_of_the_audit()
     {
         const string waits = "time.monotonic() < self.deadline";
