@@ -13,13 +13,13 @@ public sealed class QueueMessagesTests
             Is.EqualTo("1C000000" + "0203" + "0500" + "00000000" + "00000000" + "00001234" + "0800" + "0100" + "01000000"));
 
     [Test]
-    public void A_verdict_carries_the_number_and_what_goes_on_instead()
+    public void A_verdict_carries_the_number_of_its_packet()
     {
-        var message = new byte[100];
-        var length = QueueMessages.WriteVerdict(message, 0x1234, 7, accept: true, [0xab, 0xcd]);
+        var message = new byte[QueueMessages.VerdictBytes];
+        QueueMessages.WriteVerdict(message, 0x1234, 7, accept: true);
         Assert.That(
-            Convert.ToHexString(message.AsSpan(0, length)),
-            Is.EqualTo("26000000" + "0103" + "0100" + "00000000" + "00000000" + "00001234" + "0C00" + "0200" + "00000001" + "00000007" + "0600" + "0A00" + "ABCD"));
+            Convert.ToHexString(message),
+            Is.EqualTo("20000000" + "0103" + "0100" + "00000000" + "00000000" + "00001234" + "0C00" + "0200" + "00000001" + "00000007"));
     }
 
     [Test]

@@ -34,7 +34,8 @@ internal sealed class PacketDaemon : IDisposable
     {
         _shapers = pairs.ToDictionary(
             each => Ipv4Packet.DirectionOf(each.Pair), each => new PacketShaper(each.Shape, random.Fork(each.Pair.ToString())));
-        _copies = pairs.Any(each => each.Shape.DuplicatePercent > 0) ? new Socket(AddressFamily.InterNetwork, SocketType.Raw, ProtocolType.Raw) : null;
+        if (pairs.Any(each => each.Shape.DuplicatePercent > 0 || each.Shape.CorruptPercent > 0))
+            _copies = new Socket(AddressFamily.InterNetwork, SocketType.Raw, ProtocolType.Raw);
         _thread = new Thread(Live) { IsBackground = true, Name = "packets", Priority = ThreadPriority.AboveNormal };
         _thread.Start();
     }
@@ -116,13 +117,16 @@ internal sealed class PacketDaemon : IDisposable
         while (_held.TryPeek(out var packet, out var due) && due.DueMs <= nowMs)
         {
             _held.Dequeue();
-            _queue.SetVerdict(packet.Id, accept: true, packet.IsChanged ? packet.Bytes : default);
+            // A changed copy replaces the packet: in a user namespace, newer kernels drop a packet that is changed in its queue.
+            _queue.SetVerdict(packet.Id, accept: !packet.IsChanged);
+            if (packet.IsChanged)
+                SendCopy(packet.Bytes);
             if (packet.IsDuplicated)
                 SendCopy(packet.Bytes);
         }
     }
 
-    /// <summary>The machine itself sends the duplicate, with the original source address, bypassing the queue.</summary>
+    /// <summary>The machine itself sends the copy, with the original source address, bypassing the queue.</summary>
     private void SendCopy(byte[] packet)
     {
         try
@@ -131,7 +135,7 @@ internal sealed class PacketDaemon : IDisposable
         }
         catch (SocketException)
         {
-            // A duplicate that cannot be sent is missing from the drawn ones. The probes count what arrives.
+            // A copy that cannot be sent is missing from the drawn ones. The probes count what arrives.
         }
     }
 

@@ -136,7 +136,7 @@ internal static class QueueRules
         ];
     }
 
-    /// <summary>A host sends duplicates to itself over loopback, and they must not be shaped again.</summary>
+    /// <summary>A host sends copies to itself over loopback, and they must not be shaped again.</summary>
     private static IEnumerable<string> Spare(HostRules host) => host.Spared
         .Select(spared => (Port: spared, Side: spared.IsSource ? 's' : 'd'))
         .Select(each => $"-{each.Side} {each.Port.Address} -p {each.Port.Protocol} --{each.Side}port {each.Port.Port}")

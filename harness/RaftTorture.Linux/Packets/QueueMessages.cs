@@ -30,20 +30,12 @@ internal static class QueueMessages
         ConfigType, queue, (2, [.. Big(0xffff), CopyPacket]), (3, Big(room)), (4, Big(FailOpen)), (5, Big(FailOpen)));
 
     /// <summary>Writes a verdict: accept or drop.</summary>
-    /// <param name="payload">Replaces the packet's content unless empty.</param>
-    /// <returns>The length of the message.</returns>
-    public static int WriteVerdict(Span<byte> message, ushort queue, uint packet, bool accept, ReadOnlySpan<byte> payload)
+    public static void WriteVerdict(Span<byte> message, ushort queue, uint packet, bool accept)
     {
-        var length = VerdictBytes + (payload.IsEmpty ? 0 : AttributeBytes + payload.Length);
-        WriteHeader(message, length, VerdictType, Request, queue);
+        WriteHeader(message, VerdictBytes, VerdictType, Request, queue);
         WriteAttribute(message[HeaderBytes..], 2, 8);
         BinaryPrimitives.WriteUInt32BigEndian(message[(HeaderBytes + AttributeBytes)..], accept ? 1u : 0u);
         BinaryPrimitives.WriteUInt32BigEndian(message[(HeaderBytes + AttributeBytes + 4)..], packet);
-        if (payload.IsEmpty)
-            return length;
-        WriteAttribute(message[VerdictBytes..], 10, payload.Length);
-        payload.CopyTo(message[(VerdictBytes + AttributeBytes)..]);
-        return length;
     }
 
     /// <summary>Reads the error number of a reply: 0 for an acknowledgement, null if the message is no such reply.</summary>

@@ -21,7 +21,7 @@ internal sealed class QueueSocket : IDisposable
     private const int Busy = 16;
 
     private readonly Socket _socket;
-    private readonly byte[] _verdict = new byte[70_000];
+    private readonly byte[] _verdict = new byte[QueueMessages.VerdictBytes];
 
     private QueueSocket(Socket socket, ushort number) => (_socket, Number) = (socket, number);
 
@@ -61,12 +61,12 @@ internal sealed class QueueSocket : IDisposable
         return problem == SocketError.Success ? length : 0;
     }
 
-    /// <summary>Accepts a packet, replaces it, or drops it.</summary>
-    public void SetVerdict(uint packet, bool accept, ReadOnlySpan<byte> payload = default)
+    /// <summary>Accepts a packet or drops it.</summary>
+    public void SetVerdict(uint packet, bool accept)
     {
-        var length = QueueMessages.WriteVerdict(_verdict, Number, packet, accept, payload);
+        QueueMessages.WriteVerdict(_verdict, Number, packet, accept);
         // The kernel refuses verdicts on packets that it no longer has. That is no error.
-        _socket.Send(_verdict.AsSpan(0, length), SocketFlags.None, out _);
+        _socket.Send(_verdict.AsSpan(), SocketFlags.None, out _);
     }
 
     public void Dispose() => _socket.Dispose();

@@ -57,6 +57,17 @@ public class OrdinaryUserTests
     }
 
     [Test]
+    public async Task Corrupted_packets_arrive_and_do_no_harm()
+    {
+        var (exitCode, output) = await AsUserAsync(
+            "run", "--world", "netns", "--nemesis", "packet", "--packet-behaviors", "corrupt", "--node-count", "3", "--rate", "50",
+            "--nemesis-interval", "1", "--nemesis-stable-period", "3", "--time-limit", "3", "--seed", "5", "--no-report");
+
+        Assert.That(exitCode, Is.Zero, output);
+        Assert.That(File.ReadAllText(In("home/store/latest/faults.jsonl")), Does.Match(@"\d+ corrupt \("));
+    }
+
+    [Test]
     public async Task Doctor_and_run_agree_that_power_cuts_need_root()
     {
         var works = await AsUserAsync("doctor", "--require", "netns/partition,netns/packet,netns/kill,netns/pause", "--json");
