@@ -117,7 +117,7 @@ internal sealed class PacketDaemon : IDisposable
         while (_held.TryPeek(out var packet, out var due) && due.DueMs <= nowMs)
         {
             _held.Dequeue();
-            // A changed copy replaces the packet: in a user namespace, newer kernels drop a packet that is changed in its queue.
+            // A changed copy replaces the packet: in a user namespace, some kernels drop a packet that is changed in its queue.
             _queue.SetVerdict(packet.Id, accept: !packet.IsChanged);
             if (packet.IsChanged)
                 SendCopy(packet.Bytes);
