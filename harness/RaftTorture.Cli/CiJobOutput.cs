@@ -43,12 +43,12 @@ internal static class CiJobOutput
             file.Write([.. text.AsSpan(0, LastLineEnd(text, (int)room)), .. Encoding.UTF8.GetBytes(Cut)]);
     }
 
-    /// <summary>Prints an error for each invalid result and a warning for each unknown one, as workflow commands.</summary>
+    /// <summary>Prints an error for each invalid result and a warning for each unknown one that counts, as workflow commands.</summary>
     public static void Annotate(IEnumerable<Trial> trials, TextWriter output)
     {
         if (Environment.GetEnvironmentVariable("GITHUB_ACTIONS") != "true")
             return;
-        foreach (var trial in trials.Where(trial => trial.Validity != Validity.Valid).OrderByDescending(trial => trial.Validity))
+        foreach (var trial in trials.Where(trial => trial.IsProblem).OrderByDescending(trial => trial.Validity))
         {
             var title = Escaped($"{trial.Group}, {trial.Name}").Replace(":", "%3A").Replace(",", "%2C");
             var command = $"::{(trial.Validity == Validity.Invalid ? "error" : "warning")} title={title}::{Escaped(trial.Message)}";

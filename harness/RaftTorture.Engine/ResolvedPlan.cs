@@ -19,7 +19,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
 
     public WorldTraits World => Plan.Traits();
 
-    public ISchedule Schedule => Rule.OfTrial(Plan) is { } rule ? new LockstepSchedule(Plan, rule) : ScheduleCatalog.Create(Plan);
+    public ISchedule Schedule => Rule.OfTrial(Plan) is { } rule ? LockstepSchedule.ForRule(rule, Plan) : ScheduleCatalog.Create(Plan);
 
     /// <summary>
     /// Adds the defaults that depend on the system to those of <see cref="PlanDefaults"/>. <see cref="PlanValidation"/> checks whether

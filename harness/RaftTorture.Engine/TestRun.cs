@@ -36,7 +36,7 @@ namespace RaftTorture.Engine;
 /// <item><see cref="RunVerdict"/> decides the verdict, once, from all the evidence.</item>
 /// <item>Write the results, the report, and the files for other programs.</item>
 /// </list>
-/// A plan of the <c>lockstep</c> world that names no trial is a <see cref="RuleSweep"/> of many such runs.
+/// A plan of the <c>lockstep</c> world must name one trial. A <c>Sweep</c> runs many.
 /// </remarks>
 /// <param name="Plan">What to run.</param>
 /// <param name="CreateDirectory">Creates the run directory. Not called if the plan is refused.</param>
@@ -69,12 +69,6 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     /// <summary>Whether a run with this verdict gets a <c>report.html</c>. By default every run that is not valid does.</summary>
     public Func<Validity, bool> WritesReport { get; init; } = validity => validity != Validity.Valid;
 
-    /// <summary>In a test of rules, how many trials run at once; null for one more than the processors.</summary>
-    public int? Jobs { get; init; }
-
-    /// <summary>In a test of rules, receives a line about the progress after each trial.</summary>
-    public Action<string> Progress { get; init; } = _ => { };
-
     /// <summary>What a person types to start <c>raft-torture</c>, for the command that repeats the run; null in a unit test.</summary>
     public string? Program { get; init; }
 
@@ -99,8 +93,6 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     /// <exception cref="IOException">The run directory cannot be written.</exception>
     public async Task<TestRunResult> RunAsync(CancellationToken interrupt)
     {
-        if (Plan.Traits().IsStepped && Plan.Trial is null)
-            return await new RuleSweep(this with { Plan = ResolvedPlan.Resolve(Plan, PlanOrigin.Code, System).Plan }).RunAsync(interrupt);
         var (run, cluster, directory, node) = await OpenAsync(requiresFaults: true, interrupt);
         return await run.RunAsync(cluster, directory, node, run.Schedule!, interrupt);
     }
@@ -185,8 +177,6 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
     /// <param name="warn">Receives a line for each file that could not be written or read.</param>
     public static RunRecord CheckAgain(RunDirectory directory, RunRecord recorded, Plan plan, Action<string> warn)
     {
-        if (plan.Traits().IsStepped && plan.Trial is null)
-            return recorded; // It has no history of its own. Its trials can be checked again.
         var evidence = new RunEvidence(
             recorded.History, recorded.Receipts, RunVerdict.Witnessed(recorded.Verdict), directory.ReadLogs(warn));
         var traceFile = recorded.Verdict.Parts.Any(part => part.Checker == TraceVerdictBuilder.Checker) ? RunDirectory.TraceName : null;

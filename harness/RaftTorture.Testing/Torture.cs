@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.ExceptionServices;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine;
+using RaftTorture.Engine.Sweeps;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
@@ -145,7 +146,8 @@ public static class Torture
             Warn = Console.WriteLine,
             CleanupFailed = failure => cleanupFailure = failure,
         };
-        var (record, _, startFailure) = await run.RunAsync(interrupt);
+        var (record, _, startFailure) =
+            await (Sweep.IsFor(plan) ? Sweep.For(run).RunAsync(interrupt) : run.RunAsync(interrupt));
         if (cleanupFailure is not null)
             Console.WriteLine(cleanupFailure.Message);
         if ((startFailure ?? cleanupFailure) is { } failure && record.Verdict.Validity != Validity.Invalid)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Engine.Sweeps;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
@@ -23,7 +24,9 @@ internal static class RunCheck
             CheckSeconds = options.DeadlineSeconds ?? recorded.Plan.CheckSeconds,
             CheckBytes = options.MemoryBytes ?? recorded.Plan.CheckBytes,
         };
-        var record = TestRun.CheckAgain(directory, recorded, plan, notice);
+
+        // A sweep has no history of its own. Its trials can be checked again.
+        var record = Sweep.IsFor(plan) ? recorded : TestRun.CheckAgain(directory, recorded, plan, notice);
         CiJobOutput.Summarize(record, notice);
         return (Describe(target, record) with { Reading = reading, Judging = watch.Elapsed }, record);
     }

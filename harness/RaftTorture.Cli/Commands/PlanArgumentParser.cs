@@ -67,6 +67,8 @@ internal sealed class PlanArgumentParser
         var file = path is null ? null : YamlFile.RootOf(PlanOptions.TextOf("--plan", path), path, mayBeEmpty: true);
         var start = file is null ? new Plan { Seed = 0 } : PlanYaml.Parse(file, path!);
         var plan = _options.Aggregate(start, (plan, option) => option.Apply(parsed, plan));
+        if (parsed.GetResult("--bin") is not null && parsed.GetResult("--world")?.Tokens is [.., { Value: WorldCatalog.Lockstep }])
+            throw new PlanException("programs of --bin cannot run in lockstep: leave out --world, or describe the nodes with --system");
         if (file is null && parsed.CommandResult.IdentifierToken.Value == MaelstromCommand && plan.Traits().SpeaksMaelstrom)
             plan = WithMaelstromDefaults(plan, parsed);
         if (parsed.GetResult(_name) is not null)

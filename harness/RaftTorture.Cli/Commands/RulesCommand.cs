@@ -1,16 +1,13 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using RaftTorture.Cli.Help;
-using RaftTorture.Engine;
-using RaftTorture.Running;
-using RaftTorture.Running.Files;
+using RaftTorture.Cli.Progress;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
-using Spectre.Console;
 
 namespace RaftTorture.Cli.Commands;
 
-/// <summary><c>raft-torture rules</c>: <c>run --world lockstep</c>, with the flags that matter there.</summary>
+/// <summary><c>raft-torture rules</c>: the sweep over the rules of Raft. <c>run --world lockstep</c> is another spelling.</summary>
 public static class RulesCommand
 {
     private static readonly ImmutableArray<string> Flags =
@@ -18,9 +15,6 @@ public static class RulesCommand
         "--system", "--rule", "--trial", "--time-limit", "--system-option", "--node-count", "--nodes", "--node-arg", "--mutant",
         "--snapshot-threshold", "--liveness-limit", "--stop-at-violation",
     ];
-
-    /// <summary>A log that is no terminal gets a line of progress only so often.</summary>
-    private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
 
     public static Command Create()
     {
@@ -32,12 +26,12 @@ public static class RulesCommand
         var command = new DocumentedCommand(
             "rules", "Test each rule of the Raft paper on an unchanged binary, by moving its cluster one step at a time.")
         {
-            new Example("raft-torture rules --system my-raft.yaml", "Tests all rules, within two minutes."),
+            new Example("raft-torture rules --system my-raft.yaml", "Tests all rules, within five minutes."),
             new Example("raft-torture rules --mutant E01 --rule durable-vote", "Shows a vote that the included node forgets."),
         };
         command.Add("Options", Flags.Select(Find));
         command.Add("Options", jobs, seed, store, nodeBinary);
-        Find("--time-limit").Description = "Seconds for all trials. Default: 115.";
+        Find("--time-limit").Description = "Seconds for all trials. Default: 290.";
         Find("--node-count").Description = "The most nodes that a scenario may have. Most need 3. Default: 5.";
         Find("--stop-at-violation").Description = "End at the first finding.";
         command.SetAction(async parsed =>
@@ -50,49 +44,16 @@ public static class RulesCommand
             {
                 System = resolved.System,
                 Programs = new NodeProgramOptions(parsed.GetValue(nodeBinary)),
-                Jobs = parsed.GetValue(jobs),
                 WritesReport = _ => true,
             };
             using var interrupt = new Interrupt();
-            return await RunCommand.RunAsync(run, Terminal.Open(parsed.InvocationConfiguration.Output), problems, interrupt.Token);
+            var console = Terminal.Open(parsed.InvocationConfiguration.Output);
+            var (show, _) = await RunConclusion.AwaitAsync(
+                () => SweepProgress.RunAsync(run, parsed.GetValue(jobs), console, interrupt.Token), console, problems, interrupt.Token);
+            return show();
         });
         return command;
 
         Option Find(string flag) => options.Single(each => each.Option.Name == flag).Option;
-    }
-
-    /// <summary>Runs with one line of progress, which a terminal redraws.</summary>
-    internal static async Task<TestRunResult> RunWithProgressAsync(TestRun run, IAnsiConsole console, CancellationToken interrupt)
-    {
-        var output = console.Profile.Out.Writer;
-        var isLive = console.Profile.Capabilities is { Ansi: true, Interactive: true };
-        var lastLine = TimeProvider.System.GetTimestamp();
-        try
-        {
-            return await (run with { Observe = Announce, Progress = Show }).RunAsync(interrupt);
-        }
-        finally
-        {
-            output.Write(isLive ? "\r\e[K" : "");
-        }
-
-        IRunObserver Announce(RunDirectory directory)
-        {
-            output.WriteLine($"testing rules of Raft one step at a time, files in {RunCommand.Shown(directory.Path)}");
-            return new NoObserver();
-        }
-
-        void Show(string line)
-        {
-            if (isLive)
-            {
-                output.Write($"\r\e[K{line[..Math.Min(line.Length, console.Profile.Width - 1)]}");
-            }
-            else if (TimeProvider.System.GetElapsedTime(lastLine) > LineInterval)
-            {
-                output.WriteLine(line);
-                lastLine = TimeProvider.System.GetTimestamp();
-            }
-        }
     }
 }

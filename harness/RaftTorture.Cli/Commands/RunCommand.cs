@@ -4,8 +4,6 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Reporting.Exports;
-using RaftTorture.Reporting.Terminal;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
@@ -111,7 +109,8 @@ public static class RunCommand
             {
                 var (show, record) = jobs.Limit > 1
                     ? await RunChildAsync(each.Run, console, problems, interrupt.Token)
-                    : await RunHereAsync(each.Run, console, problems, interrupt.Token);
+                    : await RunConclusion.AwaitAsync(
+                        () => RunHereAsync(each.Run, console, interrupt.Token), console, problems, interrupt.Token);
                 return (show, interrupt.Token.IsCancellationRequested ? Overload.None : record.ToOverload());
             },
             (_, show) => codes.Add(show()));
@@ -140,50 +139,31 @@ public static class RunCommand
         {
             problems.PassOn(child.Errors);
             if (child.Record is { } record)
-                Summarize(record, directory, hasStarted: record.Phases.Any(each => each.Phase == Phase.Done), console, problems);
+                RunConclusion.Summarize(record, directory, record.Phases.Any(each => each.Phase == Phase.Done), console, problems);
             return child.ExitCode;
         }
     }
 
-    /// <summary>Shows the progress of one run, and then its summary.</summary>
-    /// <returns>One of <see cref="ExitCode"/>.</returns>
-    internal static async Task<int> RunAsync(TestRun run, IAnsiConsole console, RunProblems problems, CancellationToken interrupt) =>
-        (await RunHereAsync(run, console, problems, interrupt)).Show();
-
     /// <summary>Runs in this process, and shows the progress.</summary>
-    /// <inheritdoc cref="RunChildAsync" path="/returns"/>
-    private static async Task<(Func<int> Show, RunRecord? Record)> RunHereAsync(
-        TestRun run, IAnsiConsole console, RunProblems problems, CancellationToken interrupt)
+    private static async Task<TestRunResult> RunHereAsync(TestRun run, IAnsiConsole console, CancellationToken interrupt)
     {
+        if (run.Plan.Traits().IsStepped)
+            return await SweepProgress.RunAsync(run, jobs: null, console, interrupt);
         var output = console.Profile.Out.Writer;
         var started = new TaskCompletionSource<RunMeter>(TaskCreationOptions.RunContinuationsAsynchronously);
         var held = new ConcurrentQueue<Action>();
-        try
+        var running = (run with
         {
-            var running = run.Plan.Traits().IsStepped ? RulesCommand.RunWithProgressAsync(run, console, interrupt) : (run with
-            {
-                Observe = Start,
-                Warn = problem => Hold(() => run.Warn(problem)),
-                CleanupFailed = failure => Hold(() => run.CleanupFailed(failure)),
-            }).RunAsync(interrupt);
-            await Task.WhenAny(running, started.Task);
-            if (started.Task.IsCompleted)
-                await ProgressView.For(console).ShowUntilAsync(running, await started.Task);
-            foreach (var report in held)
-                report();
-            var (record, directory, startFailure) = await running;
-            Summarize(record, directory, hasStarted: startFailure is null, console, problems);
-            return (() => startFailure is null ? problems.ExitCodeOf(record.Verdict.Validity) : problems.Report(startFailure), record);
-        }
-        catch (OperationCanceledException) when (interrupt.IsCancellationRequested)
-        {
-            problems.Warn("interrupted before the cluster was up");
-            return (() => ExitCode.Unknown, null);
-        }
-        catch (Exception failure)
-        {
-            return (() => problems.Report(failure), null);
-        }
+            Observe = Start,
+            Warn = problem => Hold(() => run.Warn(problem)),
+            CleanupFailed = failure => Hold(() => run.CleanupFailed(failure)),
+        }).RunAsync(interrupt);
+        await Task.WhenAny(running, started.Task);
+        if (started.Task.IsCompleted)
+            await ProgressView.For(console).ShowUntilAsync(running, await started.Task);
+        foreach (var report in held)
+            report();
+        return await running;
 
         // What is printed under a live panel is erased with it, so problems wait for its end.
         void Hold(Action report)
@@ -204,22 +184,7 @@ public static class RunCommand
     }
 
     private static string StartLine(Plan plan, RunDirectory directory) =>
-        $"seed {plan.Seed}, workload {plan.Workload} on {string.Join(' ', plan.Nodes)}, files in {Shown(directory.Path)}";
-
-    private static void Summarize(RunRecord record, RunDirectory directory, bool hasStarted, IAnsiConsole console, RunProblems problems)
-    {
-        if (hasStarted)
-            ConsoleSummary.Write(console, record, Shown(directory.Path), File.Exists(directory.Report));
-        CiJobOutput.Summarize(record, problems.Warn);
-        CiJobOutput.Annotate(RunTestCases.Of(record), console.Profile.Out.Writer);
-    }
-
-    /// <summary>Relative if the path is below the current directory, which is shorter to type.</summary>
-    internal static string Shown(string path)
-    {
-        var relative = Path.GetRelativePath(Environment.CurrentDirectory, path);
-        return relative.StartsWith("..", StringComparison.Ordinal) ? path : relative;
-    }
+        $"seed {plan.Seed}, workload {plan.Workload} on {string.Join(' ', plan.Nodes)}, files in {RunConclusion.Shown(directory.Path)}";
 
     /// <summary>A run of a batch, as messages name it.</summary>
     private sealed record Seeded(TestRun Run)

@@ -20,7 +20,7 @@ public static class SarifLog
 
     public static string Render(IEnumerable<Trial> trials)
     {
-        Trial[] told = [.. trials.Where(trial => trial.Validity != Validity.Valid)];
+        Trial[] told = [.. trials.Where(trial => trial.IsProblem)];
         string[] rules = [.. told.Select(RuleOf).Distinct().Order(StringComparer.Ordinal)];
         var log = new JsonObject
         {

@@ -16,6 +16,9 @@ public sealed record Trial(string Group, string Name, Validity Validity, string 
     /// <summary>Whether it is unknown for a reason that does not count against the whole, such as a missing right.</summary>
     public bool IsSkipped { get; init; }
 
+    /// <summary>Whether it deserves an error or a warning.</summary>
+    public bool IsProblem => Validity != Validity.Valid && !IsSkipped;
+
     /// <summary>More lines of text.</summary>
     public string Details { get; init; } = "";
 

@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Replay;
 using RaftTorture.Reporting.Rules;
@@ -32,13 +33,21 @@ public static class HtmlReport
     {
         if (RuleRow.AllIn(record.Verdict) is [_, ..] rules)
             return RulesPage.Render(record, rules, related ?? []);
+
+        // A trial has a few operations, most of which are meant to fail, and it may end at its finding before any read.
+        var isTrial = !record.Moves.IsEmpty;
+        if (isTrial && record.Verdict is { Validity: Validity.Invalid } failed)
+            record = record with { Verdict = failed with { Parts = [.. failed.Parts.Where(part => part.Validity != Validity.Unknown)] } };
         var summary = RunSummary.Of(record);
+        var isRun = summary.HasRun && !isTrial;
         var moment = ViolationContext.PlaceOf(record);
         logs = moment is null ? [] : logs ?? [];
         var (charts, timeline) = (Html.Empty, Html.Empty);
 
         // Of a long history these take nearly all the time.
-        Parallel.Invoke(() => timeline = TimelineSection.Render(summary), () => charts = ChartsSection.Render(summary, resources ?? []));
+        Parallel.Invoke(
+            () => timeline = TimelineSection.Render(summary),
+            () => charts = isTrial ? Html.Empty : ChartsSection.Render(summary, resources ?? []));
         var script = PageScript.Of(["packed.js", .. PageScript.Timeline, .. PageScript.Replay, "report.js"]);
         return PageTemplate.Fill("report.html", slot => slot switch
         {
@@ -47,7 +56,10 @@ public static class HtmlReport
             "style" => Html.Trusted(PageResource.Read("report.css") + PageResource.Read("replay.css")),
             "verdict" => VerdictSection.Render(summary, hasReplay: replayData is not null, hasLogs: logs.Count > 0),
             "related" => Html.Concat([.. (related ?? []).Select(link => Html.Of($"""<a href="{link.Address}"><b>{link.Text}</b></a> """))]),
-            "facts" => FactsSection.Render(summary),
+            "load-links" => isTrial
+                ? Html.Empty
+                : Html.Of($"""<a href="#facts">Figures</a> <a href="#charts">Charts</a> <a href="#availability">Availability</a> """),
+            "facts" => isTrial ? FactsSection.RenderTrial(summary) : FactsSection.Render(summary),
             "story-link" => record.Moves.IsEmpty ? Html.Empty : Html.Of($"""<a href="#story">Story</a> """),
             "story" => StorySection.Render(record),
             "checkers" => CheckersSection.Render(summary),
@@ -56,13 +68,13 @@ public static class HtmlReport
             "repeats-link" => repeats is null or [] ? Html.Empty : Html.Of($"""<a href="#repeats">Repeated lines</a> """),
             "repeats" => RepeatedLinesSection.Render(repeats ?? []),
             "charts" => charts,
-            "availability" => AvailabilitySection.Render(summary),
+            "availability" => isTrial ? Html.Empty : AvailabilitySection.Render(summary),
             "replay-link" => replayData is null ? Html.Empty : Html.Of($"""<a href="#watch">Replay</a> """),
             "replay" => ReplaySection.Render(replayData),
             "timeline" => timeline,
-            "run-links" => summary.HasRun ? Html.Of($"""<a href="#faults">Faults</a> <a href="#phases">Phases</a>""") : Html.Empty,
-            "faults" => summary.HasRun ? ReceiptsSection.Render(summary) : Html.Empty,
-            "phases" => summary.HasRun ? PhasesSection.Render(summary) : Html.Empty,
+            "run-links" => isRun ? Html.Of($"""<a href="#faults">Faults</a> <a href="#phases">Phases</a>""") : Html.Empty,
+            "faults" => isRun ? ReceiptsSection.Render(summary) : Html.Empty,
+            "phases" => isRun ? PhasesSection.Render(summary) : Html.Empty,
             "script" => Html.Trusted(script.Text),
             _ => throw new InvalidOperationException($"report.html has an unknown slot: {slot}"),
         });

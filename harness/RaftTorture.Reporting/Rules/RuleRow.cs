@@ -42,10 +42,17 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome)
         _ => "not tested",
     };
 
-    /// <summary>The finding, the evidence or the reason, and the guesses of the scenario that were not built.</summary>
-    public string Why => Outcome.State == RuleState.Held && BuiltVariants < Rule.Variants
-        ? $"{Outcome.Why} ({BuiltVariants} of {Rule.Variants} variants)"
-        : Outcome.Why;
+    /// <summary>The finding, the evidence or the reason.</summary>
+    public string Why => Outcome.Why;
+
+    /// <summary>The result in one sentence.</summary>
+    public string Title => Outcome.State switch
+    {
+        RuleState.Broken => $"{Rule.Name} is broken: {Rule.Violation}",
+        RuleState.FailedEarlier => $"The system failed in the scenario of {Rule.Name}, but not because of that rule.",
+        RuleState.Held => $"{Rule.Name} held: {Rule.Statement}",
+        _ => $"{Rule.Name} was not tested.",
+    };
 
     /// <summary>The verdict of all rules.</summary>
     /// <param name="areNamed">Whether the user has asked for these rules. Otherwise one that cannot be tested here does not count.</param>
@@ -53,11 +60,13 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome)
     {
         var counted = rows.Where(row => areNamed || row.Outcome.State != RuleState.Untestable).ToList();
         var validity = counted.Select(row => row.Validity).DefaultIfEmpty(Validity.Unknown).Max();
-        var counts = string.Join(", ", rows.OrderByDescending(row => row.Outcome.State).GroupBy(row => row.Word).Select(
+        var rules = rows.Where(row => row.Rule != Rule.Restart).ToList();
+        var restart = rules.Count < rows.Count ? "a node did not start again; " : "";
+        var counts = string.Join(", ", rules.OrderByDescending(row => row.Outcome.State).GroupBy(row => row.Word).Select(
             group => group.Count() is var count && group.First().Validity == Validity.Invalid
                 ? $"{count} {group.Key} ({string.Join(", ", group.Select(row => row.Rule.Name))})"
                 : $"{count} {group.Key}"));
-        return new Verdict(Checker, validity, $"of {rows.Count} {(rows.Count == 1 ? "rule" : "rules")} of Raft: {counts}")
+        return new Verdict(Checker, validity, $"{restart}of {rules.Count} {(rules.Count == 1 ? "rule" : "rules")} of Raft: {counts}")
         {
             Parts = [.. rows.Select(row => row.ToVerdict())],
         };
@@ -66,7 +75,7 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome)
     /// <summary>Empty if the run is no test of rules. A rule that this version does not know has only its name.</summary>
     public static IReadOnlyList<RuleRow> AllIn(Verdict run) => run.Checker == Checker ? [.. run.Parts.Select(From)] : [];
 
-    public Trial ToTestCase(string group) => new(group, Rule.Name, Validity, Rule.Name, $"{Rule.Statement} {Word}: {Why}")
+    public Trial ToTestCase(string group) => new(group, Rule.Name, Validity, Rule.Name, $"{Title} ({Why})")
     {
         IsSkipped = Outcome.State == RuleState.Untestable,
         File = Directory is null ? "results.json" : $"{Directory}/history.jsonl",
@@ -77,7 +86,8 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome)
     private static RuleRow From(Verdict part)
     {
         var state = Enum.TryParse<RuleState>(Fact(StateFact), ignoreCase: true, out var known) ? known : RuleState.NotTested;
-        return new(Rule.Find(part.Checker) ?? new Rule(part.Checker, "", ""), new RuleOutcome(state, part.Summary))
+        var rule = Rule.Find(part.Checker) ?? (part.Checker == Rule.Restart.Name ? Rule.Restart : new Rule(part.Checker, "", ""));
+        return new(rule, new RuleOutcome(state, part.Summary))
         {
             Trials = Number(TrialsFact),
             BuiltVariants = Number(VariantsFact),

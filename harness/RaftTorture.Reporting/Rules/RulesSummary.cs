@@ -2,6 +2,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 using Spectre.Console;
@@ -23,14 +24,14 @@ internal static class RulesSummary
         foreach (var row in rows)
         {
             var result = new Text($"{VerdictWords.Symbol(row.Validity)} {row.Word}", StyleOf(row.Validity));
-            table.AddRow(Words(row.Rule.Name), result, Words(row.Why));
+            table.AddRow(Words(row.Rule.Name), result, Words(Headline.WithErrorLine(row.Why)));
         }
 
         console.Write(table);
 
         foreach (var (n, row) in Failed(rows).Index())
         {
-            console.Write(new Text($"{Title(row)}\n", StyleOf(row.Validity)));
+            console.Write(new Text($"{row.Title} ({row.Rule.Source})\n", StyleOf(row.Validity)));
             WriteStory(console, n < MaxStories ? row.Story : []);
             if (hasReport)
                 WriteFact(console, "report", Path.Combine(runDirectory, $"{row.Directory}", "report.html"));
@@ -47,7 +48,28 @@ internal static class RulesSummary
             .Append($"  {VisibleText.Sentence(record.Verdict.Summary)}\n"));
     }
 
-    public static void WriteStory(IAnsiConsole console, IReadOnlyList<string> sentences)
+    /// <summary>One trial by itself: its story, and what it says about its rule.</summary>
+    public static void WriteTrial(IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport)
+    {
+        var validity = record.Verdict.Validity;
+        console.WriteLine();
+        WriteStory(console, Story.Sentences(record));
+        console.WriteLine();
+        foreach (var (name, value) in RuleOutcome.SituationOf(record.Verdict)?.Facts ?? [])
+        {
+            if (name is RuleOutcome.Clocks or RuleOutcome.Times)
+                WriteFact(console, name, value);
+        }
+
+        WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
+        WriteFact(console, "repeat", RepeatCommand.For(record));
+        var why = validity == Validity.Invalid ? Headline.WithErrorLine(record.Verdict.Summary) : RuleOutcome.From(record.Verdict).Why;
+        console.Write(new Paragraph()
+            .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
+            .Append($"  trial {record.Plan.Trial} of {record.Plan.Rules?[0]}: {VisibleText.Sentence(why)}\n"));
+    }
+
+    private static void WriteStory(IAnsiConsole console, IReadOnlyList<string> sentences)
     {
         if (sentences.Count == 0)
             return;
@@ -60,10 +82,6 @@ internal static class RulesSummary
     /// <summary>The broken rules first, and the shortest story first: it needs the fewest other rules to go wrong.</summary>
     public static IEnumerable<RuleRow> Failed(IReadOnlyList<RuleRow> rows) =>
         rows.Where(row => row.Validity == Validity.Invalid).OrderByDescending(row => row.Outcome.State).ThenBy(row => row.Story.Count);
-
-    public static string Title(RuleRow row) => row.Outcome.State == RuleState.Broken
-        ? $"Broken: {row.Rule.Statement} ({row.Rule.Name}; {row.Rule.Source})"
-        : $"The system failed before the scenario of {row.Rule.Name} had reached its rule.";
 }
 
 /// <summary><c>report.html</c> of a test of rules. It links to the reports of the trials that were kept.</summary>
@@ -94,7 +112,7 @@ internal static class RulesPage
     private static Html Finding(RuleRow row) => Html.Of(
         $"""
         <article class="finding">
-          <h3>{RulesSummary.Title(row)}</h3>
+          <h3>{row.Title} <span class="muted">{row.Rule.Source}</span></h3>
           <ol>{row.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
           <p><a href="{PageTemplate.Address($"{row.Directory}/report.html")}">The sequence diagram, the history and the logs</a></p>
           <pre class="command">{row.Repeat}</pre>

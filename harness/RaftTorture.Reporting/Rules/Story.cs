@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Violations;
@@ -54,9 +55,9 @@ public static class Story
 }
 
 /// <summary>The story of a trial as a sequence diagram, with a lane for each node. Each sentence stands beside its part of it.</summary>
-internal sealed class StorySection
+internal sealed partial class StorySection
 {
-    private const int Width = 540, RowHeight = 22;
+    private const int Width = 540, RowHeight = 22, LineHeight = 14, MaxLogLines = 4, MaxLogChars = 88;
 
     private readonly string[] _nodes;
     private readonly HashSet<string> _leaders = [];
@@ -73,9 +74,9 @@ internal sealed class StorySection
         return Html.Of(
             $"""
             <section id="story">
-              <h2>{rule?.Statement} <small>{rule?.Name}; {rule?.Source}</small></h2>
+              <h2>The scenario of {rule?.Name} <small>what must hold ({rule?.Source}): {rule?.Statement}</small></h2>
               <p class="hint">A lane is thick while its node leads. All that nodes send is held until an arrow shows it delivered,
-                delayed or lost. Times are those of a node's own clock.</p>
+                delayed or lost. Times are those of a node's own clock. Below a move stands what its nodes logged in that step.</p>
               <ol class="story {(record.Verdict.Validity == Validity.Invalid ? "" : "sound")}">{steps}</ol>
             </section>
             """);
@@ -109,6 +110,23 @@ internal sealed class StorySection
 
     private static string More(LockstepMove[] row) => row.Length > 1 ? $" +{row.Length - 1}" : "";
 
+    /// <summary>A row stands for several moves, and may have many lines. <c>moves.jsonl</c> has those of each move.</summary>
+    private static List<string> LogOf(LockstepMove[] row)
+    {
+        var lines = row.SelectMany(move => move.Log ?? []).ToList();
+        return lines.Count > MaxLogLines ? [.. lines.Take(MaxLogLines - 1), $"… and {lines.Count - MaxLogLines + 1} more lines"] : lines;
+    }
+
+    /// <summary>The time at the start of a line says nothing here, and takes the room. The tooltip has the whole line.</summary>
+    private static Html LogLine(string line, int bottom)
+    {
+        var shown = VisibleText.Of(Timestamp().Replace(line, " ", 1), MaxLogChars);
+        return Html.Of($"""<text class="logged" x="2" y="{bottom - 3}"><title>{line}</title>{shown}</text>""");
+    }
+
+    [GeneratedRegex(@"(?<=^\S+:) \[?(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d\S* +", RegexOptions.CultureInvariant)]
+    private static partial Regex Timestamp();
+
     private Html Step(int number, string sentence, LockstepMove[] moves)
     {
         var (y, parts) = (0, new List<Html>());
@@ -121,16 +139,21 @@ internal sealed class StorySection
                 _ = change is { Kind: MoveKind.Role, Text: not null } ? _leaders.Add(node) : _leaders.Remove(node);
             parts.AddRange([.. Lanes(y), Row(row, y + RowHeight)]);
             y += RowHeight;
+            foreach (var line in LogOf(row))
+            {
+                parts.AddRange([.. Lanes(y, LineHeight), LogLine(line, y + LineHeight)]);
+                y += LineHeight;
+            }
         }
 
         return Html.Of(
             $"""<li><p><b>{number}</b> {sentence}</p><svg viewBox="0 0 {Width} {y + RowHeight}" role="img">{Lanes(y)}{parts}</svg></li>""");
     }
 
-    private Html[] Lanes(int y) =>
+    private Html[] Lanes(int y, int height = RowHeight) =>
     [
         .. _nodes.Select(node => Html.Of(
-            $"""<path class="lane {(_leaders.Contains(node) ? "leader" : "")}" d="M{X(node)} {y}v{RowHeight}"/>""")),
+            $"""<path class="lane {(_leaders.Contains(node) ? "leader" : "")}" d="M{X(node)} {y}v{height}"/>""")),
     ];
 
     private Html Row(LockstepMove[] row, int bottom)

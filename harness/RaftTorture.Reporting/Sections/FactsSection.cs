@@ -23,6 +23,17 @@ public static class FactsSection
 
         """);
 
+    /// <summary>A trial in lockstep has no load, and so no figures.</summary>
+    public static Html RenderTrial(RunSummary summary) => Html.Of(
+        $"""
+        <section id="facts">
+          <h2>Repeat this trial</h2>
+          <pre class="command" tabindex="0"><code>{RepeatCommand.For(summary.Record)}</code></pre>
+          {Environment(summary)}
+        </section>
+
+        """);
+
     private static IEnumerable<Html> Figures(RunSummary summary) =>
     [
         Figure(Duration.Of(summary.EndNs), "duration"),
@@ -101,7 +112,7 @@ public static class FactsSection
         ];
         return
         [
-            .. summary.HasRun ? planned : [],
+            .. summary.HasRun && summary.Record.Moves.IsEmpty ? planned : [],
             .. summary.Record.Environment.Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart)),
         ];
     }

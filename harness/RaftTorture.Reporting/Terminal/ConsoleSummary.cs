@@ -26,11 +26,16 @@ public static class ConsoleSummary
             return;
         }
 
+        if (record.Plan.Traits().IsStepped)
+        {
+            RulesSummary.WriteTrial(console, record, runDirectory, hasReport);
+            return;
+        }
+
         var summary = RunSummary.Of(record);
         WriteCheckers(console, record.Verdict, summary);
         if (record.Verdict.Validity == Validity.Valid)
             WriteTested(console, TestedSituations.Create(record));
-        RulesSummary.WriteStory(console, Story.Sentences(record));
         console.Write(OutcomeTable(summary));
         foreach (var (name, text) in Facts(summary, runDirectory, hasReport))
             WriteFact(console, name, text);

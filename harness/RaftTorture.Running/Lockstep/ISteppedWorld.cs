@@ -14,6 +14,10 @@ internal interface ISteppedWorld : ISteppedNodes
     /// <summary>Whether a step has found that the node's process is gone.</summary>
     bool HasEnded(string node);
 
+    /// <summary>Marks what a node logs from now on as caused by a move. See <see cref="Clusters.ICluster.LinesOfMoves"/>.</summary>
+    /// <param name="move">Its number; -1 for none.</param>
+    void MarkLog(string node, int move);
+
     /// <summary>Called before a node is killed.</summary>
     void Detach(string node);
 

@@ -1,106 +1,159 @@
-using static RaftTorture.Scenarios.Lockstep.Conductor;
-using static RaftTorture.Scenarios.Lockstep.ElectionScenarios;
+using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Scenarios.Lockstep.Clients;
+using static RaftTorture.Scenarios.Lockstep.Member;
+using static RaftTorture.Scenarios.Lockstep.NotBuiltException;
 
 namespace RaftTorture.Scenarios.Lockstep;
 
-/// <summary>The scenarios of reads and of answers to clients. Each returns its evidence that the situation was built.</summary>
+/// <summary>The scenarios of reads and of answers to clients.</summary>
 internal static class ClientScenarios
 {
     /// <summary>A new leader has an acknowledged entry without knowing that it is committed, and a follower that lacks it.</summary>
-    public static string FirstRead(RuleTrial trial)
+    public static void FirstRead(RuleTrial trial)
     {
-        var (c, old, successor, voter) = Cast(trial);
+        var (c, old, successor, voter) = trial;
         var key = c.Commit(old, [successor]).Operation.Key;
         c.Lose([old], c.All);
         c.Elect(successor, voter);
-        c.CatchUp(old, isPause: true); // A client program may ask it instead.
+        if (c.Abilities.OwnsClocks)
+            c.CatchUpClock(old, isPause: true); // A client program may ask it instead.
         trial.BeginTest();
-        var read = c.Read(successor, key);
-        c.Drive(successor, [voter], () => !read.IsOpen);
-        c.Say($"Before {successor} has committed anything, a client asks it for {key}, and gets: {AnswerOf(read)}.");
-        return "a leader got a read before any of its messages was delivered";
+        if (trial.MakesDecisiveMove)
+        {
+            var isEarly = successor.Leads && !(successor.Applied >= old.LastReport.Applied);
+            var read = c.TryRead(successor, [voter], key);
+            c.Say($"Before {successor} has committed anything, a client asks it for {key}, and gets: {AnswerOf(read)}.");
+            trial.Observe(isEarly, $"{successor} was asked for {key} before it knew it to be committed (answer: {AnswerOf(read)})");
+        }
+
+        c.TryCommit(successor, [voter]);
+        trial.Control(c.TryRead(successor, [voter], key).IsOk, "it answers after its first commit");
     }
 
     /// <summary>A deposed leader is asked after a pause, after a partition, or just before late replies to its heartbeats arrive.</summary>
-    public static string DeposedRead(RuleTrial trial)
+    public static void DeposedRead(RuleTrial trial)
     {
-        var (c, old, successor, voter) = Cast(trial);
-        var (isPause, hasLateReplies) = trial.Guess((true, false), (false, false), (true, true));
+        var (c, old, successor, voter) = trial;
+        var (isPause, hasLateReplies) = trial.Variant((true, false), (false, false), (true, true));
+        trial.Control(c.TryRead(old, [successor, voter], UnreadKey).IsOk, $"{old} answered while it led");
         Burst[] firstReply = [];
         if (hasLateReplies)
         {
-            c.Drive(old, [], () => c.Waiting([old], [voter]).Length > 0);
+            c.Drive(old, [successor, voter], () => false, elections: 0.1);
+            c.Drive(old, [], () => c.Waiting([old], [voter]).Length > 0 && c.Waiting([old], [successor]).Length > 0);
             c.Release(c.Waiting([old], [successor, voter]));
             firstReply = c.Park(successor, old);
-            c.Park(voter, old);
+            Require(c.Park(voter, old).Any(burst => burst.Bytes > 0), $"{voter} did not answer a heartbeat");
             c.Say("Its followers answer a heartbeat, but their replies are delayed.");
         }
 
-        return ReadAfterSuccessor(trial, successor, [voter], [], isPause, firstReply);
+        var key = Depose(trial, successor, [voter], isPause);
+        if (!trial.MakesDecisiveMove)
+            return;
+        c.Release(firstReply); // So that the old leader does not step down for lack of replies.
+        var read = c.Clients.Read(old, key);
+        var late = c.Unpark();
+        AwaitAnswer(trial, read, []);
+        Need(!hasLateReplies || late.Length > 0, "late replies, but a leader that was paused closes its connections first");
+        if (isPause && !hasLateReplies && read.IsOk)
+            c.Say($"If {old} has a lease that counts ticks, that assumes that no node is ever paused (thesis, section 6.4.1).");
     }
 
     /// <summary>A deposed leader of five nodes still has one follower.</summary>
-    public static string ReadQuorum(RuleTrial trial) =>
-        ReadAfterSuccessor(trial, trial.Nodes[2], trial.Nodes[3..], [trial.Nodes[1]], isPause: true, firstReply: []);
+    public static void ReadQuorum(RuleTrial trial)
+    {
+        var (c, old, companion, successor) = trial;
+        trial.Control(c.TryRead(old, [companion, successor], UnreadKey).IsOk, $"{old} answered when it reached two followers");
+        var key = Depose(trial, successor, trial.Nodes[3..], isPause: true);
+        AwaitAnswer(trial, c.Clients.Read(old, key), trial.MakesDecisiveMove ? [companion] : []);
+    }
 
     /// <summary>
-    /// A deposed leader has open writes. Its successor commits the first, and puts its own entries in the place of the others.
+    /// A deposed leader has open writes. Its successor commits the first, and puts its own entries in the place of the others. The
+    /// deposed leader learns what is committed there as a follower, or only when it leads again.
     /// </summary>
-    public static string DeposedAnswer(RuleTrial trial)
+    public static void DeposedAnswer(RuleTrial trial)
     {
-        var (c, old, successor, voter) = Cast(trial);
+        var (c, old, successor, voter) = trial;
+        var (isQueueLost, leadsAgain) = trial.Variant((false, false), (true, false), (true, true));
         var kept = c.Write(old)[0];
         c.Release(c.Waiting([old], [successor]));
         c.Lose([successor], [old]);
         c.Say($"{old} gets a write of {kept.Operation.Key}, which reaches only {successor}. The reply is lost.");
-        var writes = c.WriteAlone(old, 3, clientsWait: true);
+        Request[] writes = [kept, .. c.WriteAlone(old, leadsAgain ? 6 : 3, clientsWait: true)];
+        c.Clients.Abandon(trial.MakesDecisiveMove ? [] : writes);
         c.Elect(successor, voter);
-        c.Commit(successor, [voter], 4);
-        Require(!writes.Any(write => write.Completion is Workloads.Completion.Unknown), "the clients gave up too early");
+        if (!leadsAgain)
+            c.Commit(successor, [voter], 4);
+        var waiting = writes.Count(write => write.IsOpen);
+        trial.Observe(waiting > 1, $"{waiting} clients waited at {old} when it heard of {successor}");
 
         trial.BeginTest();
         c.Lose([old], c.All);
-        if (trial.Guess(false, true))
+        if (isQueueLost)
             c.Lose([successor], [old]); // The first that it hears may then be what has been committed, and not only the new term.
-        c.CommitWithRepair(successor, old);
-        c.Drive(successor, [old], () => !writes.Append(kept).Any(write => write.IsOpen), elections: 0.5);
-        c.Say($"The clients of {old} get: {string.Join(", ", writes.Prepend(kept).Select(w => $"{w.Operation.Key} {AnswerOf(w)}"))}.");
-        return "a deposed leader with open writes got other entries in their place";
+        var isReplaced = c.CommitWithRepair(successor, old);
+        if (leadsAgain)
+        {
+            c.Lose([successor], c.All);
+            c.Elect(old, voter);
+            isReplaced &= c.TryCommit(old, [voter], writes.Length).IsOk;
+        }
+
+        c.Drive(leadsAgain ? old : successor, [leadsAgain ? voter : old], () => !writes.Any(write => write.IsOpen), elections: 0.5);
+        if (writes.Any(write => write.IsOpen))
+            c.AwaitApplier(old);
+        c.Say($"The clients of {old} get: {string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
+        trial.Control(isReplaced, $"other writes are committed in their place in the log of {old}");
     }
 
     /// <summary>A deposed leader hears its successor on one connection, while a client is in the middle of a write.</summary>
-    public static string DeposedAppend(RuleTrial trial)
+    public static void DeposedAppend(RuleTrial trial)
     {
-        var (c, old, successor, voter) = Cast(trial);
-        var write = c.Write(old, isSlow: true)[0];
+        var (c, old, successor, voter) = trial;
+        c.Commit(old, [successor, voter]); // A client program has made its connection then, so that the next bytes are the request.
+        var first = c.Clients.Write(old, UnreadKey, isSlow: true);
+        var isSlowOk = first.IsOpen && c.Clients.FinishSlowWrite(first) && c.Drive(old, [successor, voter], () => !first.IsOpen);
+        trial.Control(isSlowOk && first.IsOk, "such a write succeeded while it led");
+        c.Exchange(old, [successor, voter]);
+        var write = c.Clients.Write(old, c.Clients.NewKey(isAudited: true), isSlow: true);
         c.Say($"A client sends a write of {write.Operation.Key} to {old}, except for its last byte.");
         c.Elect(successor, voter);
         c.Commit(successor, [voter]);
         trial.BeginTest();
-        c.HearOneConnection(old, successor, trial.Guess(0, 1));
-        Require(write.IsOpen && c.FinishSlowWrite(write), "the client gave up too early");
+        var follows = c.HearOneConnection(old, successor, trial.Variant(0, 1));
+        if (!trial.MakesDecisiveMove)
+            return;
+        var isCompleted = write.IsOpen && c.Clients.FinishSlowWrite(write);
         c.Say($"{old} hears of {successor} on one connection. Then the last byte of the write arrives.");
-        return "a write was completed at a leader that had just heard of its successor";
+        trial.Observe(follows && isCompleted, $"the last byte of a write reached {old} just after it had heard of {successor}");
     }
 
-    /// <param name="companions">Those that the old leader still reaches.</param>
-    /// <param name="firstReply">Arrives before the read, so that the old leader does not step down for lack of replies.</param>
-    private static string ReadAfterSuccessor(
-        RuleTrial trial, Member successor, Member[] voters, Member[] companions, bool isPause, Burst[] firstReply)
+    /// <summary>Others elect a successor that commits a write, while the first leader hears nothing. Then its clock catches up.</summary>
+    /// <returns>The key of that write.</returns>
+    private static string Depose(RuleTrial trial, Member successor, Member[] voters, bool isPause)
     {
         var (c, old) = (trial.Conductor, trial.Nodes[0]);
         c.Elect(successor, voters);
         var key = c.Commit(successor, voters).Operation.Key;
-
         trial.BeginTest();
-        var ms = c.CatchUp(old, isPause) / 1e6;
-        c.Say(isPause ? $"{old} was paused meanwhile, for {ms:0} ms." : $"{old} was cut off meanwhile, for {ms:0} ms.");
-        c.Release(firstReply);
-        var read = c.Read(old, key);
-        c.Unpark();
+        var ms = c.CatchUpClock(old, isPause) / 1e6;
+        c.Say($"{old} was {(isPause ? "paused" : "cut off")} meanwhile, for {ms:0} ms.");
+        return key;
+    }
+
+    /// <param name="companions">Those that the old leader still reaches.</param>
+    private static void AwaitAnswer(RuleTrial trial, Request read, Member[] companions)
+    {
+        var (c, old, key) = (trial.Conductor, trial.Nodes[0], read.Operation.Key);
+        var replies = companions.Select(old.CountFrom).ToArray();
         c.Drive(old, companions, () => !read.IsOpen, elections: 0.5);
         var company = companions.Length > 0 ? $", which still reaches {Names(companions)}," : "";
         c.Say($"A client asks {old}{company} for {key}, and gets: {AnswerOf(read)}.");
-        return "a deposed leader got a read of a key that its successor had written";
+
+        // A leader that refuses at once has no need to ask anybody.
+        var isHeard = !read.IsOpen || replies.All(count => count() > 0);
+        var isStale = read.Completion is Completion.Ok { Value: Checking.Histories.Value.Nil };
+        trial.Observe(isHeard && !isStale, $"{old}{company} was asked for {key}, which its successor had written (answer: {AnswerOf(read)})");
     }
 }

@@ -22,6 +22,10 @@ public sealed record LockstepMove(MoveKind Kind, string? Node = null)
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Text { get; init; }
+
+    /// <summary>The first lines that nodes logged because of this move, each after the name of its node. Only in a scenario.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Log { get; init; }
 }
 
 public enum MoveKind

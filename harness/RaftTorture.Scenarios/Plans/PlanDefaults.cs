@@ -29,7 +29,7 @@ public static class PlanDefaults
     public static int ClientsPerNode(Plan plan) => plan.IsPaced || !plan.Scenario.IsEmpty ? 8 : 1;
 
     /// <summary>With its start and its last trials, a test of all rules then takes two minutes at most.</summary>
-    internal static double TimeLimitSeconds(Plan plan) => plan.Traits().IsStepped ? 115 : 60;
+    internal static double TimeLimitSeconds(Plan plan) => plan.Traits().IsStepped ? 290 : 60;
 
     /// <summary>A number of keys must hold for all keys, because the system may have no more.</summary>
     internal static string Workload(Plan plan) =>

@@ -228,7 +228,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         if (await _questions.GetAsync(endpoint, leader.Port, leader.Path.Fill(words), cancellation) is not { } answer)
             return null;
         var applied = NumberIn(leader.Applied, answer);
-        return (new NodeStatus(endpoint.Node, NumberIn(leader.Term, answer) ?? 0, leader.IsLeader(answer, words), applied ?? 1, applied ?? long.MaxValue), leader, answer);
+        var status = new NodeStatus(
+            endpoint.Node, NumberIn(leader.Term, answer) ?? 0, leader.IsLeader(answer, words), applied ?? 1, applied ?? long.MaxValue);
+        return (status with { SnapshotIndex = NumberIn(leader.Snapshot, answer) }, leader, answer);
     }
 
     public async Task<DateTimeOffset?> ReadClockAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>

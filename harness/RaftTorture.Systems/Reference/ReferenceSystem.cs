@@ -73,7 +73,11 @@ internal sealed class ReferenceSystem(ReferenceSystemOptions options) : IOperate
 
     public async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
         await ApiOf(endpoint).StatusAsync(cancellation) is { } status
-            ? new NodeStatus(status.Id, status.Term, status.Role == "leader", status.Commit, status.Applied) { SnapshotTo = [.. status.SnapshotTo] }
+            ? new NodeStatus(status.Id, status.Term, status.Role == "leader", status.Commit, status.Applied)
+            {
+                SnapshotTo = [.. status.SnapshotTo],
+                SnapshotIndex = status.Snapshot,
+            }
             : null;
 
     public async Task<StateDigest?> ReadDigestAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>

@@ -38,13 +38,14 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
             UdpSocket(peer, node, port);
     }
 
-    public void Release(Burst burst, int bytes)
+    /// <returns>Whether the bytes arrived.</returns>
+    public bool Release(Burst burst, int bytes)
     {
         var held = (HeldBurst)burst;
         var data = held.Take(burst.IsDatagram ? burst.Bytes : bytes);
         if (burst.Bytes == 0)
             _held.Remove(held);
-        held.Deliver(data);
+        return held.Deliver(data);
     }
 
     public void Cut(int connection, string node)
@@ -92,11 +93,11 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
             _held.Add(last = new HeldBurst(connection.Id, from.Name, to.Name, _step, Deliver) { IsEnd = isEnd });
         last.Append(data);
 
-        void Deliver(byte[] bytes) => Pass(connection, from, to, bytes, isEnd);
+        bool Deliver(byte[] bytes) => Pass(connection, from, to, bytes, isEnd);
     }
 
     /// <summary>The called node learns of a connection with its first burst.</summary>
-    private void Pass(Connection connection, SteppedNode from, SteppedNode to, byte[] data, bool isEnd)
+    private bool Pass(Connection connection, SteppedNode from, SteppedNode to, byte[] data, bool isEnd)
     {
         if (!connection.Ends.ContainsKey(to.Name))
         {
@@ -108,7 +109,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
             {
                 Cut(connection.Id, from.Name);
                 Cut(connection.Id, to.Name);
-                return;
+                return false;
             }
         }
 
@@ -116,10 +117,13 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (!isEnd)
         {
             receiver?.Send(data);
+            var hasArrived = receiver?.IsTaken() is true;
             if (receiver is { IsBroken: true } && !_held.Exists(burst => burst.Connection == connection.Id && burst.From == to.Name))
                 Cut(connection.Id, from.Name);
+            return hasArrived;
         }
-        else if (sender is { IsBroken: false, IsClosed: false })
+
+        if (sender is { IsBroken: false, IsClosed: false })
         {
             receiver?.ShutDown();
         }
@@ -128,6 +132,8 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
             Cut(connection.Id, to.Name);
             Cut(connection.Id, from.Name);
         }
+
+        return true;
     }
 
     /// <summary>The socket by which a node talks with one port of a peer.</summary>
@@ -151,10 +157,11 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         burst.Append(loop.Buffer[..count]);
         _held.Add(burst);
 
-        void Deliver(byte[] data)
+        bool Deliver(byte[] data)
         {
             UdpSocket(to, from, ((IPEndPoint)source).Port).SendTo(data, new IPEndPoint(to.Address, port));
             loop.Woken.Add(to.Name);
+            return true;
         }
     }
 
@@ -165,13 +172,14 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         public Dictionary<string, SocketEnd?> Ends { get; } = [];
     }
 
-    private sealed class HeldBurst(int connection, string from, string to, int step, Action<byte[]> deliver) : Burst(connection, from, to)
+    private sealed class HeldBurst(int connection, string from, string to, int step, Func<byte[], bool> deliver)
+        : Burst(connection, from, to)
     {
         private readonly List<byte> _data = [];
 
         public int Step => step;
 
-        public Action<byte[]> Deliver => deliver;
+        public Func<byte[], bool> Deliver => deliver;
 
         public override int Bytes => _data.Count;
 

@@ -146,6 +146,13 @@ internal sealed class SocketEnd
         Flush();
     }
 
+    /// <summary>Whether the other side has taken what was sent. One that has closed its socket answers with a reset at once.</summary>
+    public bool IsTaken()
+    {
+        IsBroken |= !IsClosed && _socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is not 0;
+        return !IsClosed && !IsBroken;
+    }
+
     /// <summary>Lets the other side read the end, after all that was sent.</summary>
     public void ShutDown()
     {

@@ -1,8 +1,10 @@
 using System.Net;
+using System.Text;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Ports;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;
 
@@ -86,6 +88,27 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     }
 
     public void HoldFlushes(bool holds) => Keeper?.HoldFlushes(holds);
+
+    /// <summary>
+    /// Writes a mark into the pipes of the node's output. Other threads read those, and may be steps behind: only the order in the
+    /// pipe says which move has caused a line. The process is the tracer, which never redirects its output.
+    /// </summary>
+    public void MarkLog(int move)
+    {
+        var mark = Encoding.ASCII.GetBytes($"{NodeLog.MoveMark}{move}\n");
+        try
+        {
+            foreach (var stream in Keeper is { HasEnded: false } && Pid > 0 ? (int[])[1, 2] : [])
+            {
+                using var pipe = File.OpenHandle($"/proc/{Pid}/fd/{stream}", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+                RandomAccess.Write(pipe, mark, fileOffset: 0);
+            }
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            // The process has just ended, and logs nothing more.
+        }
+    }
 
     public void Dispose()
     {

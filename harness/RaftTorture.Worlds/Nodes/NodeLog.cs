@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
@@ -14,6 +15,11 @@ internal sealed partial class NodeLog : IDisposable
 {
     /// <summary>How the line begins that the harness adds when a process has ended.</summary>
     public const string EndOf = "-- process ";
+
+    /// <summary>In lockstep, stands in a node's output before the number of the move that causes the next lines. It is not logged.</summary>
+    public const string MoveMark = "\u001eraft-torture move ";
+
+    private const int MaxLinesOfMoves = 100_000;
 
     private const int TailLines = 5;
 
@@ -53,6 +59,9 @@ internal sealed partial class NodeLog : IDisposable
 
     /// <summary>The number of lines so far.</summary>
     public int Count => Volatile.Read(ref _lines);
+
+    /// <summary>The lines after each <see cref="MoveMark"/>, shortened.</summary>
+    public ConcurrentQueue<(int Move, string Line)> LinesOfMoves { get; } = new();
 
     /// <summary>One sentence if lines were lost, else null.</summary>
     public string? Loss { get; private set; }
@@ -127,8 +136,24 @@ internal sealed partial class NodeLog : IDisposable
     /// <summary>Copies lines until the process closes the stream.</summary>
     public async Task CopyAsync(StreamReader from)
     {
-        while (await from.ReadLineAsync() is { } line)
+        var (move, begun) = (-1, "");
+        while (await from.ReadLineAsync() is { } read)
+        {
+            // A mark may follow half a line.
+            if (read.Split(MoveMark) is [var start, var number] && int.TryParse(number, CultureInfo.InvariantCulture, out var next))
+            {
+                (move, begun) = (next, begun + start);
+                continue;
+            }
+
+            (var line, begun) = (begun + read, "");
             Write(line);
+            if (move >= 0 && LinesOfMoves.Count < MaxLinesOfMoves)
+                LinesOfMoves.Enqueue((move, LogPatterns.Shorten(line)));
+        }
+
+        if (begun.Length > 0)
+            Write(begun);
     }
 
     public void Dispose()

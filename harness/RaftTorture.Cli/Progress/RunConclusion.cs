@@ -1,0 +1,98 @@
+using RaftTorture.Engine.Sweeps;
+using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Terminal;
+using RaftTorture.Running;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+using Spectre.Console;
+
+namespace RaftTorture.Cli.Progress;
+
+/// <summary>What the terminal and a CI job get at the end of a run or a sweep.</summary>
+internal static class RunConclusion
+{
+    /// <summary>Waits for a result, and prints its summary.</summary>
+    /// <returns>What prints a failure and returns the exit code, and the record if there is one.</returns>
+    public static async Task<(Func<int> Show, RunRecord? Record)> AwaitAsync(
+        Func<Task<TestRunResult>> runAsync, IAnsiConsole console, RunProblems problems, CancellationToken interrupt)
+    {
+        try
+        {
+            var (record, directory, startFailure) = await runAsync();
+            Summarize(record, directory, hasStarted: startFailure is null, console, problems);
+            return (() => startFailure is null ? problems.ExitCodeOf(record.Verdict.Validity) : problems.Report(startFailure), record);
+        }
+        catch (OperationCanceledException) when (interrupt.IsCancellationRequested)
+        {
+            problems.Warn("interrupted before the cluster was up");
+            return (() => ExitCode.Unknown, null);
+        }
+        catch (Exception failure)
+        {
+            return (() => problems.Report(failure), null);
+        }
+    }
+
+    public static void Summarize(RunRecord record, RunDirectory directory, bool hasStarted, IAnsiConsole console, RunProblems problems)
+    {
+        if (hasStarted)
+            ConsoleSummary.Write(console, record, Shown(directory.Path), File.Exists(directory.Report));
+        CiJobOutput.Summarize(record, problems.Warn);
+        CiJobOutput.Annotate(RunTestCases.Of(record), console.Profile.Out.Writer);
+    }
+
+    /// <summary>Relative if the path is below the current directory, which is shorter to type.</summary>
+    public static string Shown(string path)
+    {
+        var relative = Path.GetRelativePath(Environment.CurrentDirectory, path);
+        return relative.StartsWith("..", StringComparison.Ordinal) ? path : relative;
+    }
+}
+
+/// <summary>The progress of a sweep in lockstep: one line, which a terminal redraws.</summary>
+internal static class SweepProgress
+{
+    /// <summary>A log that is no terminal gets a line only so often.</summary>
+    private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>Runs the sweep of a plan, or the one trial that it names.</summary>
+    /// <param name="jobs">Null for the default.</param>
+    public static async Task<TestRunResult> RunAsync(TestRun run, int? jobs, IAnsiConsole console, CancellationToken interrupt)
+    {
+        var output = console.Profile.Out.Writer;
+        var isLive = console.Profile.Capabilities is { Ansi: true, Interactive: true };
+        var lastLine = TimeProvider.System.GetTimestamp();
+        run = run with { Observe = Announce };
+        if (!Sweep.IsFor(run.Plan))
+            return await run.RunAsync(interrupt);
+        var sweep = Sweep.For(run);
+        (sweep.Jobs, sweep.Progress) = (jobs, Show);
+        try
+        {
+            return await sweep.RunAsync(interrupt);
+        }
+        finally
+        {
+            output.Write(isLive ? "\r\e[K" : "");
+        }
+
+        IRunObserver Announce(RunDirectory directory)
+        {
+            output.WriteLine($"testing rules of Raft one step at a time, files in {RunConclusion.Shown(directory.Path)}");
+            return new NoObserver();
+        }
+
+        void Show(string line)
+        {
+            if (isLive)
+            {
+                output.Write($"\r\e[K{line[..Math.Min(line.Length, console.Profile.Width - 1)]}");
+            }
+            else if (TimeProvider.System.GetElapsedTime(lastLine) > LineInterval)
+            {
+                output.WriteLine(line);
+                lastLine = TimeProvider.System.GetTimestamp();
+            }
+        }
+    }
+}

@@ -1,0 +1,197 @@
+using System.Diagnostics;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Artifacts;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Running;
+using RaftTorture.Running.Files;
+using RaftTorture.Running.Lockstep;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Engine.Sweeps;
+
+/// <summary>Runs many trials in lockstep within a plan's time limit. Each is a <see cref="TestRun"/> on a cluster of its own.</summary>
+/// <remarks>
+/// The trials run side by side in this process, because a new one would cost more than a trial. The first runs alone until it has
+/// measured the system, and all others take its measurements. The result is a run directory whose verdict has a part for each row of
+/// the table, and whose folder <c>trials</c> has the trials that explain them.
+/// </remarks>
+public abstract class Sweep
+{
+    /// <summary>So many trials may fail before one has measured the system. A start that fails counts twice.</summary>
+    private const int MaxFailedMeasurements = 3;
+
+    private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private readonly Lazy<RunDirectory> _directory;
+    private readonly Lock _gate = new();
+    private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Habits _habits = new();
+    private TestRunResult? _first;
+    private int _trials, _failedMeasurements;
+
+    private protected Sweep(TestRun template)
+    {
+        Template = template;
+        _directory = new(CreateDirectory);
+    }
+
+    /// <summary>How many trials run at once; null for one more than the processors.</summary>
+    public int? Jobs { get; set; }
+
+    /// <summary>Receives a line about the progress after each trial.</summary>
+    public Action<string> Progress { get; set; } = _ => { };
+
+    /// <summary>What each trial is a copy of. Its directory is that of the sweep.</summary>
+    private protected TestRun Template { get; }
+
+    private protected Plan Plan => Template.Plan;
+
+    /// <summary>The share of the time limit that has passed.</summary>
+    private protected double ElapsedShare => _watch.Elapsed.TotalSeconds / Plan.TimeLimitSeconds;
+
+    /// <summary>Whether there is a finding, and no trial of it is still to come.</summary>
+    private protected abstract bool HasFinding { get; }
+
+    /// <summary>What has been found so far, in a few words.</summary>
+    private protected abstract string Tally { get; }
+
+    private bool IsStopped => Plan.StopAtViolation && HasFinding;
+
+    /// <summary>Whether a plan is one of many trials, and no single run.</summary>
+    public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan.Trial is null;
+
+    /// <summary>The sweep of a run's plan.</summary>
+    public static Sweep For(TestRun template) =>
+        new RuleSweep(template with { Plan = ResolvedPlan.Resolve(template.Plan, PlanOrigin.Code, template.System).Plan });
+
+    /// <inheritdoc cref="TestRun.RunAsync(CancellationToken)"/>
+    public async Task<TestRunResult> RunAsync(CancellationToken interrupt)
+    {
+        PlanValidation.Demand(Plan);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+        stop.CancelAfter(TimeSpan.FromSeconds(Plan.TimeLimitSeconds));
+        var first = Task.Run(WorkAsync, CancellationToken.None);
+        var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : (Jobs ?? Environment.ProcessorCount + 1) - 1;
+        await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
+        if (!_habits.IsMeasured && _first is { StartFailure: not null })
+            return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
+        return Finish(Conclude(stop.IsCancellationRequested ? WhyStopped() : "no trial got as far as its scenario"));
+
+        string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
+            : IsStopped ? "stopped at the first finding"
+            : "the time was up (raise --time-limit)";
+
+        async Task WorkAsync()
+        {
+            try
+            {
+                while (!stop.IsCancellationRequested && TakeNext() is { } trial)
+                    await RunAsync(trial, () => stop.IsCancellationRequested ? WhyStopped() : null, stop.Token);
+                if (IsStopped)
+                    await stop.CancelAsync();
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                // The trial had no directory yet.
+            }
+            catch
+            {
+                await stop.CancelAsync();
+                throw;
+            }
+        }
+    }
+
+    /// <summary>Deletes the files of a trial that explains nothing.</summary>
+    private protected static void Discard(TestRunResult? trial)
+    {
+        if (trial is not null)
+            Directory.Delete(trial.Directory.Path, recursive: true);
+    }
+
+    /// <summary>The directory of a trial, relative to that of the sweep.</summary>
+    private protected static string FolderOf(TestRunResult trial) => $"trials/{Path.GetFileName(trial.Directory.Path)}";
+
+    /// <summary>The trial that is most wanted; null if none is. This and <see cref="SweepTrial.Add"/> are called one at a time.</summary>
+    private protected abstract SweepTrial? Next();
+
+    /// <param name="whyNotRun">For what no trial has reached.</param>
+    private protected abstract Verdict Conclude(string whyNotRun);
+
+    private SweepTrial? TakeNext()
+    {
+        lock (_gate)
+            return IsStopped || _failedMeasurements >= MaxFailedMeasurements ? null : Next();
+    }
+
+    private RunDirectory CreateDirectory()
+    {
+        var directory = Template.CreateDirectory();
+        directory.WritePlan(Plan);
+        File.WriteAllText(directory.History, ""); // Every run directory has one, and readers rely on that.
+        File.WriteAllText(directory.Log, "");
+        Template.Observe(directory);
+        return directory;
+    }
+
+    private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
+    {
+        var known = _habits;
+        var run = Template with
+        {
+            Plan = trial.Plan with { StopAtViolation = false },
+            CreateDirectory = () => RunDirectory.At(Path.Combine(_directory.Value.Path, "trials", trial.Name)),
+            Observe = _ => new NoObserver(),
+            WritesReport = validity => validity == Validity.Invalid && Template.WritesReport(validity),
+            Warn = _trials == 0 && !known.IsMeasured ? Template.Warn : _ => { },
+            Schedule = new LockstepSchedule(trial.Name, cluster => trial.Create(cluster, known)) { Learned = Learn },
+        };
+        var result = await run.RunAsync(stop);
+        lock (_gate)
+        {
+            if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp))
+            {
+                _first = _first is not null && Facts(_first).Any() ? _first : result;
+                _failedMeasurements += _habits.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
+            }
+
+            var line = $"{trial.Name} after {result.Record.Phases[^1].TimeNs / 1e9:0.0} s: {trial.Add(result, whyStopped())}";
+            File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {line}\n");
+            Progress($"{_watch.Elapsed.TotalSeconds:0} s, trial {++_trials}: {Tally}");
+        }
+
+        void Learn(Habits habits)
+        {
+            lock (_gate)
+                _habits = _habits.Merge(known, habits);
+            if (habits.IsMeasured)
+                _measured.TrySetResult();
+        }
+    }
+
+    private static IEnumerable<KeyValuePair<string, string>> Facts(TestRunResult trial) =>
+        RuleOutcome.SituationOf(trial.Record.Verdict)?.Facts.Where(fact => fact.Key is RuleOutcome.Clocks or RuleOutcome.Times) ?? [];
+
+    private TestRunResult Finish(Verdict verdict)
+    {
+        var environment = (_first?.Record.Environment ?? [])
+            .Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart or RunRecord.Lateness));
+        var record = new RunRecord(
+            Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
+            verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first)] },
+            [.. environment, new(RepeatCommand.EnvironmentName, Template.Repeat)]);
+        var directory = _directory.Value;
+        directory.WriteResults(record);
+        ArtifactWriter.Write(directory, record, Template.WritesReport(verdict.Validity), Template.Program is not null, Template.Warn);
+        return new TestRunResult(record, directory, StartFailure: null);
+    }
+}
+
+/// <summary>A trial that a sweep wants.</summary>
+/// <param name="Name">That of its folder.</param>
+/// <param name="Create">Takes the cluster, and what is known of the system.</param>
+/// <param name="Add">
+/// Takes the result, and why the trial was cut short if it was. It keeps or discards the files, and returns a line for the log.
+/// </param>
+internal sealed record SweepTrial(
+    string Name, Plan Plan, Func<ILockstepCluster, Habits, SteppedTrial> Create, Func<TestRunResult, string?, string> Add);

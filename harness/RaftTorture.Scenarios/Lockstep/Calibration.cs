@@ -1,0 +1,182 @@
+using static RaftTorture.Scenarios.Lockstep.Clients;
+using static RaftTorture.Scenarios.Lockstep.Habits;
+using static RaftTorture.Scenarios.Lockstep.Member;
+
+namespace RaftTorture.Scenarios.Lockstep;
+
+/// <summary>What comes before a scenario: measuring the <see cref="Habits"/> of a system, and waiting until its cluster is whole.</summary>
+internal static class Calibration
+{
+    /// <summary>Nodes draw their timeouts, and a vote may be split. So one election says little.</summary>
+    private const int Elections = 3;
+
+    /// <summary>A leader that has not stepped down within so many election times is taken never to do so.</summary>
+    private const int MaxStepDownElections = 30;
+
+    /// <summary>Nodes that join as learners are promoted by a timer, in dqlite every 30 seconds.</summary>
+    private const long MaxPromotionNs = 100_000 * MsNs;
+
+    /// <exception cref="FindingException">The cluster does not serve, or elects no second leader.</exception>
+    public static void Measure(Conductor c)
+    {
+        var heartbeatNs = MeasureHeartbeat(c, c.Stabilize());
+        c.Habits = c.Habits with { HeartbeatNs = heartbeatNs, TickNs = heartbeatNs, ElectionNs = Math.Max(1000 * MsNs, 6 * heartbeatNs) };
+        MeasureReaction(c);
+        MeasureApply(c);
+        c.Habits = c.Habits with { IsNeverWhole = !AwaitWhole(c) };
+
+        (long Ns, bool HasTerms)[] elections = [.. Enumerable.Range(0, Elections).Select(_ => MeasureElection(c))];
+        var electionNs = Math.Max(elections.Select(each => each.Ns).Order().ElementAt(Elections / 2), 2 * heartbeatNs);
+
+        // Without roles the measured election includes the clients' own delays, and says less about the timeout.
+        var maxTickNs = Math.Max((c.Abilities.ReportsLeader ? 4 : 1) * heartbeatNs, electionNs / 50);
+        c.Habits = c.Habits with
+        {
+            IsMeasured = true,
+            ElectionNs = electionNs,
+            TickNs = Math.Min(Math.Clamp(electionNs / 12, heartbeatNs, maxTickNs), electionNs / 5),
+            HasTerms = c.Abilities.ChecksOneLeader && elections.All(each => each.HasTerms),
+        };
+        if (c.Abilities.ReportsLeader)
+            MeasureRoles(c);
+    }
+
+    /// <summary>
+    /// Waits until the leader commits with any majority, and not with less. Until then some nodes may still be joining, or have no vote.
+    /// </summary>
+    /// <returns>False if that does not happen, as with a bug in the counting, or with a node that only stands by.</returns>
+    public static bool AwaitWhole(Conductor c)
+    {
+        for (var (waitedNs, pauseNs) = (0L, c.Habits.ElectionNs); ; waitedNs += pauseNs, pauseNs *= 2)
+        {
+            if (IsWhole(c, c.Stabilize()))
+                return true;
+            if (waitedNs > Math.Max(MaxPromotionNs, 15 * c.Habits.ElectionNs) || c.Abilities.Voters < c.All.Length)
+                return false;
+            c.Awaited = "all nodes to become voters";
+            for (var ns = 0L; ns < pauseNs; ns += c.Habits.TickNs)
+            {
+                foreach (var node in c.All)
+                    c.Tick(node);
+                c.Flow(c.All);
+            }
+        }
+    }
+
+    private static bool IsWhole(Conductor c, Member leader)
+    {
+        var (followers, needed) = (c.Others(leader), c.All.Length / 2);
+        return !Groups(needed - 1).Take(needed > 1 ? followers.Length : 1).Any(CommitsAtOnce)
+            && Groups(needed).All(group => c.WriteUntilOk(leader, group, elections: 1));
+
+        IEnumerable<Member[]> Groups(int size) => followers.Select((_, first) => followers.Concat(followers).Skip(first).Take(size).ToArray());
+
+        bool CommitsAtOnce(Member[] group)
+        {
+            var write = c.Clients.Write(leader, UnreadKey);
+            c.Exchange(leader, group);
+            c.AwaitApplier(leader);
+            c.Clients.Abandon(write);
+            c.Exchange(leader, followers);
+            return write.IsOk;
+        }
+    }
+
+    /// <summary>The leader talks to one follower alone, because a reply of one may cause a message to another.</summary>
+    private static long MeasureHeartbeat(Conductor c, Member leader)
+    {
+        const int beats = 5;
+        const long maxNs = 30_000 * MsNs;
+        c.Awaited = $"heartbeats of {leader}";
+        var (follower, gaps, gapNs) = (c.Others(leader)[0], new List<long>(), 0L);
+        for (var totalNs = 0L; gaps.Count <= beats && totalNs < maxNs && leader.Leads;)
+        {
+            c.Exchange(leader, [follower]);
+            var ns = Math.Max(5 * MsNs, gapNs / 10);
+            (gapNs, totalNs) = (gapNs + ns, totalNs + ns);
+            if (c.Tick(leader, ns).Any(burst => burst.To == follower.Name))
+            {
+                gaps.Add(gapNs);
+                gapNs = 0;
+            }
+
+            c.Exchange(leader, [follower]);
+            c.Tick(follower, ns);
+        }
+
+        // The first gap began before the measurement.
+        return gaps.Count < 2 ? c.Habits.TickNs : gaps.Skip(1).Order().ElementAt((gaps.Count - 1) / 2);
+    }
+
+    /// <summary>Finds the least time after a delivery with which a write is committed while ticks go only to the leader.</summary>
+    private static void MeasureReaction(Conductor c)
+    {
+        foreach (var ns in (long[])[0, c.Habits.TickNs / 4, c.Habits.TickNs, Math.Max(c.Habits.TickNs, 20 * MsNs)])
+        {
+            var leader = c.Stabilize();
+            foreach (var node in c.All)
+                node.ReconnectTicks = 0;
+            c.Habits = c.Habits with { ReactionNs = ns };
+            if (c.WriteUntilOk(leader, c.Others(leader), elections: 0.5))
+                return;
+        }
+
+        c.Habits = c.Habits with { ReactionNs = 0 };
+    }
+
+    /// <summary>Each write follows the answer to the last one at once, so it waits for a whole period of a timer.</summary>
+    private static void MeasureApply(Conductor c)
+    {
+        var (leader, longestNs, tickNs) = (c.Stabilize(), 0L, c.Habits.TickNs / 4);
+        for (var sample = 0; sample < 3; sample++)
+        {
+            var (applied, write, waitedNs) = (leader.Applied, c.Clients.Write(leader, UnreadKey), 0L);
+            while (!c.Exchange(leader, c.Others(leader), IsDone) && waitedNs < c.Habits.ElectionNs)
+            {
+                c.Tick(leader, tickNs);
+                waitedNs += tickNs;
+            }
+
+            longestNs = write.IsOk && IsDone() ? Math.Max(longestNs, waitedNs) : longestNs;
+            c.Clients.Abandon(write);
+
+            bool IsDone() => !write.IsOpen && (applied is null || leader.Applied != applied);
+        }
+
+        c.Habits = c.Habits with { ApplyNs = longestNs };
+    }
+
+    /// <returns>The time until the others have a new leader, and whether a majority reported its term at that moment.</returns>
+    private static (long Ns, bool HasTerms) MeasureElection(Conductor c)
+    {
+        var leader = c.Stabilize();
+        var (term, rest) = (leader.Term, c.Others(leader));
+        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+        var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
+        c.Awaited = $"{Names(rest)} to elect a leader";
+        while (!(c.Abilities.ReportsLeader ? c.Flow(rest, () => Successor() is not null) : write.IsOkAt(rest)))
+            deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off");
+        var hasTerms = Successor()?.Term is { } next && next > term && rest.Count(node => node.Term == next) > c.All.Length / 2;
+        return (deadline.TickedNs, hasTerms);
+
+        Member? Successor() => rest.Except(claims).FirstOrDefault(node => node.Leads);
+    }
+
+    /// <summary>Measures what needs a status: how followers apply, when a leader steps down, and whether there are pre-votes.</summary>
+    private static void MeasureRoles(Conductor c)
+    {
+        var leader = c.Stabilize();
+        var lags = c.All.Any(node => node.Applied < leader.Applied);
+        var isComparable = leader.Applied is not null && c.AwaitApplied(leader.Applied, elections: 2 * LongestTimeout);
+        c.Habits = c.Habits with { AppliedLags = lags, IsAppliedComparable = isComparable };
+
+        leader = c.Stabilize();
+        var (follower, term, startNs) = (c.Others(leader)[0], leader.Term, leader.TickedNs);
+        c.Awaited = $"{leader} to step down";
+        while (leader.Leads && leader.TickedNs - startNs < MaxStepDownElections * c.Habits.ElectionNs)
+            c.Tick(leader, Math.Max(c.Habits.TickNs, (leader.TickedNs - startNs) / 10));
+        c.Habits = c.Habits with { StepDownNs = leader.Leads ? null : leader.TickedNs - startNs };
+        c.TimeOut(follower);
+        c.Habits = c.Habits with { HasPreVotes = c.Habits.HasTerms && follower.Term == term };
+    }
+}
