@@ -22,3 +22,14 @@ jobs:
       # Some tests give up root's privileges, and must still reach the checkout in the runner's home.
       - run: chmod o+rx "$HOME"
       - run: bash .ci/run
+  # The tracer is checked in as a binary, and only the compiler that made it gives the same bytes.
+  tracer:
+    runs-on: ubuntu-24.04
+    container: debian:12
+    timeout-minutes: 10
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev binutils
+      - uses: actions/checkout@v6
+      - name: Compare the checked-in binary with its source
+        working-directory: harness/RaftTorture.Linux/Clocks/Timekeeper
+        run: sh build.sh /tmp && cmp /tmp/timekeeper.x86-64 timekeeper.x86-64

@@ -11,7 +11,7 @@ namespace RaftTorture.Linux.Clocks;
 /// <remarks>After the program has ended, requests do nothing.</remarks>
 internal sealed class Timekeeper : IDisposable
 {
-    /// <summary>As in <c>timekeeper.c</c>: the clock creeps at the real time divided by two to this power.</summary>
+    /// <summary>As in <c>clock.c</c>: the clock creeps at the real time divided by two to this power.</summary>
     private const int SlowdownBits = 8;
 
     private static readonly EmbeddedProgram Program = new("Clocks.timekeeper.x86-64");
@@ -66,7 +66,8 @@ internal sealed class Timekeeper : IDisposable
     /// </summary>
     public void Jump(long ns) => Ask(Request.Jump, ns);
 
-    /// <summary>Makes calls of fsync, fdatasync and msync wait, or lets them go on. A thread that waits there is at rest.</summary>
+    /// <summary>Makes flushes wait, or lets them go on. A thread that waits there is at rest.</summary>
+    /// <remarks>Flushes are fsync, fdatasync, msync, sync, syncfs and sync_file_range.</remarks>
     public void HoldFlushes(bool holds) => Ask(Request.HoldFlushes, holds ? 1 : 0);
 
     /// <summary>Ends the program, if it still runs.</summary>

@@ -76,10 +76,14 @@ public sealed class TimekeeperTests
         Assert.That(Notes(), Is.EqualTo(["fired"]));
     }
 
-    [Test]
-    public void A_held_flush_waits_until_it_is_allowed()
+    [TestCase("os.fsync(file)")]
+    [TestCase("os.fdatasync(file)")]
+    [TestCase("mmap.mmap(file, 1).flush()")]
+    [TestCase("ctypes.CDLL(None).syncfs(os.pipe()[0])", Description = "of a pipe, because a whole disk may take long")]
+    [TestCase("ctypes.CDLL(None).sync_file_range(file, 0, 0, 7)")]
+    public void A_held_flush_waits_until_it_is_allowed(string flush)
     {
-        Start("time.sleep(100); os.fsync(os.open('.', 0)); note('flushed'); signal.pause()");
+        Start($"file = os.open('data', os.O_CREAT | os.O_RDWR); os.write(file, b'x'); time.sleep(100); {flush}; note('flushed')");
 
         _keeper.HoldFlushes(true);
         Assert.That(_keeper.Advance(200 * Second, Limit), Is.True);
@@ -87,6 +91,18 @@ public sealed class TimekeeperTests
         _keeper.HoldFlushes(false);
         _keeper.Advance(0, Limit);
         Assert.That(Notes(), Is.EqualTo(["flushed"]));
+    }
+
+    /// <remarks>It is never allowed, because it would flush all disks of the machine.</remarks>
+    [Test]
+    public void A_sync_is_held_too()
+    {
+        Start("time.sleep(100); note('begun'); os.sync(); note('flushed')");
+
+        _keeper.HoldFlushes(true);
+        _keeper.Advance(200 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["begun"]));
     }
 
     [Test]
@@ -109,7 +125,7 @@ public sealed class TimekeeperTests
         Assert.That(_process.ExitCode, Is.EqualTo(code));
     }
 
-    /// <remarks>Another compiler makes other bytes of the same source.</remarks>
+    /// <remarks>Another compiler makes other bytes of the same source. The job <c>tracer</c> in ci.yml has the right one.</remarks>
     [Test]
     public void The_program_that_is_checked_in_is_what_the_source_compiles_to()
     {
@@ -119,8 +135,9 @@ public sealed class TimekeeperTests
         build.WaitForExit();
 
         Assert.That(build.ExitCode, Is.Zero);
-        if (compiler.StandardOutput.ReadLine()!.Contains("Debian 12.2.0", StringComparison.Ordinal))
-            Assert.That(Program(_directory.Path), Is.EqualTo(Program(Source())));
+        if (compiler.StandardOutput.ReadLine() is var version && version?.Contains("Debian 12.2.0", StringComparison.Ordinal) is not true)
+            Assert.Ignore($"the binary can be compared only with gcc 12.2.0 of Debian 12, and this is {version}");
+        Assert.That(Program(_directory.Path), Is.EqualTo(Program(Source())));
 
         static byte[] Program(string folder) => File.ReadAllBytes(Path.Combine(folder, "timekeeper.x86-64"));
     }
@@ -134,7 +151,7 @@ public sealed class TimekeeperTests
     private void Start(string program)
     {
         const string start = """
-            import ctypes, os, resource, select, signal, struct, threading, time
+            import ctypes, mmap, os, resource, select, signal, struct, threading, time
             notes = open('notes', 'w')
             def note(*words): print(*words, file=notes, flush=True)
 

@@ -1,0 +1,167 @@
+/*
+ * The held clocks, as a program reads them through the vDSO or by a system call.
+ *
+ * The monotonic clock is (real one / 256 + offset), and the wall clock follows it. It does not stand quite still, because some runtimes
+ * spin until it has moved. Clocks of processor time stay real.
+ */
+#include <elf.h>
+#include "timekeeper.h"
+
+enum { SLOWDOWN_BITS = 8 };
+
+struct clock {
+    volatile i64 offset_ns;
+    i64 wall_ns; /* the wall clock minus the monotonic one */
+};
+
+/* --- The code that is copied into each vDSO. It must be position independent. --- */
+
+__asm__(".section patch, \"ax\", @progbits\n.balign 16\npatched_clock: .zero 16\n.text");
+extern struct clock patched_clock;
+extern char __start_patch[], __stop_patch[];
+#define PATCH static __attribute__((section("patch"), used))
+
+INLINE i64 time_of(const struct clock *clock) { return (read_real_clock(MONOTONIC) >> SLOWDOWN_BITS) + clock->offset_ns; }
+
+PATCH i64 patched_clock_gettime(int id, i64 *timespec) {
+    if (!is_among(id, HELD_CLOCKS)) return CALL(clock_gettime, id, timespec);
+    i64 ns = time_of(&patched_clock) + (is_among(id, WALL_CLOCKS) ? patched_clock.wall_ns : 0);
+    timespec[0] = ns / SECOND_NS, timespec[1] = ns % SECOND_NS;
+    return 0;
+}
+
+PATCH i64 patched_gettimeofday(i64 *timeval, void *zone) {
+    if (zone) return CALL(gettimeofday, timeval, zone);
+    i64 ns = time_of(&patched_clock) + patched_clock.wall_ns;
+    if (timeval) timeval[0] = ns / SECOND_NS, timeval[1] = ns % SECOND_NS / 1000;
+    return 0;
+}
+
+PATCH i64 patched_time(i64 *to) {
+    i64 seconds = (time_of(&patched_clock) + patched_clock.wall_ns) / SECOND_NS;
+    if (to) *to = seconds;
+    return seconds;
+}
+
+/* --- Patching --- */
+
+static struct clock clock;
+static const char *own_vdso;
+
+static i64 vdso_of(int id) {
+    i64 entries[128];
+    for (i64 n = read_proc("/proc/#/auxv", id, entries, sizeof entries) / 8 - 2; n >= 0; n -= 2)
+        if (entries[n] == AT_SYSINFO_EHDR) return entries[n + 1];
+    return 0;
+}
+
+/* The offset of the unused zero bytes at the end of the vDSO, which is the same in all processes. */
+static i64 patch_offset(void) {
+    const Elf64_Ehdr *header = (const void *)own_vdso;
+    i64 used = header->e_shoff + header->e_shnum * sizeof(Elf64_Shdr), offset = (used + 63) / 64 * 64;
+    if (offset + (__stop_patch - __start_patch) > (used + 4095) / 4096 * 4096) FAIL("the vDSO of this kernel has no room for the patch");
+    return offset;
+}
+
+/* Writes to pages that the process itself cannot write. Nothing is written, without an error, once it has ended or called exec. */
+static void write_vdso(const struct thread *t, i64 address, const volatile void *from, i64 bytes) {
+    if (t->patch && CALL(pwrite64, t->memory, from, bytes, address) < 0) FAIL("the clock of the program cannot be written");
+}
+
+/* Opens the memory of a stopped process. The open file stays with this address space, so a later write cannot hit the next program. */
+static void open_vdso(struct thread *t) {
+    enum { READ_WRITE = 2 };
+    registers r;
+    if (t->patch) CALL(close, t->memory);
+    i64 vdso = vdso_of(t->id);
+    t->memory = vdso ? open_proc("/proc/#/mem", t->id, READ_WRITE) : -1;
+    t->patch = t->memory >= 0 ? vdso + patch_offset() : 0;
+    if (!t->patch && get_registers(t, &r)) FAIL("the vDSO of the program cannot be opened; it must be a program for x86-64");
+}
+
+/* For a process that has called exec. */
+void patch_vdso(struct thread *t) {
+    const Elf64_Ehdr *header = (const void *)own_vdso;
+    const Elf64_Shdr *sections = (const void *)(own_vdso + header->e_shoff), *table = sections;
+    open_vdso(t);
+    write_vdso(t, t->patch, __start_patch, __stop_patch - __start_patch);
+    write_vdso(t, t->patch, &clock, sizeof clock);
+    while (table->sh_type != SHT_DYNSYM) table++;
+    for (u64 at = 0; at < table->sh_size; at += sizeof(Elf64_Sym)) {
+        const Elf64_Sym *symbol = (const void *)(own_vdso + table->sh_offset + at);
+        const char *name = own_vdso + sections[table->sh_link].sh_offset + symbol->st_name;
+        char *code = starts_with(name, "__vdso_clock_gettime") ? (char *)patched_clock_gettime
+            : starts_with(name, "__vdso_gettimeofday") ? (char *)patched_gettimeofday
+            : starts_with(name, "__vdso_time") ? (char *)patched_time
+            : 0;
+        u64 jump = 0xe9 | (u64)(patch_offset() + (code - __start_patch) - (symbol->st_value + 5)) << 8;
+        if (code) write_vdso(t, t->patch - patch_offset() + symbol->st_value, &jump, 5);
+    }
+}
+
+/* For a forked process. It has inherited the patch, but the clock may have moved since. */
+void adopt_patch(struct thread *t) {
+    open_vdso(t);
+    write_vdso(t, t->patch, &clock, sizeof clock);
+}
+
+/* --- Time --- */
+
+void start_clock(i64 offset_ns) {
+    if (!(own_vdso = (const char *)vdso_of(CALL(getpid)))) FAIL("this kernel has no vDSO");
+    clock.offset_ns = offset_ns;
+    clock.wall_ns = read_real_clock(REALTIME) - read_real_clock(MONOTONIC);
+    patch_offset();
+}
+
+i64 now(void) { return time_of(&clock); }
+
+i64 clock_offset(void) { return clock.offset_ns; }
+
+void set_clock_offset(i64 offset_ns) {
+    if (offset_ns == clock.offset_ns) return;
+    clock.offset_ns = offset_ns;
+    EACH_THREAD(t) write_vdso(t, t->patch, &clock.offset_ns, sizeof clock.offset_ns);
+}
+
+/* Returns -1 for a time that the kernel refuses. More than 146 years count as that, so that a sum does not overflow. */
+i64 to_nanoseconds(const i64 *time, enum format format) {
+    if (time[0] < 0 || time[1] < 0 || time[1] >= SECOND_NS / format) return -1;
+    return time[0] >= NEVER / 2 / SECOND_NS ? NEVER / 2 : time[0] * SECOND_NS + time[1] * format;
+}
+
+void from_nanoseconds(i64 ns, i64 *time, enum format format) { time[0] = ns / SECOND_NS, time[1] = ns % SECOND_NS / format; }
+
+/* The deadline at which that clock reads this time. */
+i64 deadline_at(i64 ns, int clock_id) { return is_among(clock_id, WALL_CLOCKS) ? ns - clock.wall_ns : ns; }
+
+/* --- System calls that read a clock --- */
+
+static int write_time(const struct thread *t, i64 address, i64 ns, enum format format) {
+    i64 time[2];
+    from_nanoseconds(ns, time, format);
+    return write_memory(t->id, address, time, sizeof time);
+}
+
+static void end_times(struct thread *t, registers *r) {
+    enum { TICK_NS = 10 * MS_NS };
+    if ((i64)r->rax != -EFAULT) r->rax = now() / TICK_NS;
+    set_registers(t, r);
+}
+
+void begin_clock_call(struct thread *t, registers *r) {
+    i64 ns = now(), wall_ns = ns + clock.wall_ns, seconds = wall_ns / SECOND_NS, zone;
+    switch (r->orig_rax) {
+    case __NR_clock_gettime:
+        if (is_among(r->rdi, HELD_CLOCKS)) skip_call(t, r, write_time(t, r->rsi, is_among(r->rdi, WALL_CLOCKS) ? wall_ns : ns, TIMESPEC));
+        return;
+    case __NR_gettimeofday:
+        CALL(gettimeofday, 0, &zone);
+        if (r->rdi && write_time(t, r->rdi, wall_ns, TIMEVAL)) return skip_call(t, r, -EFAULT);
+        return skip_call(t, r, r->rsi ? write_memory(t->id, r->rsi, &zone, sizeof zone) : 0);
+    case __NR_time:
+        return skip_call(t, r, r->rdi && write_memory(t->id, r->rdi, &seconds, sizeof seconds) ? -EFAULT : seconds);
+    case __NR_times:
+        t->on_return = end_times;
+    }
+}

@@ -1,0 +1,45 @@
+/* System calls without a C library. A result below zero is an error number. */
+#pragma once
+#include <asm/unistd.h>
+#include <errno.h>
+#include <linux/ptrace.h>
+#include <sys/user.h>
+
+/* Older headers lack these. */
+#ifndef __NR_futex_waitv
+#define __NR_futex_waitv 449
+#endif
+#ifndef __NR_futex_wait
+#define __NR_futex_wait 455
+#endif
+
+typedef long i64;
+typedef unsigned long u64;
+typedef struct user_regs_struct registers;
+
+#define SECOND_NS 1000000000L
+#define MS_NS 1000000L
+#define NEVER 0x7fffffffffffffffL
+#define COUNT(array) ((int)(sizeof(array) / sizeof *(array)))
+#define INLINE static inline __attribute__((always_inline))
+
+enum { SIGTRAP = 5, SIGKILL = 9, SIGALRM = 14, SIGCHLD = 17 };
+enum { REALTIME = 0, MONOTONIC = 1, MONOTONIC_RAW = 4, REALTIME_COARSE = 5, MONOTONIC_COARSE = 6, BOOTTIME = 7 };
+enum { REALTIME_ALARM = 8, BOOTTIME_ALARM = 9, TAI = 11 };
+enum { SOL_SOCKET = 1, SO_RCVTIMEO = 20, SO_SNDTIMEO = 21, SO_DOMAIN = 39, SO_RCVTIMEO_NEW = 66, SO_SNDTIMEO_NEW = 67 };
+
+/* Results that only a tracer sees. After ERESTARTNOHAND the call fails with EINTR if a handler runs, and otherwise begins again. */
+enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
+
+enum { CANNOT_RUN = 126 };
+
+INLINE i64 system_call(i64 number, i64 a, i64 b, i64 c, i64 d, i64 e, i64 f) {
+    i64 result;
+    register i64 r10 __asm__("r10") = d, r8 __asm__("r8") = e, r9 __asm__("r9") = f;
+    __asm__ volatile("syscall" : "=a"(result) : "a"(number), "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8), "r"(r9) : "rcx", "r11", "memory");
+    return result;
+}
+
+#define CALL6(name, a, b, c, d, e, f, ...) system_call(__NR_##name, (i64)(a), (i64)(b), (i64)(c), (i64)(d), (i64)(e), (i64)(f))
+#define CALL(...) CALL6(__VA_ARGS__, 0, 0, 0, 0, 0, 0)
+#define FAIL(why) (CALL(write, 2, "timekeeper: " why "\n", sizeof why + 12), CALL(exit, CANNOT_RUN))

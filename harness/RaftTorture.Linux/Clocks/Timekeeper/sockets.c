@@ -1,0 +1,113 @@
+/*
+ * The timeouts of sockets, SO_RCVTIMEO and SO_SNDTIMEO.
+ *
+ * The kernel gets a timeout that is longer by decades. So it never fires, and still follows the socket through dup, fork and accept.
+ * Stopping each read and write would be slow. Instead, before the clock moves, /proc shows which threads sleep in one. A thread is still in
+ * the same wait if it has not gone to sleep again since.
+ */
+#include "timekeeper.h"
+
+#define EXTRA_SECONDS 1000000000L
+
+static int has_timeouts;
+
+/* The option that limits a call, or 0. All of these have the socket as their first argument. */
+static int option_of(i64 call) {
+    switch (call) {
+    case __NR_read: case __NR_readv: case __NR_recvfrom: case __NR_recvmsg: case __NR_recvmmsg: case __NR_accept: case __NR_accept4:
+        return SO_RCVTIMEO;
+    case __NR_write: case __NR_writev: case __NR_sendto: case __NR_sendmsg: case __NR_sendmmsg: case __NR_sendfile: case __NR_connect:
+        return SO_SNDTIMEO;
+    default:
+        return 0;
+    }
+}
+
+/* Reads the timeout as the program has set it. Returns 0 if the file has none that is held. */
+static int get_timeout(int socket, int option, i64 *timeval) {
+    int bytes = 2 * sizeof *timeval;
+    if (CALL(getsockopt, socket, SOL_SOCKET, option, timeval, &bytes) || timeval[0] < EXTRA_SECONDS) return 0;
+    timeval[0] -= EXTRA_SECONDS;
+    return 1;
+}
+
+static void set_option(struct thread *t, registers *r, int socket) {
+    i64 time[2];
+    if ((int)r->r8 < (int)sizeof time || read_memory(t->id, r->r10, time, sizeof time) || to_nanoseconds(time, TIMEVAL) <= 0) return;
+    if (time[0] > NEVER - EXTRA_SECONDS) return;
+    time[0] += EXTRA_SECONDS, has_timeouts = 1;
+    skip_call(t, r, CALL(setsockopt, socket, SOL_SOCKET, r->rdx, time, sizeof time));
+}
+
+static void get_option(struct thread *t, registers *r, int socket) {
+    i64 time[2];
+    int bytes;
+    if (!get_timeout(socket, r->rdx, time) || read_memory(t->id, r->r8, &bytes, sizeof bytes) || bytes < 0) return;
+    bytes = earlier(bytes, sizeof time);
+    skip_call(t, r, write_memory(t->id, r->r10, time, bytes) ?: write_memory(t->id, r->r8, &bytes, sizeof bytes));
+}
+
+/* A call that is wrong, or that sets no timeout, is left to the kernel. */
+void begin_socket_option(struct thread *t, registers *r) {
+    int socket = borrow_file(t->process, r->rdi);
+    if (socket < 0) return;
+    (r->orig_rax == __NR_setsockopt ? set_option : get_option)(t, r, socket);
+    CALL(close, socket);
+}
+
+static i64 count_sleeps(const struct thread *t) { return status_field(t->id, "voluntary_ctxt_switches:", 10); }
+
+static void begin_socket_wait(struct thread *t, i64 call, int file) {
+    enum { AF_UNIX = 1 };
+    int socket = borrow_file(t->process, file), domain = 0, bytes = sizeof domain;
+    i64 time[2];
+    t->socket.deadline = get_timeout(socket, option_of(call), time) ? now() + to_nanoseconds(time, TIMEVAL) : 0;
+    if (call == __NR_connect) CALL(getsockopt, socket, SOL_SOCKET, SO_DOMAIN, &domain, &bytes);
+    t->socket.result = call == __NR_connect && domain != AF_UNIX ? -EINPROGRESS : -EAGAIN;
+    CALL(close, socket);
+}
+
+static void find_socket_wait(struct thread *t) {
+    char line[48] = {0}; /* "running", or the number of the call and its arguments: "45 0x3 ..." */
+    const char *file = line;
+    if (!t->on_return) CALL(pread64, t->syscall, line, sizeof line - 1, 0);
+    i64 call = line[0] >= '0' && line[0] <= '9' ? parse(line, 10) : -1;
+    if (!option_of(call)) return (void)(t->socket.deadline = t->socket.sleeps = 0);
+    while (*file && *file++ != 'x') continue;
+    i64 sleeps = count_sleeps(t);
+    if (sleeps != t->socket.sleeps) begin_socket_wait(t, call, parse(file, 16));
+    t->socket.sleeps = sleeps;
+}
+
+/* Gives a deadline to each thread that has begun to wait since the last time. */
+void find_socket_waits(void) {
+    if (has_timeouts) EACH_THREAD(t) if (!t->socket.is_due) find_socket_wait(t);
+}
+
+/* Called like interrupt_wait. A call that has moved some bytes returns their number, as it does at a real timeout. */
+void interrupt_socket_wait(struct thread *t, registers *r, int signal) {
+    int is_due = t->socket.is_due;
+    t->socket.is_due = 0;
+    if (!has_timeouts || (i64)r->rax != -EINTR || !option_of(r->orig_rax)) return;
+    r->rax = is_due ? t->socket.result : -ERESTARTNOHAND;
+    set_registers(t, r);
+
+    /* This stop and the restarted call are two more sleeps of the same wait. After a handler, the next call is a new wait. */
+    if (is_due || (signal && has_signal(t->id, "SigCgt:", signal))) return;
+    if (count_sleeps(t) == t->socket.sleeps + 1) t->socket.sleeps += 2;
+}
+
+i64 next_socket_deadline(void) {
+    i64 next = NEVER;
+    EACH_THREAD(t) if (t->socket.deadline) next = earlier(next, t->socket.deadline);
+    return next;
+}
+
+void end_due_socket_waits(void) {
+    i64 time = now();
+    EACH_THREAD(t) {
+        if (!t->socket.deadline || t->socket.deadline > time) continue;
+        t->socket.deadline = 0, t->socket.is_due = 1;
+        CALL(ptrace, PTRACE_INTERRUPT, t->id);
+    }
+}

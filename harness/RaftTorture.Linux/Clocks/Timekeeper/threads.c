@@ -1,0 +1,119 @@
+/* The table of traced threads, and access to their registers, memory and files. */
+#include "timekeeper.h"
+
+enum { MAX_THREADS = 8192 };
+
+struct thread threads[MAX_THREADS];
+int thread_count;
+
+i64 parse(const char *digits, int base) {
+    for (u64 number = 0;; digits++) {
+        int digit = *digits >= 'a' ? *digits - 'a' + 10 : *digits <= '9' ? *digits - '0' : -1;
+        if (digit < 0 || digit >= base) return number;
+        number = base * number + digit;
+    }
+}
+
+int starts_with(const char *text, const char *start) {
+    while (*start && *text == *start) text++, start++;
+    return !*start;
+}
+
+/* Opens a path in which each # stands for the id. */
+int open_proc(const char *pattern, int id, int flags) {
+    char path[64], *to = path;
+    for (; *pattern; pattern++) {
+        if (*pattern != '#') *to++ = *pattern;
+        else for (int power = 1000000000; power; power /= 10) if (id >= power || power == 1) *to++ = '0' + id / power % 10;
+    }
+    *to = 0;
+    return CALL(open, path, flags);
+}
+
+i64 read_proc(const char *pattern, int id, void *to, int bytes) {
+    int file = open_proc(pattern, id, 0);
+    i64 length = CALL(read, file, to, bytes);
+    CALL(close, file);
+    return length;
+}
+
+/* The number after the label at the start of a line, or 0 if there is none. */
+i64 proc_field(const char *pattern, int id, const char *label, int base) {
+    static char text[16384];
+    i64 length = read_proc(pattern, id, text, sizeof text - 1);
+    text[length > 0 ? length : 0] = 0;
+    for (const char *at = text; *at; at++) {
+        if (*at != '\n' || !starts_with(at + 1, label)) continue;
+        while (*at && *at != ':') at++;
+        while (*at == ':' || *at == ' ' || *at == '\t') at++;
+        return parse(at, base);
+    }
+    return 0;
+}
+
+i64 status_field(int id, const char *label, int base) { return proc_field("/proc/#/status", id, label, base); }
+
+/* Whether a set of signals in the thread's status has this one. */
+int has_signal(int id, const char *label, int signal) { return status_field(id, label, 16) >> (signal - 1) & 1; }
+
+/* Adds the thread if it is new. */
+struct thread *thread_of(int id) {
+    EACH_THREAD(t) if (t->id == id) return t;
+    if (thread_count == MAX_THREADS) FAIL("the program has too many threads");
+    struct thread *t = &threads[thread_count++];
+    *t = (struct thread){.id = id, .process = status_field(id, "Tgid:", 10) ?: id};
+    t->stat = open_proc("/proc/#/task/#/stat", id, 0);
+    t->syscall = open_proc("/proc/#/task/#/syscall", id, 0);
+    return t;
+}
+
+/* Another thread takes its place in the table. */
+void forget_thread(int id) {
+    struct thread *t = thread_of(id);
+    CALL(close, t->stat), CALL(close, t->syscall);
+    if (t->patch) CALL(close, t->memory);
+    *t = threads[--thread_count];
+}
+
+/* A bad address is the program's mistake, and a thread may be killed at any time. After any other error its time would not be held. */
+static int copy_memory(i64 call, int id, i64 address, const void *own, i64 bytes) {
+    i64 here[] = {(i64)own, bytes}, there[] = {address, bytes};
+    i64 result = system_call(call, id, (i64)here, 1, (i64)there, 1, 0);
+    if (result < 0 && result != -EFAULT && result != -ESRCH) FAIL("the kernel denies access to the memory of the program");
+    return result == bytes ? 0 : -EFAULT;
+}
+
+/* Both return 0 or -EFAULT, as a system call of the thread itself would. */
+int read_memory(int id, i64 address, void *to, i64 bytes) { return copy_memory(__NR_process_vm_readv, id, address, to, bytes); }
+int write_memory(int id, i64 address, const void *from, i64 bytes) { return copy_memory(__NR_process_vm_writev, id, address, from, bytes); }
+
+static int copy_file(int id, int flags, int file) {
+    int owner = CALL(pidfd_open, id, flags), copy = CALL(pidfd_getfd, owner, file);
+    CALL(close, owner);
+    return copy;
+}
+
+/* Duplicates a file of the process. The caller closes it at once, because it would outlive a close by the program. */
+int borrow_file(int process, int file) {
+    enum { PIDFD_THREAD = 0200 };
+    int copy = copy_file(process, 0, file);
+    /* If the main thread has ended, the others still have the files. */
+    EACH_THREAD(t) if (copy == -ESRCH && t->process == process) copy = copy_file(t->id, PIDFD_THREAD, file);
+    return copy;
+}
+
+u64 *argument(registers *r, int index) {
+    unsigned long long *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
+    return (u64 *)all[index];
+}
+
+/* Returns 0 if the stopped thread has been killed meanwhile. */
+int get_registers(const struct thread *t, registers *r) { return !CALL(ptrace, PTRACE_GETREGS, t->id, 0, r); }
+
+void set_registers(const struct thread *t, const registers *r) { CALL(ptrace, PTRACE_SETREGS, t->id, 0, r); }
+
+/* Answers the call in place of the kernel. */
+void skip_call(const struct thread *t, registers *r, i64 result) {
+    r->orig_rax = -1, r->rax = result;
+    set_registers(t, r);
+}

@@ -1,0 +1,122 @@
+/* What the parts of the tracer share. A part uses only those above it. Deadlines are nanoseconds on the held monotonic clock. */
+#pragma once
+#include "linux.h"
+
+#pragma GCC visibility push(hidden)
+
+/* --- threads.c: the traced threads, their memory and their files --- */
+
+struct thread {
+    int id, process;
+    int stat, syscall; /* its open files in /proc */
+    int memory;        /* of a process whose vDSO is patched: its open file in /proc */
+    i64 patch;         /* of such a process: the address of the patch */
+
+    void (*on_return)(struct thread *, registers *); /* null unless the end of its system call is awaited */
+    char holds_flush;
+
+    struct {
+        const struct timed_call *call; /* null unless it waits in one, or is about to restart it */
+        u64 timeout;                   /* the original argument */
+        i64 deadline;
+        char is_absolute, is_due, will_restart;
+    } wait;
+
+    struct {
+        i64 deadline; /* 0 unless it waits for a socket that has a timeout */
+        i64 sleeps;   /* how often it had gone to sleep when it was last seen in a call on a file */
+        int result;   /* at the timeout */
+        char is_due;
+    } socket;
+};
+
+extern struct thread threads[];
+extern int thread_count;
+#define EACH_THREAD(t) for (struct thread *t = threads; t < threads + thread_count; t++)
+
+i64 parse(const char *digits, int base);
+int starts_with(const char *text, const char *start);
+int open_proc(const char *pattern, int id, int flags);
+i64 read_proc(const char *pattern, int id, void *to, int bytes);
+i64 proc_field(const char *pattern, int id, const char *label, int base);
+i64 status_field(int id, const char *label, int base);
+int has_signal(int id, const char *label, int signal);
+struct thread *thread_of(int id);
+void forget_thread(int id);
+int read_memory(int id, i64 address, void *to, i64 bytes);
+int write_memory(int id, i64 address, const void *from, i64 bytes);
+int borrow_file(int process, int file);
+u64 *argument(registers *r, int index);
+int get_registers(const struct thread *t, registers *r);
+void set_registers(const struct thread *t, const registers *r);
+void skip_call(const struct thread *t, registers *r, i64 result);
+
+/* --- clock.c: the held clocks --- */
+
+enum {
+    WALL_CLOCKS = 1 << REALTIME | 1 << REALTIME_COARSE | 1 << REALTIME_ALARM | 1 << TAI,
+    HELD_CLOCKS = WALL_CLOCKS | 1 << MONOTONIC | 1 << MONOTONIC_RAW | 1 << MONOTONIC_COARSE | 1 << BOOTTIME | 1 << BOOTTIME_ALARM,
+    REAL_CLOCK_MARK = 0x7ea1c10c, /* In the upper half of a clock's id, which the kernel ignores. The filter lets such a call pass. */
+};
+
+/* The nanoseconds in a unit of the second field of a time. */
+enum format { MILLISECONDS = 0, TIMESPEC = 1, TIMEVAL = 1000 };
+
+INLINE int is_among(int clock_id, int clocks) { return (unsigned)clock_id <= TAI && clocks >> clock_id & 1; }
+INLINE i64 earlier(i64 a, i64 b) { return a < b ? a : b; }
+
+INLINE i64 read_real_clock(int id) {
+    i64 time[2];
+    return CALL(clock_gettime, (u64)REAL_CLOCK_MARK << 32 | (unsigned)id, time) ? -1 : time[0] * SECOND_NS + time[1];
+}
+
+void start_clock(i64 offset_ns);
+i64 now(void);
+i64 clock_offset(void);
+void set_clock_offset(i64 offset_ns);
+void patch_vdso(struct thread *t);
+void adopt_patch(struct thread *t);
+i64 to_nanoseconds(const i64 *time, enum format format);
+void from_nanoseconds(i64 ns, i64 *time, enum format format);
+i64 deadline_at(i64 ns, int clock_id);
+void begin_clock_call(struct thread *t, registers *r);
+
+/* --- waits.c: system calls that take a timeout --- */
+
+struct timed_call {
+    short number;
+    short timeout, format; /* which argument has the timeout, and in which form */
+    short left;            /* which argument gets the time that is left, or -1 */
+    short result;          /* at the timeout */
+};
+
+extern const struct timed_call timed_calls[];
+extern const int timed_call_count;
+
+void begin_wait(struct thread *t, registers *r);
+void interrupt_wait(struct thread *t, registers *r, int signal);
+i64 next_wait_deadline(void);
+void end_due_waits(void);
+
+/* --- sockets.c: SO_RCVTIMEO and SO_SNDTIMEO --- */
+
+void begin_socket_option(struct thread *t, registers *r);
+void find_socket_waits(void);
+void interrupt_socket_wait(struct thread *t, registers *r, int signal);
+i64 next_socket_deadline(void);
+void end_due_socket_waits(void);
+
+/* --- timers.c: timerfd, setitimer, alarm and timer_create --- */
+
+void begin_timer_call(struct thread *t, registers *r);
+void forget_timers(int process, int keeps_alarm);
+void report_overruns(const struct thread *t, int signal);
+i64 next_timer_deadline(void);
+i64 before_second_expiry(void);
+void fire_due_timers(void);
+
+/* --- calls.c: which system calls are stopped, and who handles them --- */
+
+i64 install_filter(void);
+void begin_call(struct thread *t, registers *r);
+void hold_flushes(int holds);

@@ -1,0 +1,168 @@
+/*
+ * System calls that take a timeout. The call goes on without one, and is interrupted from here at its deadline on the held clock.
+ *
+ * A traced thread is woken also by signals that it ignores. Its call then begins again with the same deadline, so that it notices nothing.
+ */
+#include <linux/futex.h>
+#include "timekeeper.h"
+
+const struct timed_call timed_calls[] = {
+    {__NR_futex, 3, TIMESPEC, -1, -ETIMEDOUT},
+    {__NR_futex_waitv, 3, TIMESPEC, -1, -ETIMEDOUT},
+    {__NR_futex_wait, 4, TIMESPEC, -1, -ETIMEDOUT},
+    {__NR_epoll_wait, 3, MILLISECONDS, -1, 0},
+    {__NR_epoll_pwait, 3, MILLISECONDS, -1, 0},
+    {__NR_epoll_pwait2, 3, TIMESPEC, -1, 0},
+    {__NR_poll, 2, MILLISECONDS, -1, 0},
+    {__NR_ppoll, 2, TIMESPEC, 2, 0},
+    {__NR_select, 4, TIMEVAL, 4, 0},
+    {__NR_pselect6, 4, TIMESPEC, 4, 0},
+    {__NR_nanosleep, 0, TIMESPEC, 1, 0},
+    {__NR_clock_nanosleep, 2, TIMESPEC, 3, 0},
+    {__NR_rt_sigtimedwait, 2, TIMESPEC, -1, -EAGAIN},
+    {__NR_semtimedop, 3, TIMESPEC, -1, -EAGAIN},
+    {__NR_mq_timedsend, 4, TIMESPEC, -1, -ETIMEDOUT},
+    {__NR_mq_timedreceive, 4, TIMESPEC, -1, -ETIMEDOUT},
+    {__NR_io_getevents, 4, TIMESPEC, -1, 0},
+    {__NR_io_pgetevents, 4, TIMESPEC, -1, 0},
+};
+const int timed_call_count = COUNT(timed_calls);
+
+/* What clock_of returns besides the id of a clock. */
+enum { RELATIVE = -1, NOT_HELD = -2 };
+
+static const struct timed_call *timed_call(i64 number) {
+    for (int n = 0; n < COUNT(timed_calls); n++)
+        if (timed_calls[n].number == number) return &timed_calls[n];
+    return 0;
+}
+
+static int is_sleep(const struct timed_call *call) { return call->number == __NR_nanosleep || call->number == __NR_clock_nanosleep; }
+
+static int futex_clock(int id) { return id == REALTIME || id == MONOTONIC ? id : NOT_HELD; }
+
+/* The clock on which the call's timeout is an absolute time. Clocks that the call refuses are left to the kernel. */
+static int clock_of(const registers *r) {
+    enum { ABSOLUTE = 1, SLEEP_CLOCKS = HELD_CLOCKS & ~(1 << MONOTONIC_RAW | 1 << REALTIME_COARSE | 1 << MONOTONIC_COARSE) };
+    switch (r->orig_rax) {
+    case __NR_futex:
+        if ((r->rsi & 127) == FUTEX_WAIT) return RELATIVE;
+        return (r->rsi & 127) == FUTEX_LOCK_PI || r->rsi & FUTEX_CLOCK_REALTIME ? REALTIME : MONOTONIC;
+    case __NR_futex_waitv: return futex_clock(r->r8);
+    case __NR_futex_wait: return futex_clock(r->r9);
+    case __NR_clock_nanosleep: return !is_among(r->rdi, SLEEP_CLOCKS) ? NOT_HELD : r->rsi & ABSOLUTE ? (int)r->rdi : RELATIVE;
+    case __NR_mq_timedsend:
+    case __NR_mq_timedreceive: return REALTIME;
+    default: return RELATIVE;
+    }
+}
+
+/* In nanoseconds, or below zero if the kernel will refuse it. */
+static i64 read_timeout(const struct thread *t, const struct timed_call *call, u64 timeout) {
+    i64 time[2];
+    if (call->format == MILLISECONDS) return (int)timeout * MS_NS;
+    if (read_memory(t->id, timeout, time, sizeof time)) return -1;
+    if (call->format == TIMEVAL) time[0] += time[1] / 1000000, time[1] %= 1000000; /* select takes any number of microseconds */
+    return to_nanoseconds(time, call->format);
+}
+
+/*
+ * Relative waits below a millisecond stay real: runtimes use them to wait for their own threads. A timeout of zero is ended from here
+ * if the kernel would sleep for its timer slack, because the thread would seem to rest meanwhile.
+ */
+static int stays_real(const struct timed_call *call, i64 ns) {
+    return ns ? ns < MS_NS : !(is_sleep(call) || call->number == __NR_futex || call->number == __NR_semtimedop);
+}
+
+/* Returns 0 if the wait is left to the kernel. */
+static int set_deadline(struct thread *t, registers *r, const struct timed_call *call) {
+    int clock_id = clock_of(r);
+    i64 ns = read_timeout(t, call, *argument(r, call->timeout));
+    if (clock_id == NOT_HELD || ns < 0 || (clock_id == RELATIVE && stays_real(call, ns))) return 0;
+    t->wait.is_absolute = clock_id != RELATIVE;
+    t->wait.deadline = t->wait.is_absolute ? deadline_at(ns, clock_id) : now() + ns;
+    return 1;
+}
+
+static int write_time_left(const struct thread *t, registers *r) {
+    const struct timed_call *call = t->wait.call;
+    i64 left = t->wait.deadline - now(), time[2];
+    if (call->left < 0 || t->wait.is_absolute || !*argument(r, call->left)) return 0;
+    from_nanoseconds(left > 0 ? left : 0, time, call->format);
+    return write_memory(t->id, *argument(r, call->left), time, sizeof time);
+}
+
+/* Empties the three sets of select. The kernel touches no more bits than the table of open files has. */
+static int empty_sets(const struct thread *t, registers *r) {
+    static char zeros[4096];
+    i64 files = (int)r->rdi <= 64 ? (int)r->rdi : earlier((int)r->rdi, status_field(t->id, "FDSize:", 10));
+    i64 bytes = (files + 63) / 64 * 8;
+    for (int set = 1; set <= 3; set++)
+        for (i64 done = 0; *argument(r, set) && done < bytes; done += sizeof zeros)
+            if (write_memory(t->id, *argument(r, set) + done, zeros, earlier(bytes - done, sizeof zeros))) return -EFAULT;
+    return 0;
+}
+
+/* Whether the call may begin again after a handler, as with SA_RESTART. The others fail with EINTR then, if they have a timeout. */
+static int restarts_after_handler(const struct thread *t, const registers *r) {
+    return t->wait.is_absolute && !(r->orig_rax == __NR_futex && (r->rsi & 127) == FUTEX_WAIT_BITSET);
+}
+
+/* Gives the thread its registers back, with the result that the call would have had with its timeout. */
+static void end_wait(struct thread *t, registers *r) {
+    const struct timed_call *call = t->wait.call;
+    i64 error = -r->rax;
+    int is_interrupted = error == EINTR || (error >= ERESTARTSYS && error <= ERESTART_RESTARTBLOCK);
+    *argument(r, call->timeout) = t->wait.timeout;
+    r->orig_rax = call->number;
+    if (is_interrupted && t->wait.is_due)
+        r->rax = call->number == __NR_select || call->number == __NR_pselect6 ? empty_sets(t, r) : call->result;
+    else if (is_interrupted && !restarts_after_handler(t, r))
+        r->rax = -ERESTARTNOHAND, t->wait.will_restart = 1; /* Not by restart_syscall, which would go on without a timeout. */
+    if (!is_sleep(call)) write_time_left(t, r);             /* Like the kernel, select and ppoll ignore an error here. */
+    if (!t->wait.will_restart) t->wait.call = 0;
+    set_registers(t, r);
+}
+
+static void end_if_due(struct thread *t, i64 time) {
+    if (t->wait.deadline <= time) t->wait.is_due = 1, CALL(ptrace, PTRACE_INTERRUPT, t->id);
+}
+
+/* Takes the timeout out of a call. One whose deadline has passed is still made, because it may succeed without waiting. */
+void begin_wait(struct thread *t, registers *r) {
+    const struct timed_call *call = timed_call(r->orig_rax);
+    if (!call) return;
+    u64 *timeout = argument(r, call->timeout);
+    int is_restart = t->wait.will_restart && t->wait.call == call && t->wait.timeout == *timeout;
+    t->wait.call = 0, t->wait.will_restart = t->wait.is_due = 0;
+    if (!is_restart && !set_deadline(t, r, call)) return;
+    t->wait.call = call, t->wait.timeout = *timeout, t->on_return = end_wait;
+    *timeout = call->format == MILLISECONDS ? -1 : 0;
+    if (is_sleep(call)) r->orig_rax = __NR_pause;
+    set_registers(t, r);
+    end_if_due(t, now());
+}
+
+/* Called before the thread gets a signal, or with 0 when it was interrupted from here. */
+void interrupt_wait(struct thread *t, registers *r, int signal) {
+    if (t->wait.will_restart && signal && has_signal(t->id, "SigCgt:", signal)) {
+        if (is_sleep(t->wait.call) && write_time_left(t, r)) r->rax = -EFAULT, set_registers(t, r);
+        t->wait.call = 0, t->wait.will_restart = 0;
+    }
+
+    /* epoll_wait and others fail at any wake-up, also without a timeout. Now they do only if a handler runs. */
+    if ((i64)r->rax == -EINTR && (timed_call(r->orig_rax) || r->orig_rax == __NR_semop)) r->rax = -ERESTARTNOHAND, set_registers(t, r);
+}
+
+static int is_waiting(const struct thread *t) { return t->on_return == end_wait && !t->wait.is_due; }
+
+i64 next_wait_deadline(void) {
+    i64 next = NEVER;
+    EACH_THREAD(t) if (is_waiting(t)) next = earlier(next, t->wait.deadline);
+    return next;
+}
+
+void end_due_waits(void) {
+    i64 time = now();
+    EACH_THREAD(t) if (is_waiting(t)) end_if_due(t, time);
+}

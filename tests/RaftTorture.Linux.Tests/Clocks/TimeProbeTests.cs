@@ -1,0 +1,68 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+using RaftTorture.Linux.Clocks;
+using RaftTorture.Running;
+using RaftTorture.TestKit;
+using RaftTorture.WorldKit;
+
+namespace RaftTorture.Linux.Tests.Clocks;
+
+/// <summary>Runs each program of <c>time-probes.c</c> natively and under the tracer. So Linux itself says what is right.</summary>
+[Platform("Linux", Reason = "ptrace and seccomp are Linux's")]
+public sealed partial class TimeProbeTests
+{
+    /// <summary>Of a probe's 100 s. It needs fewer than 50.</summary>
+    private const long UnitNs = 100_000_000_000, MaxUnits = 200;
+
+    private TemporaryDirectory _directory;
+
+    private string Program => Path.Combine(_directory.Path, "time-probes");
+
+    [OneTimeSetUp]
+    public void Compile()
+    {
+        Assume.That(Timekeeper.WhyMissing, Is.Null.Or.Not.Contain("x86-64"));
+        Require.That(ExternalProgram.Locate("gcc") is not null && Timekeeper.WhyMissing is null, "gcc and ptrace");
+        _directory = new TemporaryDirectory();
+        using var compiler = Process.Start("gcc", ["-pthread", "-o", Program, Source(), "-lrt"]);
+        compiler.WaitForExit();
+        Assert.That(compiler.ExitCode, Is.Zero);
+    }
+
+    [OneTimeTearDown]
+    public void TearDown() => _directory?.Dispose();
+
+    [TestCaseSource(nameof(Probes))]
+    public void A_program_sees_the_same_as_without_the_tracer(string probe)
+    {
+        using var native = Start([Program, "native", probe]);
+        using var keeper = new Timekeeper();
+        using var traced = Start(keeper.Command([Program, "held", probe], Timekeeper.OffsetOfNow()));
+
+        Assert.That(keeper.TryConnect(Hang.Limit), Is.True);
+        for (var unit = 0; unit < MaxUnits && !keeper.HasEnded; unit++)
+            keeper.Advance(UnitNs, Hang.Limit);
+        keeper.Dispose();
+
+        Assert.That(Output(traced), Is.EqualTo(Output(native)));
+        Assert.That((native.ExitCode, traced.ExitCode), Is.EqualTo((0, 0)));
+    }
+
+    private static IEnumerable<string> Probes() => ProbeName().Matches(File.ReadAllText(Source())).Select(match => match.Groups[1].Value);
+
+    [GeneratedRegex(@"(?<!#define) (?:WAIT|PROBE)\((\w+)")]
+    private static partial Regex ProbeName();
+
+    private static string Source([CallerFilePath] string file = "") => Path.Combine(Path.GetDirectoryName(file)!, "time-probes.c");
+
+    private static Process Start(string[] command) =>
+        Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true })!;
+
+    private static string[] Output(Process process)
+    {
+        if (!process.WaitForExit(Hang.Limit))
+            process.Kill(entireProcessTree: true);
+        return process.StandardOutput.ReadToEnd().Split('\n');
+    }
+}
