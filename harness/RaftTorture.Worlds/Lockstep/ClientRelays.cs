@@ -56,8 +56,13 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
     {
         var slow = _slow;
         _slow = null;
-        slow?.Node.Send(slow.LastByte);
-        return slow is { Node.IsClosed: false };
+        if (slow is null)
+            return false;
+        slow.Node.Send(slow.LastByte);
+        var wasWaiting = !slow.Node.IsClosed;
+        if (slow.HasClientFinished)
+            slow.Node.ShutDown();
+        return wasWaiting;
     }
 
     private void Accept(SteppedNode node, IPEndPoint at, Socket client)
@@ -68,7 +73,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             return;
         }
 
-        var relay = new Relay();
+        var relay = new Relay(client);
         relay.Node = new SocketEnd(loop, server, node.Name, data => FromNode(relay, data));
         relay.Client = new SocketEnd(loop, client, node: null, data => FromClient(relay, data));
     }
@@ -77,7 +82,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
     {
         if (data.Length == 0)
         {
-            relay.Close();
+            EndOfClient(relay);
             return;
         }
 
@@ -91,18 +96,38 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
         relay.Node.Send(data);
     }
 
-    private void FromNode(Relay relay, byte[] data)
+    /// <summary>A client may shut down its sending side after a request, and still wait for the answer.</summary>
+    private void EndOfClient(Relay relay)
     {
-        if (relay.IsAsking)
-            ClientBegins();
-        relay.IsAsking = false;
-        if (data.Length == 0)
+        relay.HasClientFinished = true;
+        if (relay.Client.IsBroken)
             relay.Close();
-        else
-            relay.Client.Send(data);
+        else if (relay != _slow)
+            relay.Node.ShutDown();
     }
 
-    private sealed class Relay
+    /// <remarks>A client that has finished may also have left. Nobody must wait for it then, and only a write to it shows that.</remarks>
+    private void FromNode(Relay relay, byte[] data)
+    {
+        var isClientsTurn = relay.IsAsking && (data.Length > 0 || !relay.HasClientFinished);
+        relay.IsAsking = false;
+        if (isClientsTurn)
+            ClientBegins();
+        if (data.Length == 0)
+        {
+            relay.Close();
+            return;
+        }
+
+        relay.Client.Send(data);
+        if (!relay.HasClientLeft)
+            return;
+        relay.Close();
+        if (isClientsTurn)
+            ClientWaitsOrEnds();
+    }
+
+    private sealed class Relay(Socket client)
     {
         public SocketEnd Node { get; set; } = null!;
 
@@ -110,6 +135,12 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
 
         /// <summary>Whether the last bytes were the client's.</summary>
         public bool IsAsking { get; set; }
+
+        /// <summary>Whether the client sends no more.</summary>
+        public bool HasClientFinished { get; set; }
+
+        /// <summary>Whether it has answered a write with a reset, which on loopback comes at once.</summary>
+        public bool HasClientLeft => HasClientFinished && (Client.IsBroken || client.Poll(0, SelectMode.SelectError));
 
         public byte[] LastByte { get; set; } = [];
 

@@ -1,0 +1,102 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
+using RaftTorture.TestKit;
+using RaftTorture.WorldKit;
+using RaftTorture.Worlds.Lockstep;
+
+namespace RaftTorture.Worlds.Tests.Lockstep;
+
+/// <summary>The test plays a client and a node. The node is on the loopback interface of a namespace of its own.</summary>
+[Platform("Linux", Reason = "network namespaces need Linux")]
+public sealed class ClientRelaysTests
+{
+    private SocketLoop _loop;
+    private SteppedNode _node;
+    private ClientRelays _relays;
+    private Socket _client, _server;
+
+    [SetUp]
+    public void Connect()
+    {
+        Require.Root();
+        Require.Programs("nsenter", "ip");
+        (_loop, _node) = (new SocketLoop(), new SteppedNode("n1", IPAddress.Parse("127.60.0.11"), ownsClock: false));
+        using var up = Process.Start("nsenter", [$"--net={_node.Outside.Path}", "ip", "link", "set", "lo", "up"]);
+        up.WaitForExit();
+        using var listener = _node.Outside.CreateSocket(SocketType.Stream);
+        var port = FreePort();
+        listener.Bind(new IPEndPoint(_node.Address, port));
+        listener.Listen();
+        _relays = new ClientRelays(_loop, IPAddress.Loopback);
+        _relays.Open(_node, port);
+        _client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        _client.Connect(_node.Address, port);
+        RelayUntil(() => listener.Poll(0, SelectMode.SelectRead));
+        _server = listener.Accept();
+    }
+
+    [TearDown]
+    public void Close()
+    {
+        _server?.Dispose();
+        _client?.Dispose();
+        _loop?.Dispose();
+        _node?.Dispose();
+    }
+
+    [Test]
+    public void A_client_that_has_shut_down_its_sending_side_gets_its_answer([Values] bool isSlow)
+    {
+        _relays.IsNextSlow = isSlow;
+        _client.Send("ask"u8);
+        _client.Shutdown(SocketShutdown.Send);
+        RelayUntil(() => _server.Available > 0 && !_loop.Poll());
+
+        Assert.That(_relays.FinishSlowRequest(), Is.EqualTo(isSlow));
+        Assert.That(ReadToEnd(_server), Is.EqualTo("ask"));
+        _server.Send("answer"u8);
+        _server.Close();
+        Assert.That(ReadToEnd(_client), Is.EqualTo("answer"));
+        Assert.That(_relays.IsAnyBusy, Is.True);
+    }
+
+    [Test]
+    public void Nobody_waits_for_a_client_that_has_left_before_its_answer()
+    {
+        _client.Send("ask"u8);
+        _client.Close();
+        Assert.That(ReadToEnd(_server), Is.EqualTo("ask"));
+
+        _server.Send("answer"u8);
+
+        Assert.That(_loop.Poll(Hang.Limit), Is.True);
+        Assert.That(_relays.IsAnyBusy, Is.False);
+    }
+
+    private int FreePort()
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.Bind(new IPEndPoint(_node.Address, 0));
+        return ((IPEndPoint)socket.LocalEndPoint!).Port;
+    }
+
+    private string ReadToEnd(Socket socket)
+    {
+        var (text, buffer) = ("", new byte[100]);
+        while (true)
+        {
+            RelayUntil(() => socket.Poll(0, SelectMode.SelectRead));
+            if (socket.Receive(buffer) is not (> 0 and var count))
+                return text;
+            text += Encoding.ASCII.GetString(buffer, 0, count);
+        }
+    }
+
+    private void RelayUntil(Func<bool> isDone)
+    {
+        for (var start = Stopwatch.GetTimestamp(); !isDone(); _loop.Poll(TimeSpan.FromMilliseconds(10)))
+            Assert.That(Stopwatch.GetElapsedTime(start), Is.LessThan(Hang.Limit));
+    }
+}
