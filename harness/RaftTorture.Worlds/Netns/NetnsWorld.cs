@@ -4,6 +4,7 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Memory;
+using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running.Clusters;
@@ -78,6 +79,8 @@ internal sealed class NetnsWorld : IWorld
             _disks[endpoint.Node] = _options.HasOwnDisks ? await MakeDiskAsync(endpoint.Node, cancellation) : MakeDirectory(endpoint.DataDirectory);
         if (_options.Faketime is not null)
             await HideSharedMemoryAsync(cancellation);
+        if (_options.ResolvesNames)
+            _launcher.Prepare(SetHostNames);
         await _network.MakeAsync(cancellation);
     }
 
@@ -130,6 +133,19 @@ internal sealed class NetnsWorld : IWorld
         {
             _network.Dispose();
             _launcher.Dispose();
+        }
+    }
+
+    /// <summary>Most nodes know each other by address, so a failure is only a notice.</summary>
+    private void SetHostNames()
+    {
+        try
+        {
+            HostNames.SetForThisThread(Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => endpoint.Address));
+        }
+        catch (KernelException refused)
+        {
+            _notices.Enqueue($"nodes cannot find each other by name: {refused.Message}");
         }
     }
 
@@ -219,6 +235,9 @@ internal sealed record NetnsOptions
 
     /// <summary>Whether each node gets its own disk, which power and disk faults need. Requires root.</summary>
     public bool HasOwnDisks { get; init; }
+
+    /// <summary>Whether nodes can use each other's names as host names.</summary>
+    public bool ResolvesNames { get; init; }
 
     /// <summary>Creates the network; null for a bridge.</summary>
     public Func<IKernel, INodeNetwork>? Network { get; init; }

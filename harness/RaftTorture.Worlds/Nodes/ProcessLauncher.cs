@@ -66,6 +66,9 @@ internal sealed class ProcessLauncher : IDisposable
         return started.Task;
     }
 
+    /// <summary>Runs an action on the thread, to change what later processes inherit from it. The action must not throw.</summary>
+    public void Prepare(Action action) => _orders.Add(action);
+
     /// <summary>Ends the thread. On Linux this also kills the processes that are still running.</summary>
     public void Dispose()
     {

@@ -205,6 +205,20 @@ public class RulesTests
     }
 
     [Test]
+    public async Task Nodes_may_know_each_other_by_name()
+    {
+        var system = TinyRaft();
+        var byAddress = File.ReadAllText(system);
+        Assert.That(byAddress, Does.Contain("{node}={ip}:"));
+        File.WriteAllText(system, byAddress.Replace("{ip}:", "{node}:", StringComparison.Ordinal));
+        using var run = Rules("--system", system, "--rule", "old-leader");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+    }
+
+    [Test]
     public async Task A_rule_names_the_field_that_the_target_file_lacks()
     {
         var system = TinyRaft();
