@@ -59,6 +59,9 @@ internal sealed class WorldNode : IWorldNode, IDisposable
     /// <inheritdoc cref="Api"/>
     public IAdminApi Admin => Operated.AdminOf(Endpoint, _all);
 
+    /// <summary>The last process that became ready.</summary>
+    public IWorldProcess? LastReady { get; private set; }
+
     private IOperatedSystem Operated =>
         _system as IOperatedSystem ?? throw new InvalidOperationException($"{_system.Name} has no operator");
 
@@ -89,7 +92,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
             {
                 await DemandOwnPidAsync(process, cancellation);
                 await process.FindServerAsync(_kernel, Endpoint.ListenPortOf(_system.PeerPort), cancellation);
-                process.HasServed = true;
+                (process.HasServed, LastReady) = (true, process);
                 return Stopwatch.GetElapsedTime(start);
             }
 

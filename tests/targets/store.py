@@ -14,9 +14,9 @@ lock = threading.Lock()
 has_committed = False
 
 
-def end(last_words):
+def end(last_words, code=3):
     print(last_words, file=sys.stderr, flush=True)
-    os._exit(3)
+    os._exit(code)
 
 
 def detach():
@@ -108,6 +108,6 @@ log = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_CREAT)
 values = read_log()
 if habit == "shares":
     abort_if_damaged(os.path.join(data, "name"))
-if habit == "cannot-recover" and values:
-    end("unexpected end of the log")
+if habit in ("cannot-recover", "gives-up") and values:
+    end("unexpected end of the log", 0 if habit == "gives-up" else 3)
 ThreadingHTTPServer((ip, int(port)), Handler).serve_forever()

@@ -163,9 +163,9 @@ internal sealed class Nemesis(
             _effective = _effective.Add(fault.Kind);
         if (effect.Confirmed)
             _inForce = _inForce.RemoveAll(healed => fault.Equals(healed.Heal));
-        else if (fault.Heal is { } heal)
+        else if (fault.Heal is { } heal && effect.ExitsAtStart.IsEmpty) // Otherwise it has stopped and started the node, as it should.
             _inDoubt.Add(heal);
-        if (StartsNodes(fault))
+        if (fault.IsHeal)
             _exitsAtStart[fault] = effect.ExitsAtStart;
         var ended = recorder.Record(eventPosition => HistoryEventFactory.Fault(eventPosition, fault, evidence, effect.Confirmed ? null : "unconfirmed"));
         var receipt = new Receipt(fault.Kind, fault.F, fault.Description, fault.IsHeal, effect.Confirmed, evidence, startNs, ended.TimeNs)

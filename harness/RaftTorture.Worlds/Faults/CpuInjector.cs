@@ -43,7 +43,8 @@ internal sealed class CpuInjector(IKernel kernel, IReadOnlyDictionary<string, IW
     }
 
     private Task<FaultEffect> ToAll(IEnumerable<string> names, Func<IWorldNode, Task<FaultEffect>> apply) =>
-        CombinedFaultEffect.OfAllAsync(names.Select(name => nodes[name]).ToArray(), apply);
+        CombinedFaultEffect.OfAllAsync(
+            names.Select(name => nodes[name]).ToArray(), node => KillInjector.CatchFailedStartAsync(node, () => apply(node)));
 
     /// <summary>Measures all nodes before it limits any of them. Otherwise a node that waits for a limited one would appear slow already.</summary>
     private async Task<FaultEffect> StarveAllAsync(Fault.StarveCpu starve, CancellationToken cancellation)

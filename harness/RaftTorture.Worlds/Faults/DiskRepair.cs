@@ -22,8 +22,8 @@ internal sealed class DiskRepair(IKernel kernel, Func<NodeEndpoint, INodeDisk> d
         {
             if (!await TryRepairInPlaceAsync(node, cancellation))
                 await RemountAsync(node, cancellation);
-            var process = await RestartIfEndedAsync(node, cancellation);
-            return await ConfirmAsync(node, process, cancellation);
+            return await KillInjector.CatchFailedStartAsync(
+                node, async () => await ConfirmAsync(node, await RestartIfEndedAsync(node, cancellation), cancellation));
         }
         catch (Exception refused) when (refused is KernelException or ClusterException)
         {

@@ -30,6 +30,28 @@ internal sealed class KillInjector(
     public Task<FaultEffect> StartAsync(IEnumerable<INode> nodes, CancellationToken cancellation) =>
         CombinedFaultEffect.OfAllAsync(nodes, node => StartAsync(node, cancellation));
 
+    /// <summary>Runs what may start the node with intact data. If it ends before it is ready, the effect says so.</summary>
+    public static async Task<FaultEffect> CatchFailedStartAsync(INode node, Func<Task<FaultEffect>> apply)
+    {
+        try
+        {
+            return await apply();
+        }
+        catch (ClusterException failed) when (failed.HasNodeEnded && node.Process is { IsEndExpected: false } process)
+        {
+            var exit = new NodeExit(node.Id, await process.Ended, $"{node.Id}{ProcessesVerdict.NoStart}{failed.Message}")
+            {
+                IsAtStart = true,
+                ClockNs = NodeLog.ClockNs,
+            };
+            return new FaultEffect(false, failed.Message) { ExitsAtStart = [exit] };
+        }
+        catch (ClusterException failed)
+        {
+            return new FaultEffect(false, failed.Message);
+        }
+    }
+
     private static async Task<FaultEffect> KillAsync(INode node, CancellationToken cancellation)
     {
         if (node.Process is not { IsAlive: true } process)
@@ -62,24 +84,11 @@ internal sealed class KillInjector(
         var isStarting = becomeReady is not null && node.Process is { IsAlive: true, HasServed: false, IsPaused: false };
         if (!isStarting && node.Process is { IsAlive: true } running && await SeeUpAsync(node, running, cancellation) is { } up)
             return up;
-        try
+        return await CatchFailedStartAsync(node, async () =>
         {
             var took = await (isStarting ? becomeReady! : start)(node, cancellation);
             return new FaultEffect(
                 true, $"{node.Id} (pid {node.Process?.Pid}) ready after {took.TotalMilliseconds:0} ms{(isStarting ? " more" : "")}");
-        }
-        catch (ClusterException failed) when (failed.HasNodeEnded && node.Process is { IsEndExpected: false } process)
-        {
-            var exit = new NodeExit(node.Id, await process.Ended, $"{node.Id}{ProcessesVerdict.NoStart}{failed.Message}")
-            {
-                IsAtStart = true,
-                ClockNs = NodeLog.ClockNs,
-            };
-            return new FaultEffect(false, failed.Message) { ExitsAtStart = [exit] };
-        }
-        catch (ClusterException failed)
-        {
-            return new FaultEffect(false, failed.Message);
-        }
+        });
     }
 }

@@ -35,7 +35,8 @@ internal sealed class MemoryInjector(IKernel kernel, IWorld world, IReadOnlyDict
     };
 
     private Task<FaultEffect> ToAll(IEnumerable<string> names, Func<IWorldNode, Task<FaultEffect>> apply) =>
-        CombinedFaultEffect.OfAllAsync(names.Select(name => nodes[name]).ToArray(), apply);
+        CombinedFaultEffect.OfAllAsync(
+            names.Select(name => nodes[name]).ToArray(), node => KillInjector.CatchFailedStartAsync(node, () => apply(node)));
 
     private async Task<FaultEffect> SqueezeAsync(IWorldNode node, int percent, CancellationToken cancellation)
     {

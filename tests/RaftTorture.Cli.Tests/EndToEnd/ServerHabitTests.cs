@@ -110,6 +110,26 @@ public sealed class ServerHabitTests
         Assert.That(run.Part("processes"), Is.EqualTo("invalid"), output + error);
     }
 
+    [TestCase("break-disk n1 trouble=failing", "cannot-recover")]
+    [TestCase("starve-cpu n1 percent=50 from-start=true", "cannot-recover")]
+    [TestCase("rolling-restart n1", "gives-up")]
+    [TestCase("restart-storm n1 times=1 gap-ms=50", "gives-up")]
+    public async Task So_is_one_that_exits_after_another_fault_that_leaves_its_data_intact(string step, string habit)
+    {
+        Need.LoopDisks();
+        using var store = new ScriptedStore();
+        var file = store.Describe(habit, ScriptedStore.Http);
+        using var run = TortureRun.Start(
+            "--system", file, "--world", "netns", "--node-count", "1", "--workload", "register", "--rate", "50", "--step", step,
+            "--liveness-limit", "1", "--initial-quiet-period", "3", "--seed", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output + error);
+        Assert.That(run.Part("processes"), Is.EqualTo("invalid"));
+        Assert.That(output, Does.Contain("unexpected end of the log"));
+    }
+
     [Test]
     public async Task A_node_that_crashes_on_damaged_files_is_no_finding_and_need_not_serve()
     {
