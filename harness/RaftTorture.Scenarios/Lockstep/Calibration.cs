@@ -39,6 +39,7 @@ internal static class Calibration
         };
         if (c.Abilities.ReportsLeader)
             MeasureRoles(c);
+        MeasureReconnect(c);
     }
 
     /// <summary>
@@ -85,7 +86,7 @@ internal static class Calibration
     /// <summary>The leader talks to one follower alone, because a reply of one may cause a message to another.</summary>
     private static long MeasureHeartbeat(Conductor c, Member leader)
     {
-        const int beats = 5;
+        const int beats = 3;
         const long maxNs = 30_000 * MsNs;
         c.Awaited = $"heartbeats of {leader}";
         var (follower, gaps, gapNs) = (c.Others(leader)[0], new List<long>(), 0L);
@@ -146,20 +147,51 @@ internal static class Calibration
         c.Habits = c.Habits with { ApplyNs = longestNs };
     }
 
-    /// <returns>The time until the others have a new leader, and whether a majority reported its term at that moment.</returns>
+    /// <returns>
+    /// The time until the others begin a new term, or else until they have a leader; and whether a majority reported its term when it won.
+    /// </returns>
     private static (long Ns, bool HasTerms) MeasureElection(Conductor c)
     {
         var leader = c.Stabilize();
         var (term, rest) = (leader.Term, c.Others(leader));
         var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
         var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
+        long? newTermNs = null;
         c.Awaited = $"{Names(rest)} to elect a leader";
-        while (!(c.Abilities.ReportsLeader ? c.Flow(rest, () => Successor() is not null) : write.IsOkAt(rest)))
-            deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off");
+        while (!(c.Abilities.ReportsLeader ? c.Flow(rest, IsElected) : write.IsOkAt(rest)))
+            deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off", IsElected);
         var hasTerms = Successor()?.Term is { } next && next > term && rest.Count(node => node.Term == next) > c.All.Length / 2;
-        return (deadline.TickedNs, hasTerms);
+        return (newTermNs ?? deadline.TickedNs, hasTerms);
+
+        bool IsElected()
+        {
+            newTermNs ??= rest.Any(node => node.Term > term) ? deadline.TickedNs : null;
+            return Successor() is not null;
+        }
 
         Member? Successor() => rest.Except(claims).FirstOrDefault(node => node.Leads);
+    }
+
+    /// <summary>The first connection after a long time may be made at once, so the second one counts.</summary>
+    private static void MeasureReconnect(Conductor c)
+    {
+        var leader = c.Stabilize();
+        Member[] pair = [leader, c.Others(leader)[0]];
+        c.Awaited = $"{Names(pair)} to connect again";
+        for (var round = 0; round < 2; round++)
+        {
+            c.Drive(leader, [], () => c.Waiting(pair, pair).Length > 0, elections: 0.5);
+            c.Lose(pair, pair);
+            var (received, waitedNs) = (pair[1].CountFrom(leader), 0L);
+            for (; received() == 0 && waitedNs < MaxStepDownElections * c.Habits.ElectionNs; waitedNs += c.Habits.TickNs)
+            {
+                foreach (var node in c.All)
+                    c.Tick(node);
+                c.Flow(c.All);
+            }
+
+            c.Habits = c.Habits with { ReconnectNs = received() > 0 ? waitedNs : 0 };
+        }
     }
 
     /// <summary>Measures what needs a status: how followers apply, when a leader steps down, and whether there are pre-votes.</summary>

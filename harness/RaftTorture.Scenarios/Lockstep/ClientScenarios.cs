@@ -13,6 +13,7 @@ internal static class ClientScenarios
     {
         var (c, old, successor, voter) = trial;
         var key = c.Commit(old, [successor]).Operation.Key;
+        var committed = old.Applied;
         c.Lose([old], c.All);
         c.Elect(successor, voter);
         if (c.Abilities.OwnsClocks)
@@ -20,7 +21,7 @@ internal static class ClientScenarios
         trial.BeginTest();
         if (trial.MakesDecisiveMove)
         {
-            var isEarly = successor.Leads && !(successor.Applied >= old.LastReport.Applied);
+            var isEarly = successor.Leads && !(successor.Applied >= committed);
             var read = c.TryRead(successor, [voter], key);
             c.Say($"Before {successor} has committed anything, a client asks it for {key}, and gets: {AnswerOf(read)}.");
             trial.Observe(isEarly, $"{successor} was asked for {key} before it knew it to be committed (answer: {AnswerOf(read)})");
@@ -35,11 +36,10 @@ internal static class ClientScenarios
     {
         var (c, old, successor, voter) = trial;
         var (isPause, hasLateReplies) = trial.Variant((true, false), (false, false), (true, true));
-        trial.Control(c.TryRead(old, [successor, voter], UnreadKey).IsOk, $"{old} answered while it led");
+        var hasLease = ReadAsLeader(trial, [successor, voter]);
         Burst[] firstReply = [];
         if (hasLateReplies)
         {
-            c.Drive(old, [successor, voter], () => false, elections: 0.1);
             c.Drive(old, [], () => c.Waiting([old], [voter]).Length > 0 && c.Waiting([old], [successor]).Length > 0);
             c.Release(c.Waiting([old], [successor, voter]));
             firstReply = c.Park(successor, old);
@@ -47,24 +47,24 @@ internal static class ClientScenarios
             c.Say("Its followers answer a heartbeat, but their replies are delayed.");
         }
 
-        var key = Depose(trial, successor, [voter], isPause);
+        var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
         if (!trial.MakesDecisiveMove)
             return;
         c.Release(firstReply); // So that the old leader does not step down for lack of replies.
         var read = c.Clients.Read(old, key);
         var late = c.Unpark();
         AwaitAnswer(trial, read, []);
-        Need(!hasLateReplies || late.Length > 0, "late replies, but a leader that was paused closes its connections first");
-        if (isPause && !hasLateReplies && read.IsOk)
-            c.Say($"If {old} has a lease that counts ticks, that assumes that no node is ever paused (thesis, section 6.4.1).");
+        Need(!hasLateReplies || late.Length > 0, "late replies, but a deposed leader closes its connections first");
+        if (isPause && hasLease && read.IsOk)
+            c.Say($"{old} reads without asking anybody. A lease that counts ticks would assume that no node is ever paused (thesis, section 6.4.1).");
     }
 
     /// <summary>A deposed leader of five nodes still has one follower.</summary>
     public static void ReadQuorum(RuleTrial trial)
     {
         var (c, old, companion, successor) = trial;
-        trial.Control(c.TryRead(old, [companion, successor], UnreadKey).IsOk, $"{old} answered when it reached two followers");
-        var key = Depose(trial, successor, trial.Nodes[3..], isPause: true);
+        var hasLease = ReadAsLeader(trial, [companion, successor]);
+        var key = Depose(trial, successor, trial.Nodes[3..], isPause: hasLease ? true : null);
         AwaitAnswer(trial, c.Clients.Read(old, key), trial.MakesDecisiveMove ? [companion] : []);
     }
 
@@ -86,7 +86,7 @@ internal static class ClientScenarios
         if (!leadsAgain)
             c.Commit(successor, [voter], 4);
         var waiting = writes.Count(write => write.IsOpen);
-        trial.Observe(waiting > 1, $"{waiting} clients waited at {old} when it heard of {successor}");
+        trial.Observe(waiting > 0, $"{waiting} of {writes.Length} clients still waited at {old} when it heard of {successor}");
 
         trial.BeginTest();
         c.Lose([old], c.All);
@@ -115,7 +115,7 @@ internal static class ClientScenarios
         var first = c.Clients.Write(old, UnreadKey, isSlow: true);
         var isSlowOk = first.IsOpen && c.Clients.FinishSlowWrite(first) && c.Drive(old, [successor, voter], () => !first.IsOpen);
         trial.Control(isSlowOk && first.IsOk, "such a write succeeded while it led");
-        c.Exchange(old, [successor, voter]);
+        c.EqualizeLogs(old);
         var write = c.Clients.Write(old, c.Clients.NewKey(isAudited: true), isSlow: true);
         c.Say($"A client sends a write of {write.Operation.Key} to {old}, except for its last byte.");
         c.Elect(successor, voter);
@@ -129,16 +129,34 @@ internal static class ClientScenarios
         trial.Observe(follows && isCompleted, $"the last byte of a write reached {old} just after it had heard of {successor}");
     }
 
+    /// <summary>The control of the rules of reads: the first leader answers while it reaches a majority.</summary>
+    /// <returns>Whether it then answers another read without asking anybody, as it may by a lease.</returns>
+    private static bool ReadAsLeader(RuleTrial trial, Member[] followers)
+    {
+        var (c, leader) = (trial.Conductor, trial.Nodes[0]);
+        c.Drive(leader, c.Others(leader), () => false, elections: 0.3); // A lease may begin only with a heartbeat.
+        trial.Control(c.TryRead(leader, followers, UnreadKey).IsOk, $"{leader} answered when it reached {Names(followers)}");
+        c.EqualizeLogs(leader);
+        var read = c.Clients.Read(leader, UnreadKey);
+        c.AwaitApplier(leader);
+        var isAnsweredAlone = !read.IsOpen;
+        c.Drive(leader, c.Others(leader), () => !read.IsOpen);
+        c.Clients.Abandon(read);
+        c.EqualizeLogs(leader);
+        return isAnsweredAlone;
+    }
+
     /// <summary>Others elect a successor that commits a write, while the first leader hears nothing. Then its clock catches up.</summary>
+    /// <param name="isPause">Null if its clock stands, which only a leader without a lease must bear.</param>
     /// <returns>The key of that write.</returns>
-    private static string Depose(RuleTrial trial, Member successor, Member[] voters, bool isPause)
+    private static string Depose(RuleTrial trial, Member successor, Member[] voters, bool? isPause)
     {
         var (c, old) = (trial.Conductor, trial.Nodes[0]);
         c.Elect(successor, voters);
         var key = c.Commit(successor, voters).Operation.Key;
         trial.BeginTest();
-        var ms = c.CatchUpClock(old, isPause) / 1e6;
-        c.Say($"{old} was {(isPause ? "paused" : "cut off")} meanwhile, for {ms:0} ms.");
+        if (isPause is { } jumps)
+            c.Say($"{old} was {(jumps ? "paused" : "cut off")} meanwhile, for {c.CatchUpClock(old, jumps) / 1e6:0} ms.");
         return key;
     }
 

@@ -13,8 +13,8 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>For writes that only show whether the cluster serves.</summary>
     public const string UnreadKey = "unread";
 
-    private readonly SeededRandom _random = new SeededRandom(seed).Fork("lockstep");
     private readonly List<Request> _open = [];
+    private SeededRandom _random = new SeededRandom(seed).Fork("lockstep");
     private int _writes;
 
     /// <summary>The keys that the audit reads.</summary>

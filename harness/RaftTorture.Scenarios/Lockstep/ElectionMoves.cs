@@ -25,25 +25,31 @@ internal static class ElectionMoves
     /// <summary>Time passes for one node, and it talks only to these peers. Ends in the very step that fulfils the condition.</summary>
     /// <remarks>
     /// The peers get time only to reconnect, and more once the node has failed for a while: a voter may keep to its last leader until
-    /// its own timer runs out. What they send as candidates then is lost, so that none of them wins.
+    /// its own timer runs out. What they send as candidates then is lost, and their clocks slow down, so that none of them wins.
     /// </remarks>
     /// <param name="peersAfter">That while, in election times.</param>
     public static bool Drive(
         this Conductor c, Member node, Member[] peers, Func<bool> until, double elections = LongestTimeout,
         double peersAfter = LongestTimeout)
     {
+        var timedOut = new HashSet<Member>();
         for (var tick = 0; tick < c.Habits.Ticks(elections); tick++)
         {
             if (c.Exchange(node, peers, until))
                 return true;
             c.Tick(node);
-            var isPeersTurn = tick >= c.Habits.Ticks(peersAfter) && tick % 2 == 0;
-            foreach (var peer in peers.Where(peer => peer.ReconnectTicks > 0 || isPeersTurn))
+            var getTime = tick >= c.Habits.Ticks(peersAfter);
+            foreach (var peer in peers.Where(peer => peer.ReconnectTicks > 0 || (getTime && (!timedOut.Contains(peer) || tick % 4 == 0))))
             {
                 if (until())
                     return true;
                 var isReconnecting = peer.ReconnectTicks-- > 0;
-                if (c.SendsToAll(peer, c.Tick(peer)) && !isReconnecting && !node.Leads && peer.Term >= node.Term)
+                var term = peer.LastReport.Term;
+                if (!c.SendsToAll(peer, c.Tick(peer)) || isReconnecting || node.Leads)
+                    continue;
+                if (peer.Term > term || !c.Habits.HasTerms || c.Habits.HasPreVotes)
+                    timedOut.Add(peer);
+                if (peer.Term >= node.Term)
                     c.Lose([peer], [node]);
             }
         }
@@ -72,7 +78,10 @@ internal static class ElectionMoves
     /// <summary>Time passes for a leader that hears nobody. Many step down then (thesis, section 6.2), but none has to.</summary>
     public static void StepDown(this Conductor c, Member leader)
     {
-        var limitNs = leader.TickedNs + Math.Max(LongestTimeout * c.Habits.ElectionNs, 2 * (c.Habits.StepDownNs ?? 0));
+        // Without pre-votes a later term deposes it, so a late step-down is not worth its idle connections.
+        if (c.Habits.StepDownNs is not { } ns || (ns > 2 * LongestTimeout * c.Habits.ElectionNs && !c.Habits.HasPreVotes))
+            ns = c.Abilities.ReportsLeader ? 0 : c.Habits.ElectionNs;
+        var limitNs = leader.TickedNs + (LongestTimeout * ns);
         while (leader.TickedNs < limitNs && leader.Leads)
             c.Tick(leader);
     }
@@ -121,9 +130,20 @@ internal static class ElectionMoves
         bool HasWon() => node.Leads && voters.All(voter => voter.Term <= node.Term);
     }
 
+    /// <summary>Like <see cref="TryElect"/>, but a leader that never steps down and refuses pre-votes is restarted to get its vote.</summary>
+    public static bool TryElectWithRestart(this Conductor c, Member node, params Member[] voters)
+    {
+        if (c.TryElect(node, voters))
+            return true;
+        if (!c.Habits.HasPreVotes || c.Abilities.WhyNoRestart is not null || voters.FirstOrDefault(voter => voter.Leads) is not { } leader)
+            return false;
+        c.Restart(leader);
+        return c.TryElect(node, voters);
+    }
+
     public static void Elect(this Conductor c, Member node, params Member[] voters)
     {
-        Require(c.TryElect(node, voters), $"{node} did not win an election with {Names(voters)}");
+        Require(c.TryElectWithRestart(node, voters), $"{node} did not win an election with {Names(voters)}");
         c.Say($"{node} is elected{c.ForTerm(node)} by {Names(voters)}.");
     }
 

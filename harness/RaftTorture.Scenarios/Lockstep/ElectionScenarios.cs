@@ -48,7 +48,7 @@ internal static class ElectionScenarios
         if (!c.TryElect(voter, [candidate]) || !c.TryCommit(voter, [candidate]).IsOk)
             c.AwaitService(candidate, voter);
         c.Exchange(voter, [candidate]);
-        trial.Control(candidate.Leads || c.TryElect(candidate, [voter]), $"{voter} elects it once it has {key}");
+        trial.Control(candidate.Leads || c.TryElectWithRestart(candidate, voter), $"{voter} elects it once it has {key}");
     }
 
     /// <summary>Four nodes split in halves, and the one without the leader tries to elect another.</summary>

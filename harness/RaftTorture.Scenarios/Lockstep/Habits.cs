@@ -17,7 +17,7 @@ internal sealed record Habits
     /// <summary>The time between two messages of an idle leader to a follower.</summary>
     public long HeartbeatNs { get; init; }
 
-    /// <summary>The time from the loss of a leader to the next one.</summary>
+    /// <summary>The time from the loss of a leader to the next term, or to the next leader if terms are not known.</summary>
     public long ElectionNs { get; init; } = 1000 * MsNs;
 
     /// <summary>The time that one tick lets pass: about a heartbeat.</summary>
@@ -28,6 +28,9 @@ internal sealed record Habits
 
     /// <summary>The time that a leader needs to answer a write although all is delivered, as with an applier on a timer.</summary>
     public long ApplyNs { get; init; }
+
+    /// <summary>The time after the end of a connection until a leader and its follower talk again.</summary>
+    public long ReconnectNs { get; init; }
 
     /// <summary>The time after which a leader that hears nobody steps down; null if it never does.</summary>
     public long? StepDownNs { get; init; }
@@ -56,6 +59,9 @@ internal sealed record Habits
     /// <summary>For how long a node refuses all candidates after a vote or a start, as a lease requires (thesis, section 6.4.1).</summary>
     public long VoterWaitNs { get; init; }
 
+    /// <summary>So many writes have made a node catch up by a snapshot; 0 if even many have not, and null before that was tried.</summary>
+    public int? SnapshotEntries { get; init; }
+
     /// <summary>Whether a node did not start after a power cut. Later trials kill nodes, so that this hides no other finding.</summary>
     public bool FailsAfterPowerCut { get; init; }
 
@@ -67,13 +73,14 @@ internal sealed record Habits
         ReactionNs > 0 ? $"{ReactionNs / 1e6:0} ms to act on a message" : null,
         ApplyNs > 0 ? $"{ApplyNs / 1e6:0} ms to answer a write" : null,
         StepDownNs is { } ns ? $"a leader without a majority steps down after {ns / 1e6:0} ms" : null,
+        ReconnectNs > ElectionNs ? $"{ReconnectNs / 1e6:0} ms to connect again (if that were less, more rules could be tested)" : null,
         HasPreVotes ? "pre-votes" : null,
     }.OfType<string>());
 
     public int Ticks(double elections) => (int)Math.Ceiling(elections * ElectionNs / TickNs);
 
     /// <summary>The next tick of a wait. Ticks grow while nothing is known, for a system whose timeouts are many seconds.</summary>
-    public long TickAfter(long waitedNs) => IsMeasured ? TickNs : Math.Clamp(waitedNs / 25, TickNs, Math.Max(TickNs, 2000 * MsNs));
+    public long TickAfter(long waitedNs) => IsMeasured ? TickNs : Math.Clamp(waitedNs / 20, Math.Min(TickNs, 50 * MsNs), 2000 * MsNs);
 
     /// <summary>Adds what a trial has learned. Trials run side by side, so it may have begun with less than is known now.</summary>
     public Habits Merge(Habits before, Habits after) => !after.IsMeasured ? this : !IsMeasured ? after : this with
@@ -81,6 +88,7 @@ internal sealed record Habits
         HasTerms = HasTerms && after.HasTerms,
         VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
+        SnapshotEntries = SnapshotEntries > 0 ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
         FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,
     };
 }

@@ -50,16 +50,27 @@ internal static class LogScenarios
         var (common, connection) = trial.Variant((8, 0), (8, 1), (ManyEntries, 0));
         c.CommitMany(old, [successor, voter], common, common == ManyEntries ? LargeBytes : 0);
         c.Commit(old, [successor, voter]);
-        c.Exchange(old, [successor, voter]);
+        c.EqualizeLogs(old);
         c.Say($"All logs have these {common + 1} entries.");
-        WriteConflict(trial, old, 6);
+        WriteConflict(trial, old, 8);
+        if (common == ManyEntries && c.Abilities.WhyNoRestart is null)
+            c.Restart(old); // It forgets what is committed, so a leader may go back further than one request reaches.
         c.Elect(successor, voter);
         c.Commit(successor, [voter], 2);
+        if (common == ManyEntries)
+        {
+            // The first request of a further leader does not match, so that it has to go back.
+            c.Lose([successor, old], [successor, old]);
+            c.Elect(voter, successor);
+            (successor, voter) = (voter, successor);
+            c.Commit(successor, [voter]);
+        }
+
         c.Lose([successor, old], [successor, old]);
         trial.BeginTest();
         var follows = c.HearOneConnection(old, successor, connection);
         c.Say($"{old} hears {successor}, whose commit index lies within the entries that only {old} has.");
-        trial.Observe(follows, $"it then heard {successor}, which had committed 2 others");
+        trial.Observe(follows, $"it then heard {successor}, which had committed others in their place");
         if (common == ManyEntries)
             trial.Control(c.CommitWithRepair(successor, old), $"{successor} commits with {old} alone");
         else
@@ -115,10 +126,20 @@ internal static class LogScenarios
         var (fourth, fifth) = (trial.Nodes[3], trial.Nodes[4]);
         var received = late.CountFrom(leader);
         var writes = c.Write(leader, count, LargeBytes);
-        c.Exchange(leader, [late], rounds: trial.Variant(0, 1)); // The first request may hold only the first entry.
-        c.Release(c.Waiting([leader], [late]));
+        for (var round = 0; round < 4 * count; round++)
+        {
+            c.Release(c.Waiting([leader], [late]));
+            if (received() >= c.Clients.WireBytes(count, LargeBytes))
+                break;
+            c.Release(c.Waiting([late], [leader])); // A request may hold only the first entries.
+            if (c.Waiting([leader], [late]).Length == 0)
+                c.Tick(leader);
+        }
+
+        for (var step = 0; step < 10; step++)
+            c.Tick(late, Habits.MsNs); // A node that writes asynchronously seems to rest before it has answered.
         var reply = c.Park(late, leader).LastOrDefault(burst => burst.Bytes > 0);
-        Require(reply is not null && received() >= c.Clients.WireBytes(count, LargeBytes), $"{late} did not answer {count} entries at once");
+        Require(reply is not null && received() >= c.Clients.WireBytes(count, LargeBytes), $"{late} did not answer {count} entries");
         c.Say($"{leader} gets {count} writes, which reach only {late}. Its reply is delayed.");
         c.Clients.Abandon(writes);
         c.Lose([leader], c.Others(leader, late));

@@ -11,7 +11,7 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>Nodes draw their own timeouts, so a failure to build a situation is not final.</summary>
     private const int MaxAttempts = 6;
 
-    /// <summary>The attempts of a variant that the rule can do without, and the trials of one that was built if there is time.</summary>
+    /// <summary>How often a variant must lack something before that is believed, and how often a case is built if there is time.</summary>
     private const int FewAttempts = 2;
 
     /// <summary>An unrelated failure need not show in every trial. So more than one baseline must pass.</summary>
@@ -76,7 +76,7 @@ internal sealed class RuleTally(Rule rule)
         var variant = VariantOf(choice);
         variant.Running--;
         variant.Built += outcome.State == RuleState.Held ? 1 : 0;
-        variant.Untestable += outcome.State == RuleState.Untestable ? (rule.NeedsSnapshots ? FewAttempts : 1) : 0;
+        variant.Untestable += outcome.State == RuleState.Untestable ? 1 : 0;
         variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
         if (outcome.State <= RuleState.Held && !(outcome.State < variant.Outcome?.State))
             variant.Outcome = outcome;
@@ -105,20 +105,17 @@ internal sealed class RuleTally(Rule rule)
 
     private Variant VariantOf(TrialChoice choice) => _variants[choice.Number % rule.Variants];
 
-    /// <summary>Each case comes first, then the other guesses and the cases that were not built, and repetitions last.</summary>
+    /// <summary>Each case comes first, then further guesses and attempts of those that were not built, and repetitions last.</summary>
     private int? RankOf(Variant variant)
     {
         var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
-        var isNeeded = variant.Case is not null && ofCase.All(each => each.Built == 0);
-        return variant switch
-        {
-            { HasFailed: true } or { Running: > 0 } or { Untestable: >= FewAttempts } or { Built: >= FewAttempts } => null,
-            { Attempts: 0 } => isNeeded && variant == ofCase[0] ? 0 : 1,
-            { Attempts: < MaxAttempts } when isNeeded => 1 + variant.Attempts,
-            { Built: 0, Attempts: < FewAttempts } => 1 + MaxAttempts,
-            { Built: > 0, Attempts: < MaxAttempts } => RepeatRank,
-            _ => null,
-        };
+        if (ofCase.Any(each => each.Running > 0 || each.HasFailed) || variant is { Untestable: >= FewAttempts } or { Attempts: >= MaxAttempts })
+            return null;
+        if (variant.Case is null)
+            return variant.Attempts == 0 ? 1 : null;
+        if (ofCase.Sum(each => each.Built) is > 0 and var built)
+            return built < FewAttempts && variant.Built > 0 ? RepeatRank : null;
+        return ofCase.All(each => each.Attempts == 0) ? 0 : 1 + variant.Attempts;
     }
 
     private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0

@@ -179,8 +179,10 @@ internal sealed class Deadline(Conductor c)
 
     public long TickedNs { get; private set; }
 
+    /// <summary>Ticks one node after the other. Its messages arrive before the next tick, or two that time out would split the vote.</summary>
+    /// <param name="until">Ends the round early.</param>
     /// <exception cref="FindingException">The limit is reached.</exception>
-    public void Tick(Member[] nodes, Func<string> whatFailed)
+    public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)
     {
         var habits = c.Habits;
         var limitNs = Math.Max(c.LivenessNs, (habits.IsMeasured ? 15 : 200) * habits.ElectionNs);
@@ -191,15 +193,14 @@ internal sealed class Deadline(Conductor c)
         }
 
         // A system may have a timer that is shorter than a tick, such as a candidate's retry. Before it is blamed, it gets small
-        // ticks for a while, and an answer after each.
+        // ticks for a while.
         var isCareful = habits.IsMeasured && TickedNs / habits.ElectionNs is >= 4 and < 8;
         var ns = isCareful ? habits.TickNs / 5 : habits.TickAfter(TickedNs);
         TickedNs += ns;
         foreach (var node in nodes)
         {
-            c.Tick(node, ns);
-            if (isCareful)
-                c.Flow(nodes);
+            if (c.Tick(node, ns).Length > 0 && c.Exchange(node, nodes, until, rounds: 2))
+                return;
         }
     }
 }

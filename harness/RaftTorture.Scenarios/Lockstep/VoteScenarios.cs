@@ -10,7 +10,7 @@ internal static class VoteScenarios
     public static void OneVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
-        var preVotes = BeginRace(c, voter, first, second, helper: first);
+        var preVotes = BeginRace(trial, voter, first, second, helper: first);
         Win(trial, first, voter);
         if (trial.MakesDecisiveMove)
             AskInSameTerm(trial, second, voter, preVotes, first.Term);
@@ -20,7 +20,7 @@ internal static class VoteScenarios
     public static void DurableVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
-        var preVotes = BeginRace(c, voter, first, second, helper: first);
+        var preVotes = BeginRace(trial, voter, first, second, helper: first);
         Win(trial, first, voter);
         if (trial.MakesDecisiveMove)
             c.Restart(voter);
@@ -35,7 +35,7 @@ internal static class VoteScenarios
     {
         var (c, voter, first, rival) = trial;
         var (wins, restarts) = trial.Variant((false, true), (true, true), (false, false));
-        var preVotes = BeginRace(c, voter, first, rival, helper: voter);
+        var preVotes = BeginRace(trial, voter, first, rival, helper: voter);
         var term = first.Term;
         if (wins)
             WinWithoutFlush(trial, first, voter);
@@ -47,12 +47,13 @@ internal static class VoteScenarios
         if (!trial.MakesDecisiveMove)
             return;
 
-        var hasWon = AskInSameTerm(trial, rival, first, preVotes, term, restarts ? "the restarted candidate " : "the candidate ");
+        // A node that has led may have a longer log, and then refuses the rival in every term.
+        var hasWon = AskInSameTerm(trial, rival, first, preVotes, term, $"the {(restarts ? "restarted " : "")}candidate ", hasControl: !wins);
         if (hasWon && !restarts)
         {
             c.Say($"{first} votes for it. Then the vote of {voter} arrives.");
             c.Unpark();
-            c.Drive(first, [], () => first.Leads, elections: 0.1);
+            WinsItsTerm(c, first, term);
         }
 
         Need(!hasWon, $"a look at the code: {first} voted for its rival, which is safe only if it stores its own vote before it counts it");
@@ -82,9 +83,10 @@ internal static class VoteScenarios
 
         var hasArrived = c.Unpark().Contains(vote);
         c.Say($"{candidate} runs for term {candidate.Term}. Its requests are held, and the answer of term {term} arrives.");
-        trial.Forbid(candidate.Leads, $"{candidate} leads term {candidate.Term}, although no node has heard its request");
+        var nextTerm = candidate.Term;
+        trial.Forbid(WinsItsTerm(c, candidate, nextTerm), $"{candidate} leads term {nextTerm}, although no node has heard its request");
         Need(hasArrived, "a late vote, but a candidate closes its connection before the next term");
-        trial.Observe(hasArrived, $"a vote of term {term} reached {candidate} in term {candidate.Term}, and it did not win");
+        trial.Observe(hasArrived, $"a vote of term {term} reached {candidate} in term {nextTerm}, and it did not win");
         trial.Control(c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false), $"it wins when {voter} hears it");
     }
 
@@ -127,13 +129,14 @@ internal static class VoteScenarios
     /// <summary>Makes the first node a candidate, and lets the second one become a candidate of the same term later.</summary>
     /// <param name="helper">Gives the second one its pre-vote, which nobody would give once the term has begun.</param>
     /// <returns>That pre-vote, which is held; null if the system has none.</returns>
-    private static Burst[]? BeginRace(Conductor c, Member voter, Member first, Member second, Member helper)
+    private static Burst[]? BeginRace(RuleTrial trial, Member voter, Member first, Member second, Member helper)
     {
+        var c = trial.Conductor;
         Burst[]? preVotes = null;
         Retire(c, voter);
 
-        // The terms in between let the second one use up pooled connections that a restart has ended.
-        BeginCampaign(c, first, voter, CollectPreVote, terms: 4);
+        // Terms in between let the second one use up pooled connections that a restart has ended. But idle ones may time out meanwhile.
+        BeginCampaign(c, first, voter, CollectPreVote, terms: trial.Attempt % 2 == 0 ? 4 : 1);
         return preVotes;
 
         void CollectPreVote()
@@ -151,6 +154,13 @@ internal static class VoteScenarios
         Require(c.Drive(candidate, [voter], () => candidate.Leads) && candidate.Term == term, $"{candidate} did not win term {term}");
         c.Say($"{voter} votes for it, and {candidate} leads term {term}. Its first messages are held.");
         trial.Observe(candidate.Leads, $"{voter} elected {candidate} for term {term}");
+    }
+
+    /// <summary>A candidate may wait for the answers of all before it counts them. So it gets time, until it wins or tries again.</summary>
+    private static bool WinsItsTerm(Conductor c, Member candidate, long term)
+    {
+        c.Drive(candidate, [], () => candidate.Leads || candidate.Term > term);
+        return candidate.Leads && candidate.Term == term;
     }
 
     /// <summary>With an entry of its term on its disk, a node would refuse the rival for its log alone.</summary>
@@ -182,24 +192,25 @@ internal static class VoteScenarios
 
     /// <param name="title">What the evidence calls the voter, before its name.</param>
     /// <returns>Whether the candidate has won that term.</returns>
-    private static bool AskInSameTerm(RuleTrial trial, Member candidate, Member voter, Burst[]? preVotes, long term, string title = "")
+    private static bool AskInSameTerm(
+        RuleTrial trial, Member candidate, Member voter, Burst[]? preVotes, long term, string title = "", bool hasControl = true)
     {
         var (c, sinceNs) = (trial.Conductor, voter.TickedNs);
         Prepare(c, candidate, voter, term, sinceNs);
-        if (preVotes is null)
-            c.Drive(candidate, [], () => candidate.Term >= term, elections: 12);
-        else
-            c.Release(preVotes, () => candidate.Term >= term);
+        c.Release(preVotes ?? [], () => candidate.Term >= term);
+        c.Drive(candidate, [], () => candidate.Term >= term, elections: preVotes is null ? 12 : LongestTimeout);
         Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}");
 
         trial.BeginTest();
         c.Say($"{candidate} runs for term {term} too, and asks {voter}.");
         var (asked, answered) = (voter.CountFrom(candidate), candidate.CountFrom(voter));
         c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // It ends before a later request.
-        if (candidate.Leads && candidate.Term == term)
-            return true;
         var isAnswered = asked() > 0 && answered() > 0;
+        if (WinsItsTerm(c, candidate, term))
+            return true;
         trial.Observe(isAnswered && voter.Term == term, $"{title}{voter} answered {candidate} in term {term}, and {candidate} did not win");
+        if (!hasControl)
+            return false;
         var isWilling = c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false);
         trial.Control(isWilling, $"{voter} elects it for a later term, without more time");
         if (!(isWilling && isAnswered) && (isWilling || WinsAfterWait(c, candidate, voter)))

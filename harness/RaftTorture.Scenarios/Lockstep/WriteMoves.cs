@@ -102,11 +102,12 @@ internal static class WriteMoves
         return key;
     }
 
-    /// <summary>Commits many large writes of one key, so that a snapshot is much smaller than the log. Then asks for a snapshot.</summary>
+    /// <summary>Commits many large writes of one key, so that a snapshot is much smaller than the log. Then asks for snapshots.</summary>
     public static void FillLog(this Conductor c, Member leader, Member[] followers, int count)
     {
         var key = c.CommitMany(leader, followers, count, LargeBytes);
-        c.Cluster.TakeSnapshot(leader.Name);
+        foreach (var node in followers.Prepend(leader))
+            c.Cluster.TakeSnapshot(node.Name);
         c.Drive(leader, followers, () => false, LongestTimeout); // A node may look at the length of its log only now and then.
         c.Say($"{leader} commits {count} writes of {key} with {Names(followers)}, and may compact its log.");
     }
@@ -129,6 +130,13 @@ internal static class WriteMoves
 
             return write.IsOk;
         }
+    }
+
+    /// <summary>Lets every follower have the leader's entries. One at a time, because a reply of one may cause a message to another.</summary>
+    public static void EqualizeLogs(this Conductor c, Member leader)
+    {
+        foreach (var follower in c.Others(leader))
+            c.Exchange(leader, [follower]);
     }
 
     /// <summary>Gives a leader the time that it needs to act on what it has received, and to apply what that has committed.</summary>

@@ -15,6 +15,9 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     /// <summary>After so many steps in a row that did not end at rest, steps are cut short until one does again.</summary>
     private const int RestlessSteps = 8;
 
+    /// <summary>Idle threads of .NET spin before they sleep, and every step would wait for that. Other runtimes ignore the variable.</summary>
+    private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
+
     /// <summary>The processor time of a step.</summary>
     private static readonly TimeSpan StepLimit = TimeSpan.FromMilliseconds(250), RestlessLimit = TimeSpan.FromMilliseconds(2);
 
@@ -58,7 +61,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
         var keeper = new Timekeeper();
         _keepers.Add(keeper);
         _keeper = keeper;
-        return keeper.Command(command, Volatile.Read(ref _offsetNs));
+        return ["env", NoSpinning, .. keeper.Command(command, Volatile.Read(ref _offsetNs))];
     }
 
     /// <summary>Forgets the process, which is about to be killed.</summary>
@@ -100,8 +103,8 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
         {
             foreach (var stream in Keeper is { HasEnded: false } && Pid > 0 ? (int[])[1, 2] : [])
             {
-                using var pipe = File.OpenHandle($"/proc/{Pid}/fd/{stream}", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
-                RandomAccess.Write(pipe, mark, fileOffset: 0);
+                using var pipe = new FileStream($"/proc/{Pid}/fd/{stream}", FileMode.Open, FileAccess.Write, FileShare.ReadWrite, 0);
+                pipe.Write(mark);
             }
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)

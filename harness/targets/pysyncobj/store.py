@@ -14,7 +14,8 @@ REFUSALS = {FAIL_REASON.QUEUE_FULL, FAIL_REASON.MISSING_LEADER, FAIL_REASON.REQU
 class Store(SyncObj):
     def __init__(self, address, others, data):
         super().__init__(address, others, SyncObjConf(
-            journalFile=os.path.join(data, "journal"), fullDumpFile=os.path.join(data, "dump"), commandsWaitLeader=False, dynamicMembershipChange=False))
+            journalFile=os.path.join(data, "journal"), fullDumpFile=os.path.join(data, "dump"), commandsWaitLeader=False, dynamicMembershipChange=False,
+            connectionRetryTime=0.1))  # The default of 5 s is longer than most scenarios of `rules`.
         self.values = {}
 
     @replicated

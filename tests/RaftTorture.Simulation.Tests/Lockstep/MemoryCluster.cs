@@ -1,0 +1,280 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Models;
+using RaftTorture.Raft;
+using RaftTorture.Replica.Wire;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Simulation.Nodes;
+
+namespace RaftTorture.Simulation.Tests.Lockstep;
+
+/// <summary>Production replicas behind the interface of lockstep, with connections like TCP's. The same seed gives the same trial.</summary>
+internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
+{
+    private readonly MemorySystem _system;
+    private readonly Dictionary<string, MemoryNode> _nodes;
+    private readonly List<MemoryBurst> _held = [];
+    private readonly List<Connection> _connections = [];
+    private readonly Dictionary<(string Node, string Peer), Link> _links = [];
+    private readonly List<HistoryEvent> _history = [];
+    private readonly Dictionary<Request, HistoryEvent> _invocations = [];
+    private (Request Request, bool WasLeader)? _slow;
+    private string? _crash;
+    private int _step;
+
+    public MemoryCluster(MemorySystem system, int nodes, ulong seed)
+    {
+        ImmutableArray<NodeId> members = [.. Enumerable.Range(1, nodes).Select(number => new NodeId(number))];
+        var prng = new Prng(seed);
+        _system = system;
+        _nodes = members.ToDictionary(id => $"{id}", id => new MemoryNode(id, members, system, this, prng.Split()));
+        foreach (var node in _nodes.Values)
+            node.Start();
+    }
+
+    public List<LockstepMove> Moves { get; } = [];
+
+    public ISteppedNodes Nodes => this;
+
+    public IReadOnlyList<Burst> Held => _held;
+
+    public LockstepAbilities Abilities =>
+        new(_system.ReportsRoles, WhyNoRestart: null, _system.CanCutPower ? null : "that needs root", _system.OwnsClocks, 300, Voters: null)
+        {
+            MaxValueBytes = _system.MaxValueBytes,
+            ChecksOneLeader = _system.ChecksOneLeader,
+        };
+
+    /// <summary>Each step counts as a millisecond.</summary>
+    public long ElapsedNs => _step * 1_000_000L;
+
+    /// <summary>Runs a trial, and judges it as a run with real processes is judged.</summary>
+    public Verdict Run(SteppedTrial trial)
+    {
+        if (trial.WhyUntestable() is { } missing)
+            return Verdict.Compose("run", [SteppedTrial.Untestable(missing)]);
+        try
+        {
+            trial.Run();
+        }
+        catch (NodeCrashException crash)
+        {
+            _crash = crash.Message;
+        }
+
+        var history = ModelCatalog.Create("register").Check(_history, CheckLimits.None).UnknownIfUntested();
+        var processes = ProcessesVerdict.Of(_crash is null ? [] : [new NodeExit("", Code: 1, _crash)]);
+        return Verdict.Compose("run", [history, .. trial.Verdicts("in memory"), processes]);
+    }
+
+    public void Tick(string node, long ns) => Step(() => _nodes[node].Tick(ns));
+
+    public void Jump(string node, long ns) => _nodes[node].Jump(ns);
+
+    public void HoldFlushes(string node, bool holds) => Step(() => _nodes[node].HoldFlushes(holds));
+
+    public bool Release(Burst burst, int bytes)
+    {
+        var (held, connection) = ((MemoryBurst)burst, _connections[burst.Connection]);
+        var messages = held.Take(bytes);
+        if (held.Bytes == 0)
+            _held.Remove(held);
+        _step++;
+        if (connection.ClosedBy.Contains(burst.To) || burst.IsEnd)
+        {
+            Cut(burst.Connection, burst.IsEnd ? burst.To : burst.From);
+            return false;
+        }
+
+        if (connection.Opener == burst.From)
+            Accept(connection, LinkOf(burst.To, burst.From), burst.To);
+        LinkOf(burst.To, burst.From).WaitMs = 0;
+        foreach (var message in messages)
+            _nodes[burst.To].Receive(message, _nodes[burst.From].Incarnation);
+        return true;
+    }
+
+    public void Cut(int connection, string node)
+    {
+        _held.RemoveAll(burst => burst.Connection == connection && burst.To == node);
+        Close(_connections[connection], node);
+    }
+
+    public RoleReport AskRole(string node) => _nodes[node].Report;
+
+    public Request Send(string node, Operation operation, bool isSlow)
+    {
+        var request = new Request(node, operation);
+        _history.Add(_invocations[request] = new HistoryEvent
+        {
+            Index = _history.Count,
+            TimeNs = ElapsedNs,
+            Process = new ProcessId(_history.Count),
+            Type = EventType.Invoke,
+            F = operation.F,
+            Key = operation.Key,
+            Value = operation.Value,
+            Node = node,
+        });
+        if (isSlow)
+            _slow = (request, _nodes[node].Leads);
+        else
+            Step(() => _nodes[node].Ask(request));
+        return request;
+    }
+
+    public bool FinishSlowRequest()
+    {
+        if (_slow is not var (request, wasLeader))
+            return false;
+        _slow = null;
+        if (_system.TrustsRoleAtFirstByte && wasLeader && !_nodes[request.Node].Leads)
+            Complete(request, new Completion.Ok(request.Operation.Value));
+        else
+            Step(() => _nodes[request.Node].Ask(request));
+        return true;
+    }
+
+    public void AwaitClients()
+    {
+    }
+
+    public void Abandon(Request request) => Complete(request, new Completion.Unknown("no answer"));
+
+    public string? Restart(string node, bool cutsPower, Action tick)
+    {
+        _nodes[node].Stop(cutsPower);
+        foreach (var connection in _connections.Where(each => each.Opener == node || (each.Peer == node && each.IsAccepted)))
+        {
+            var peer = connection.Opener == node ? connection.Peer : connection.Opener;
+            if (connection.ClosedBy.Count == 0)
+                _held.Add(new MemoryBurst(connection.Id, node, peer, step: 0) { IsEnd = true });
+            Close(connection, node);
+        }
+
+        if (cutsPower && _system.FailsAfterPowerCut)
+            return _crash = $"{node}{ProcessesVerdict.NoStart}its id is empty";
+        try
+        {
+            Step(_nodes[node].Start);
+            return null;
+        }
+        catch (NodeCrashException crash)
+        {
+            return _crash = crash.Message;
+        }
+    }
+
+    public void TakeSnapshot(string node)
+    {
+        if (_system.HasSnapshots)
+            Step(_nodes[node].TakeSnapshot);
+    }
+
+    public IReadOnlyList<(string Node, string Position, string Value)> ReadDigests() => _system.HasDigests
+        ? [.. _nodes.Values.Select(node => (node.Name, $"{node.Replica.AppliedIndex}", node.Digest))]
+        : [];
+
+    public void Record(LockstepMove move) => Moves.Add(move);
+
+    public void Complete(Request request, Completion completion)
+    {
+        if (!_invocations.Remove(request, out var invocation))
+            return;
+        _history.Add(completion.EventOf(invocation with { Index = _history.Count, TimeNs = ElapsedNs }));
+        request.Completion = completion;
+    }
+
+    /// <summary>Holds a message. It is dropped if its connection has ended, or may not be opened yet.</summary>
+    public void Transmit(MemoryNode sender, Message message)
+    {
+        var (from, to) = (sender.Name, $"{message.To}");
+        var link = LinkOf(from, to);
+        var isReply = message is Message.VoteReply or Message.AppendReply or Message.SnapshotReply && !_system.HasOneWayConnections;
+        var isOpening = !isReply && link.Outgoing is null && sender.NowMs >= link.RedialAtMs;
+        if (isOpening)
+            _connections.Add(link.Outgoing = new Connection(_connections.Count, from, to));
+        if ((isReply ? link.Incoming : link.Outgoing) is not { } connection || connection.ClosedBy.Contains(from))
+            return;
+        var burst = _held.FindLast(each => each.Connection == connection.Id && each.From == from);
+        if (burst?.Step != _step)
+            _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step) { IsOpening = isOpening });
+        burst.Add(message);
+    }
+
+    private void Step(Action action)
+    {
+        _step++;
+        action();
+    }
+
+    private Link LinkOf(string node, string peer) => _links.TryGetValue((node, peer), out var link) ? link : _links[(node, peer)] = new Link();
+
+    private void Accept(Connection connection, Link link, string node)
+    {
+        if (_system.ClosesOldConnections && !connection.IsAccepted && link.Incoming is { } old)
+            Close(old, node);
+        (link.Incoming, connection.IsAccepted) = (connection, true);
+    }
+
+    private void Close(Connection connection, string node)
+    {
+        var link = LinkOf(connection.Opener, connection.Peer);
+        if (!connection.ClosedBy.Add(node) || node != connection.Opener || link.Outgoing != connection)
+            return;
+        link.WaitMs = Math.Min(Math.Max(50, 2 * link.WaitMs), _system.MaxRedialMs);
+        (link.Outgoing, link.RedialAtMs) = (null, _nodes[node].NowMs + link.WaitMs);
+    }
+
+    /// <summary>What a node knows of one peer.</summary>
+    private sealed class Link
+    {
+        public Connection? Outgoing { get; set; }
+
+        /// <summary>That of the last request.</summary>
+        public Connection? Incoming { get; set; }
+
+        public long WaitMs { get; set; }
+
+        public long RedialAtMs { get; set; }
+    }
+
+    private sealed record Connection(int Id, string Opener, string Peer)
+    {
+        public HashSet<string> ClosedBy { get; } = [];
+
+        public bool IsAccepted { get; set; }
+    }
+
+    private sealed class MemoryBurst(int connection, string from, string to, int step) : Burst(connection, from, to)
+    {
+        private readonly Queue<(byte[] Encoded, int End)> _messages = new();
+        private int _written, _taken;
+
+        public int Step => step;
+
+        public override int Bytes => _written - _taken;
+
+        public void Add(Message message)
+        {
+            var output = new ArrayBufferWriter<byte>();
+            MessageCodec.Encode(message, output);
+            _messages.Enqueue((output.WrittenSpan.ToArray(), _written += output.WrittenCount));
+        }
+
+        /// <returns>The messages that these bytes complete.</returns>
+        public List<Message> Take(int bytes)
+        {
+            _taken += Math.Min(bytes, Bytes);
+            var complete = new List<Message>();
+            while (_messages.TryPeek(out var next) && next.End <= _taken)
+                complete.Add(MessageCodec.Decode(_messages.Dequeue().Encoded));
+            return complete;
+        }
+    }
+}

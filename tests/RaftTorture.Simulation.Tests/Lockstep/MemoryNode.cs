@@ -1,0 +1,248 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Kv;
+using RaftTorture.Raft;
+using RaftTorture.Replica;
+using RaftTorture.Replica.Storage;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Simulation.Disks;
+
+namespace RaftTorture.Simulation.Tests.Lockstep;
+
+/// <summary>One replica of a <see cref="MemoryCluster"/>, with its disk, its clock and its clients.</summary>
+internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, MemorySystem system, MemoryCluster cluster, Prng prng) : IOutbox
+{
+    private const int SliceMs = 10;
+
+    private readonly MemoryDisk _disk = new();
+    private readonly Dictionary<long, (Request Request, long SinceMs)> _asked = [];
+    private readonly List<(Request Request, Completion Completion)> _unapplied = [];
+    private readonly Queue<Batch> _inbox = new();
+    private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
+    private ReplicaStorage _storage = null!;
+    private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries;
+    private bool _holdsFlushes, _isHanging, _isDying;
+    private NodeId? _lastKnownLeader;
+    private Exception? _crash;
+
+    public string Name => $"{id}";
+
+    public RaftReplica Replica { get; private set; } = null!;
+
+    /// <summary>Its clock, in the units of the system's settings.</summary>
+    public long NowMs => _ns / 1_000_000 / system.Slowdown;
+
+    public Incarnation Incarnation => _storage.Incarnation;
+
+    public string Digest => $"{Replica.DataHash - (ulong)_lostEntries:x}";
+
+    public bool Leads => Replica.Role == Role.Leader;
+
+    public RoleReport Report => new(
+        system.ReportsLastKnownLeader ? _lastKnownLeader == id : Leads,
+        system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
+        system.ApplyEveryMs > 0 ? _applied : Replica.AppliedIndex.Value,
+        Snapshot: Replica.SnapshotIndex.Value);
+
+    public void Start()
+    {
+        var disk = system.Hooks.WrapDisk(new FlushOverrideDisk(_disk, Flush));
+        var options = new ReplicaOptions { NowMs = () => _replicaMs, Effects = system.Hooks.Effects, Rules = system.Hooks.ReplicaRules };
+        (_startedMs, _lastKnownLeader) = (NowMs, null);
+        Guard(() =>
+        {
+            _storage = ReplicaStorage.Open(disk, Configuration.Of(members), (ulong)prng.Next63(), new() { SegmentBytes = 256 * 1024 });
+            Replica = new RaftReplica(system.ConfigOf(id, members, (ulong)prng.Next63()), system.Hooks.Rules, _storage, this, options);
+        });
+        Handle(new Batch([], []));
+        (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
+    }
+
+    public void Stop(bool cutsPower)
+    {
+        _isDying = true;
+        HoldFlushes(false);
+        _isDying = false;
+        _inbox.Clear();
+        _storage.Dispose();
+        if (cutsPower)
+            _disk.PowerCut();
+        else
+            _disk.Kill();
+        foreach (var request in _asked.Values.Select(each => each.Request).Concat(_unapplied.Select(each => each.Request)))
+            cluster.Complete(request, new Completion.Unknown("connection reset"));
+        _asked.Clear();
+        _unapplied.Clear();
+    }
+
+    public void Tick(long ns)
+    {
+        do
+        {
+            var (slice, before) = (Math.Min(ns, SliceMs * 1_000_000L * system.Slowdown), NowMs);
+            Jump(slice);
+            ns -= slice;
+            Handle(new Batch([], []));
+            FireTimers(before);
+        }
+        while (ns > 0);
+    }
+
+    public void Jump(long ns)
+    {
+        var before = NowMs;
+        _ns += ns;
+        _replicaMs += (NowMs - before) * (system.StepsDownLate && !Leads ? 10 : 1);
+    }
+
+    public void Receive(Message message, Incarnation sender)
+    {
+        var isRefused = message is Message.RequestVote request
+            && (NowMs - _startedMs < system.QuietAfterStartMs || (request.IsPreVote && Leads && system.LeaderRefusesPreVotes));
+        if (message.GetType() == system.CountsOld && message.Term < Replica.Term)
+            message = message with { Term = Replica.Term };
+        if (message is Message.AppendReply reply && system.CountsOld is not null)
+            message = reply with { MatchIndex = LogIndex.Min(reply.MatchIndex, Replica.LastIndex) };
+        isRefused |= system.IgnoresSnapshotWithinLog && message is Message.InstallSnapshot sent && sent.Snapshot.Index <= Replica.LastIndex;
+        if (system.RestoresOldSnapshots && message is Message.InstallSnapshot old && old.Snapshot.Index < Replica.AppliedIndex)
+            _lostEntries = Replica.AppliedIndex.Value - old.Snapshot.Index.Value;
+        if (!isRefused)
+            Handle(new Batch([new Received(message, sender)], []));
+    }
+
+    public void Ask(Request request)
+    {
+        var (number, operation) = (++_requests, request.Operation);
+        _asked[number] = (request, NowMs);
+        Handle(new Batch([], [operation.F == Functions.Read
+            ? new ClientRequest.Read(number, operation.Key)
+            : new ClientRequest.Write(number, new LogCommand.Once(new KvCommand.Put(operation.Key, ((Value.Text)operation.Value).Content)))]));
+    }
+
+    public void TakeSnapshot() => Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
+
+    public void HoldFlushes(bool holds)
+    {
+        _holdsFlushes = holds;
+        if (holds || !_isHanging)
+            return;
+        _mayFlush.Release();
+        AwaitRest();
+        while (!_isDying && _inbox.TryDequeue(out var batch))
+            Handle(batch);
+    }
+
+    void IOutbox.Send(Message message) => cluster.Transmit(this, message);
+
+    void IOutbox.Answer(long requestId, ClientAnswer answer)
+    {
+        if (!_asked.Remove(requestId, out var asked))
+            return;
+        var isRead = asked.Request.Operation.F == Functions.Read;
+        Completion completion = answer switch
+        {
+            ClientAnswer.Done { Result: KvResult.Done done } when isRead =>
+                new Completion.Ok(done.Value is null ? Value.Absent : Value.Of(done.Value)),
+            ClientAnswer.Done => new Completion.Ok(asked.Request.Operation.Value),
+            ClientAnswer.Unknown unknown => new Completion.Unknown(unknown.Reason),
+            _ => new Completion.Fail("not the leader"),
+        };
+        if (system.ApplyEveryMs > 0 && completion is Completion.Ok && !isRead)
+            _unapplied.Add((asked.Request, completion));
+        else
+            cluster.Complete(asked.Request, completion);
+    }
+
+    void IOutbox.RoleChanged(Role role, Term term, NodeId? leader) => _lastKnownLeader = leader ?? _lastKnownLeader;
+
+    void IOutbox.Configured(Configuration configuration)
+    {
+    }
+
+    void IOutbox.Warn(string sentence)
+    {
+    }
+
+    private void FireTimers(long beforeMs)
+    {
+        if (IsDue(system.TermGaugeMs))
+            _term = Replica.Term.Value;
+        if (IsDue(system.ApplyEveryMs))
+        {
+            _applied = Replica.AppliedIndex.Value;
+            _unapplied.ForEach(each => cluster.Complete(each.Request, each.Completion));
+            _unapplied.Clear();
+        }
+
+        foreach (var (request, _) in _asked.Values.Where(each => system.ClientTimeoutMs > 0 && NowMs - each.SinceMs >= system.ClientTimeoutMs))
+            cluster.Complete(request, new Completion.Unknown("timeout"));
+
+        bool IsDue(int periodMs) => periodMs > 0 && NowMs / periodMs > beforeMs / periodMs;
+    }
+
+    /// <summary>While flushes are held, a batch runs on another thread, which can wait in a flush. Only one of the two ever runs.</summary>
+    private void Handle(Batch batch)
+    {
+        if (_isHanging)
+        {
+            _inbox.Enqueue(batch);
+        }
+        else if (_holdsFlushes)
+        {
+            new Thread(() =>
+            {
+                try
+                {
+                    Replica.Handle(batch);
+                }
+                catch (Exception thrown)
+                {
+                    _crash = _isDying ? null : thrown;
+                }
+
+                _isHanging = false;
+                _rests.Release();
+            })
+            { IsBackground = true }.Start();
+            AwaitRest();
+        }
+        else
+        {
+            Guard(() => Replica.Handle(batch));
+        }
+    }
+
+    private void AwaitRest()
+    {
+        _rests.Wait();
+        if (_crash is not null)
+            throw new Nodes.NodeCrashException(id, _crash);
+    }
+
+    private void Flush(IDiskFile file)
+    {
+        if (_holdsFlushes)
+        {
+            _isHanging = true;
+            _rests.Release();
+            _mayFlush.Wait();
+        }
+
+        if (_isDying)
+            throw new IOException("the node is stopped");
+        file.Flush();
+    }
+
+    private void Guard(Action action)
+    {
+        try
+        {
+            action();
+        }
+        catch (Exception thrown)
+        {
+            throw new Nodes.NodeCrashException(id, thrown);
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using System.Collections.Immutable;
+using RaftTorture.Raft;
+using RaftTorture.Replica;
+
+namespace RaftTorture.Simulation.Tests.Lockstep;
+
+/// <summary>The reference replica with the habits of real systems as switches, and perhaps with a bug.</summary>
+internal sealed record MemorySystem(string Name)
+{
+    /// <summary>Figure 2 of the paper, with no-op entries and snapshots.</summary>
+    public static readonly MemorySystem Plain = new("plain");
+
+    /// <summary>All of these are correct Rafts.</summary>
+    public static readonly ImmutableArray<MemorySystem> Correct =
+    [
+        Plain,
+        new("small batches") { BatchEntries = 10 },
+        new("no no-op entry") { HasNoOp = false },
+        new("an applier on a timer") { ApplyEveryMs = 120 },
+        new("no vote after a start") { QuietAfterStartMs = 300 },
+        new("pre-votes") { HasPreVotes = true, StepsDown = true },
+        new("pre-votes and a late step-down") { HasPreVotes = true, StepsDown = true, StepsDownLate = true },
+        new("pre-votes and no step-down") { HasPreVotes = true, LeaderRefusesPreVotes = true },
+        new("back-off") { MaxRedialMs = 200 },
+        new("a connection for each direction") { HasOneWayConnections = true },
+        new("one connection for each peer") { ClosesOldConnections = true },
+        new("a lease") { HasPreVotes = true, StepsDown = true, HasLease = true },
+        new("impatient clients") { ClientTimeoutMs = 50 },
+        new("timeouts of many seconds") { Slowdown = 30 },
+    ];
+
+    public int BatchEntries { get; init; } = 100;
+
+    public bool HasNoOp { get; init; } = true;
+
+    /// <summary>Answers to writes and the applied index wait for a timer; 0 for none.</summary>
+    public int ApplyEveryMs { get; init; }
+
+    public int QuietAfterStartMs { get; init; }
+
+    public bool HasPreVotes { get; init; }
+
+    /// <summary>Also makes a follower ignore candidates while it hears a leader.</summary>
+    public bool StepsDown { get; init; }
+
+    /// <summary>After ten election timeouts.</summary>
+    public bool StepsDownLate { get; init; }
+
+    public bool LeaderRefusesPreVotes { get; init; }
+
+    /// <summary>The wait before a new connection doubles up to this; 0 for no wait.</summary>
+    public int MaxRedialMs { get; init; }
+
+    /// <summary>Otherwise a reply takes the connection of its request.</summary>
+    public bool HasOneWayConnections { get; init; }
+
+    public bool ClosesOldConnections { get; init; }
+
+    public bool HasLease { get; init; }
+
+    /// <summary>A node tells a client "unknown" after this time; 0 for never.</summary>
+    public int ClientTimeoutMs { get; init; }
+
+    /// <summary>All its times are so many times as long.</summary>
+    public int Slowdown { get; init; } = 1;
+
+    /// <summary>The status says "leader" until the node knows another one.</summary>
+    public bool ReportsLastKnownLeader { get; init; }
+
+    /// <summary>The term in the status is refreshed only by a timer; 0 for at once.</summary>
+    public int TermGaugeMs { get; init; }
+
+    public bool ReportsRoles { get; init; } = true;
+
+    public bool ChecksOneLeader { get; init; } = true;
+
+    public bool CanCutPower { get; init; } = true;
+
+    public bool OwnsClocks { get; init; } = true;
+
+    public bool HasSnapshots { get; init; } = true;
+
+    public bool HasDigests { get; init; } = true;
+
+    public int? MaxValueBytes { get; init; }
+
+    public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
+
+    /// <summary>A bug that the replica's hooks cannot express: a node takes such replies of an earlier term for current ones.</summary>
+    public Type? CountsOld { get; init; }
+
+    /// <summary>Another one: a write that a node began to read as the leader is acknowledged without a commit when it no longer is.</summary>
+    public bool TrustsRoleAtFirstByte { get; init; }
+
+    /// <summary>Another one: a node ignores a snapshot that ends within its log, without comparing the terms.</summary>
+    public bool IgnoresSnapshotWithinLog { get; init; }
+
+    /// <summary>Another one: a snapshot that is older than what a node has applied replaces its state, as its digest then shows.</summary>
+    public bool RestoresOldSnapshots { get; init; }
+
+    /// <summary>Another one: a node exits at every start after a power cut.</summary>
+    public bool FailsAfterPowerCut { get; init; }
+
+    public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
+
+    public RaftConfig ConfigOf(NodeId id, ImmutableArray<NodeId> members, ulong seed) => new()
+    {
+        Id = id,
+        Members = members,
+        Seed = seed,
+        ElectionTimeoutMinMs = StepsDownLate ? 3000 : 300, // The clock of a node that does not lead then runs ten times as fast.
+        ElectionTimeoutMaxMs = StepsDownLate ? 6000 : 600,
+        MaxEntriesPerAppend = BatchEntries,
+        NoOpOnElection = HasNoOp,
+        PreVote = HasPreVotes,
+        CheckQuorum = StepsDown,
+        ReadMode = HasLease ? ReadMode.Lease : ReadMode.ReadIndex,
+        SnapshotThreshold = 0, // It takes one when it is asked.
+        EntriesKept = 5,
+    };
+
+    public override string ToString() => Name;
+}

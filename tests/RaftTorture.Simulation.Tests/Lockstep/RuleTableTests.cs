@@ -1,0 +1,232 @@
+using System.Collections.Concurrent;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Raft;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Simulation.Tests.Lockstep.MemorySystem;
+
+namespace RaftTorture.Simulation.Tests.Lockstep;
+
+/// <summary>Every rule against every habit of correct Rafts: without a bug it holds, and with its own bug it never does.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class RuleTableTests
+{
+    private static readonly ConcurrentDictionary<MemorySystem, Habits> Measured = new();
+
+    /// <summary>For each rule, what gives a system its bug.</summary>
+    private static readonly (string Rule, string Bug, Func<MemorySystem, MemorySystem> Plant)[] Bugs =
+    [
+        Mutant("one-vote", "E04"),
+        Mutant("durable-vote", "E01"),
+        Mutant("own-vote", "E01"),
+        Mutant("durable-term", "E02"),
+        ("old-vote", "old votes count", system => system with { CountsOld = typeof(Message.VoteReply) }),
+        Mutant("up-to-date", "E06"),
+        Mutant("up-to-date", "E07a"),
+        Mutant("majority", "E10"),
+        Mutant("old-leader", "E15"),
+        Mutant("previous-entry", "R01"),
+        Mutant("late-request", "R03"),
+        Mutant("follower-commit", "R08"),
+        Mutant("figure-8", "C01"),
+        ("old-reply", "old replies count", system => system with { CountsOld = typeof(Message.AppendReply) }),
+        Mutant("durable-entry", "D01"),
+        Mutant("first-read", "Q03"),
+        Mutant("deposed-read", "Q01"),
+        Mutant("read-quorum", "Q05"),
+        Mutant("deposed-answer", "K07"),
+        ("deposed-append", "the role is checked too early", system => system with { TrustsRoleAtFirstByte = true }),
+        ("late-snapshot", "an old snapshot is restored", system => system with { RestoresOldSnapshots = true }),
+        ("snapshot-conflict", "a longer log is kept", system => system with { IgnoresSnapshotWithinLog = true }),
+    ];
+
+    /// <summary>Where a habit rules out the situation of a rule.</summary>
+    private static readonly (string Rule, string Habit)[] NotTested =
+    [
+        ("late-request", "one connection for each peer"),
+        ("late-snapshot", "one connection for each peer"),
+    ];
+
+    private static IEnumerable<TestCaseData> EachRule => Rule.All.Select(rule => new TestCaseData(rule.Name));
+
+    private static IEnumerable<TestCaseData> EachBug => Bugs.Select(bug => new TestCaseData(bug.Rule, bug.Bug));
+
+    [TestCaseSource(nameof(EachRule))]
+    public void A_rule_holds_with_every_habit_that_allows_its_situation(string rule)
+    {
+        var unexpected =
+            from system in Correct
+            let outcome = Test(rule, system)
+            let isExpected = NotTested.Contains((rule, system.Name)) ? outcome.State < RuleState.Held : outcome.State == RuleState.Held
+            where !isExpected
+            select $"{system}: {outcome}";
+
+        Assert.That(string.Join('\n', unexpected), Is.Empty);
+    }
+
+    [TestCaseSource(nameof(EachBug))]
+    public void A_bug_breaks_its_rule_and_no_habit_makes_it_held(string rule, string bug)
+    {
+        var plant = Bugs.Single(each => (each.Rule, each.Bug) == (rule, bug)).Plant;
+
+        var outcomes = Correct.Select(system => (System: system, Outcome: Test(rule, plant(system), system))).ToList();
+
+        var wrong = outcomes.Where(each => each.System == Plain ? each.Outcome.State != RuleState.Broken : each.Outcome.State == RuleState.Held);
+        Assert.That(string.Join('\n', wrong), Is.Empty);
+    }
+
+    [Test]
+    public void Every_rule_has_a_bug_in_the_table() =>
+        Assert.That(Bugs.Select(bug => bug.Rule).Distinct(), Is.EqualTo(Rule.All.Select(rule => rule.Name)));
+
+    [Test]
+    public void A_failure_that_does_not_need_the_decisive_move_is_not_the_rules()
+    {
+        var outcome = Test("durable-vote", Plain.With("E04"));
+
+        Assert.That(outcome.State, Is.EqualTo(RuleState.FailedEarlier));
+        Assert.That(outcome.Why, Does.StartWith("also without the restart: ").And.Contain("both lead term"));
+    }
+
+    [Test]
+    public void A_voter_that_demands_a_longer_log_also_of_a_later_term_is_found_by_the_lack_of_a_leader()
+    {
+        var outcome = Test("up-to-date", Plain.With("E07b"));
+
+        Assert.That(outcome, Has.Property("State").EqualTo(RuleState.Broken).And.Property("Why").Contains("no write succeeded"));
+    }
+
+    [Test]
+    public void Any_log_that_stays_on_the_disk_beside_a_snapshot_shows_at_the_restart() =>
+        AssertOutcome(Test("snapshot-conflict", Plain.With("S03")), RuleState.FailedEarlier, "also without the conflicting entries");
+
+    [Test]
+    public void A_bug_shows_in_the_history_if_there_are_no_digests_and_no_roles()
+    {
+        var outcome = Test("previous-entry", Plain.With("R01") with { HasDigests = false, ReportsRoles = false });
+
+        Assert.That(outcome.State, Is.EqualTo(RuleState.Broken), outcome.Why);
+    }
+
+    [Test]
+    public void A_status_that_lags_or_names_the_last_known_leader_breaks_no_rule()
+    {
+        MemorySystem[] systems =
+        [
+            new("last known leader") { ReportsLastKnownLeader = true },
+            new("last known leader, who steps down") { ReportsLastKnownLeader = true, HasPreVotes = true, StepsDown = true },
+            new("a late term") { TermGaugeMs = 70 },
+        ];
+
+        var outcomes = systems.SelectMany(system => Rule.All.Select(rule => (system, rule.Name, Outcome: Test(rule.Name, system)))).ToList();
+
+        Assert.That(outcomes.Where(each => each.Outcome.State > RuleState.Held), Is.Empty);
+        Assert.That(outcomes.Where(each => each.Name == "previous-entry").Select(each => each.Outcome.State), Is.All.EqualTo(RuleState.Held));
+    }
+
+    [TestCase("durable-vote", RuleState.Held, "A kill stood in for the power cut")]
+    [TestCase("durable-entry", RuleState.Untestable, "needs a power cut")]
+    public void Without_power_cuts_the_row_says_what_is_untested(string rule, RuleState state, string why) =>
+        AssertOutcome(Test(rule, Plain with { CanCutPower = false }), state, why);
+
+    [TestCase("deposed-read", "needs a pause")]
+    [TestCase("durable-entry", "needs a hanging fsync")]
+    public void A_move_that_the_machine_cannot_make_leaves_its_rule_not_tested(string rule, string why) =>
+        AssertOutcome(Test(rule, Plain with { OwnsClocks = false }), RuleState.Untestable, why);
+
+    [Test]
+    public void A_log_of_small_values_is_not_taken_for_a_snapshot() => AssertOutcome(
+        Test("snapshot-conflict", Plain with { HasSnapshots = false, MaxValueBytes = 64 }), RuleState.Untestable, "needs snapshots");
+
+    [Test]
+    public void The_rules_of_votes_obey_the_status_checks_of_the_target_file() =>
+        AssertOutcome(Test("one-vote", Plain.With("E04") with { ChecksOneLeader = false }), RuleState.Untestable, "'one-leader'");
+
+    [Test]
+    public void A_node_that_does_not_start_after_a_power_cut_is_no_rules_fault_and_is_killed_from_then_on()
+    {
+        var verdicts = new List<Verdict>();
+
+        var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new Habits(), verdicts.Add);
+
+        Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(2), Is.EqualTo([true, false]));
+        AssertOutcome(outcome, RuleState.Held, "A kill stood in");
+    }
+
+    [TestCase(false, true, "not seen: it happened")]
+    [TestCase(true, false, "the control failed")]
+    [TestCase(true, null, "no observation, or no control")]
+    [TestCase(null, true, "no observation, or no control")]
+    public void A_rule_is_not_held_without_its_observation_and_its_control(bool? isSeen, bool? succeeds, string why)
+    {
+        var rule = new Rule("own", "", "") { Scenario = Claim };
+
+        AssertOutcome(Test(rule, Plain, new Habits(), _ => { }), RuleState.NotTested, why);
+
+        void Claim(RuleTrial trial)
+        {
+            if (isSeen is { } seen)
+                trial.Observe(seen, "it happened");
+            if (succeeds is { } success)
+                trial.Control(success, "it works");
+        }
+    }
+
+    [Test]
+    public void A_rule_is_not_held_while_one_of_its_cases_was_not_built()
+    {
+        var tally = new RuleTally(Rule.Find("up-to-date")!);
+        while (tally.Next(mayRepeat: false) is var (choice, _))
+        {
+            tally.Begin(choice);
+            tally.Add(choice, choice.Number % 2 == 0 ? new(RuleState.Held, "seen") : new(RuleState.NotTested, "n2 did not win"));
+        }
+
+        AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. Held: a shorter log");
+    }
+
+    [TestCase("plain", "heartbeat 50 ms")]
+    [TestCase("timeouts of many seconds", "heartbeat 15")]
+    [TestCase("pre-votes and a late step-down", "steps down after 6")]
+    public void The_times_of_a_system_are_measured(string name, string times) =>
+        Assert.That(HabitsOf(Correct.Single(system => system.Name == name)).Times, Does.Contain(times));
+
+    private static void AssertOutcome(RuleOutcome outcome, RuleState state, string why) =>
+        Assert.That(outcome, Has.Property("State").EqualTo(state).And.Property("Why").Contains(why));
+
+    private static (string, string, Func<MemorySystem, MemorySystem>) Mutant(string rule, string id) => (rule, id, system => system.With(id));
+
+    private static Plan PlanOf(Rule rule, int trial) =>
+        new() { Seed = 1, Nodes = [.. Enumerable.Range(1, rule.NodeCount).Select(n => $"n{n}")], Trial = trial, LivenessSeconds = 1 };
+
+    private static Habits HabitsOf(MemorySystem system) => Measured.GetOrAdd(system, _ =>
+    {
+        var conductor = new Conductor(new MemoryCluster(system, 3, seed: 1), PlanOf(Rule.All[0], 0), new Habits());
+        Calibration.Measure(conductor);
+        return conductor.Habits;
+    });
+
+    /// <param name="measured">The same system without its bug, whose habits are known; null to measure this one.</param>
+    private static RuleOutcome Test(string rule, MemorySystem system, MemorySystem? measured = null) =>
+        Test(Rule.Find(rule)!, system, HabitsOf(measured ?? system), _ => { });
+
+    /// <summary>Runs trials as a sweep does, until the rule is held or wants no more.</summary>
+    private static RuleOutcome Test(Rule rule, MemorySystem system, Habits habits, Action<Verdict> ended)
+    {
+        var tally = new RuleTally(rule);
+        while (tally.Next(mayRepeat: false) is var (choice, _))
+        {
+            tally.Begin(choice);
+            var cluster = new MemoryCluster(system, rule.NodeCount, (ulong)tally.Trials + 2);
+            var trial = new RuleTrial(rule, PlanOf(rule, choice.Number), cluster, habits, choice.IsBaseline);
+            var verdict = cluster.Run(trial);
+            ended(verdict);
+            habits = habits.Merge(habits, trial.Conductor.Habits);
+            tally.Add(choice, RuleOutcome.From(verdict));
+            if (Environment.GetEnvironmentVariable("STORY") == $"{system}")
+                TestContext.Out.WriteLine($"{choice} {RuleOutcome.From(verdict)}\n  {string.Join("\n  ", cluster.Moves.Where(m => m.Kind == MoveKind.Sentence).Select(m => m.Text))}");
+        }
+
+        return tally.Outcome!;
+    }
+}
