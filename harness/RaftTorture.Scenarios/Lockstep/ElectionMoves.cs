@@ -39,7 +39,8 @@ internal static class ElectionMoves
                 return true;
             c.Tick(node);
             var getTime = tick >= c.Habits.Ticks(peersAfter);
-            foreach (var peer in peers.Where(peer => peer.ReconnectTicks > 0 || (getTime && (!timedOut.Contains(peer) || tick % 4 == 0))))
+            var slowed = tick % 4 == 0 ? [] : timedOut;
+            foreach (var peer in peers.Where(peer => peer.ReconnectTicks > 0 || (getTime && !slowed.Contains(peer) && !IsLeader(peer))))
             {
                 if (until())
                     return true;
@@ -55,6 +56,9 @@ internal static class ElectionMoves
         }
 
         return c.Exchange(node, peers, until);
+
+        // Its heartbeats would keep the node from timing out.
+        bool IsLeader(Member peer) => c.Abilities.ReportsLeader && peer.Leads;
     }
 
     /// <summary>Time passes for a follower that hears nobody, until it asks for votes or pre-votes. Its requests are held.</summary>

@@ -28,6 +28,13 @@ internal static class ElectionScenarios
         }
 
         var mayLead = c.TimeOut(voter); // From now on only its log keeps it from voting.
+        if (c.Habits.HasTerms && !c.Habits.HasPreVotes && candidate.Leads)
+        {
+            // A voter may ignore an old leader, which would then never become a candidate.
+            c.Drive(voter, [candidate], () => !candidate.Leads);
+            c.Lose([candidate], [voter]);
+        }
+
         c.Lose([voter], c.All);
         trial.BeginTest();
         var (answered, term) = (candidate.CountFrom(voter), voter.Term);
@@ -35,8 +42,8 @@ internal static class ElectionScenarios
         c.Say($"{candidate}, which lacks {key}, asks {voter} for its vote, and {(hasWon ? "wins" : "does not win")}.");
 
         // The voter has voted for itself in its own term, so only a request of a later one is refused for the log.
-        var isAsked = answered() > 0 && (voter.Term > term || c.Habits.HasPreVotes || !c.Habits.HasTerms);
-        trial.Observe(isAsked && !hasWon, $"{voter} answered {candidate}, which lacked the committed {key}, and did not elect it");
+        var isAsked = c.Habits is { HasTerms: true, HasPreVotes: false } ? voter.Term > term : answered() > 0;
+        trial.Observe(isAsked && !hasWon, $"{voter} was asked by {candidate}, which lacked the committed {key}, and did not elect it");
         if (hasWon)
         {
             c.TryCommit(candidate, [voter]);

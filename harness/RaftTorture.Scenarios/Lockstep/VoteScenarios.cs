@@ -10,7 +10,7 @@ internal static class VoteScenarios
     public static void OneVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
-        var preVotes = BeginRace(trial, voter, first, second, helper: first);
+        var preVotes = BeginRace(trial, voter, first, second, helper: first, restarts: false);
         Win(trial, first, voter);
         if (trial.MakesDecisiveMove)
             AskInSameTerm(trial, second, voter, preVotes, first.Term);
@@ -20,7 +20,7 @@ internal static class VoteScenarios
     public static void DurableVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
-        var preVotes = BeginRace(trial, voter, first, second, helper: first);
+        var preVotes = BeginRace(trial, voter, first, second, helper: first, restarts: true);
         Win(trial, first, voter);
         if (trial.MakesDecisiveMove)
             c.Restart(voter);
@@ -35,7 +35,7 @@ internal static class VoteScenarios
     {
         var (c, voter, first, rival) = trial;
         var (wins, restarts) = trial.Variant((false, true), (true, true), (false, false));
-        var preVotes = BeginRace(trial, voter, first, rival, helper: voter);
+        var preVotes = BeginRace(trial, voter, first, rival, helper: voter, restarts);
         var term = first.Term;
         if (wins)
             WinWithoutFlush(trial, first, voter);
@@ -129,14 +129,14 @@ internal static class VoteScenarios
     /// <summary>Makes the first node a candidate, and lets the second one become a candidate of the same term later.</summary>
     /// <param name="helper">Gives the second one its pre-vote, which nobody would give once the term has begun.</param>
     /// <returns>That pre-vote, which is held; null if the system has none.</returns>
-    private static Burst[]? BeginRace(RuleTrial trial, Member voter, Member first, Member second, Member helper)
+    private static Burst[]? BeginRace(RuleTrial trial, Member voter, Member first, Member second, Member helper, bool restarts)
     {
         var c = trial.Conductor;
         Burst[]? preVotes = null;
         Retire(c, voter);
 
         // Terms in between let the second one use up pooled connections that a restart has ended. But idle ones may time out meanwhile.
-        BeginCampaign(c, first, voter, CollectPreVote, terms: trial.Attempt % 2 == 0 ? 4 : 1);
+        BeginCampaign(c, first, voter, CollectPreVote, terms: restarts == (trial.Attempt % 2 == 0) ? 4 : 1);
         return preVotes;
 
         void CollectPreVote()
@@ -205,15 +205,19 @@ internal static class VoteScenarios
         c.Say($"{candidate} runs for term {term} too, and asks {voter}.");
         var (asked, answered) = (voter.CountFrom(candidate), candidate.CountFrom(voter));
         c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // It ends before a later request.
-        var isAnswered = asked() > 0 && answered() > 0;
+        var (isAsked, isAnswered) = (asked() > 0 && voter.Term == term, answered() > 0);
         if (WinsItsTerm(c, candidate, term))
             return true;
-        trial.Observe(isAnswered && voter.Term == term, $"{title}{voter} answered {candidate} in term {term}, and {candidate} did not win");
         if (!hasControl)
             return false;
         var isWilling = c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false);
+
+        // A voter may refuse by silence. It has heard the request then if it grants the very next one.
+        var isHeard = isAsked && (isAnswered || (isWilling && candidate.Term == term + 1));
+        var refusal = isAnswered ? "answered" : "ignored";
+        trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
         trial.Control(isWilling, $"{voter} elects it for a later term, without more time");
-        if (!(isWilling && isAnswered) && (isWilling || WinsAfterWait(c, candidate, voter)))
+        if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
             c.Habits = c.Habits with { VoterWaitNs = voter.TickedNs - sinceNs };
         return false;
     }

@@ -1,8 +1,10 @@
+using System.Text.Json.Nodes;
 using System.Xml.Linq;
 
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary><c>raft-torture rules</c> on copies of tiny-raft, each with a line changed.</summary>
+/// <remarks>These test the real processes, the proxy and the files. <c>RuleTableTests</c> has the scenarios, in memory.</remarks>
 [Platform("Linux", Reason = "network namespaces are Linux's")]
 public class RulesTests
 {
@@ -19,56 +21,43 @@ public class RulesTests
     [TearDown]
     public void DeleteFolder() => _folder.Delete(recursive: true);
 
-    [TestCase("one-vote", "self.disk.vote in (None, ask[\"name\"]) and ", "", "both lead term")]
     [TestCase("durable-vote", "self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None", "both lead term")]
-    [TestCase("own-vote", "self.disk.term + 1, \"vote\": self.name})", "self.disk.term + 1, \"vote\": None})", "had voted for itself")]
-    [TestCase("old-vote", "self.disk.term == ask[\"term\"] and self.majority", "self.majority", "no node has heard its request")]
-    [TestCase("up-to-date", "tuple(ask[\"last\"]) >= last", "ask[\"last\"][1] >= last[1]", "read null")]
+    [TestCase("own-vote", "self.disk.term + 1, \"vote\": self.name})", "self.disk.term + 1, \"vote\": None})", "both lead term")]
     [TestCase("previous-entry", Refusal, "if previous >= len(log):", "Finding: key k")]
-    [TestCase("figure-8", "if self.disk.log[index][0] == self.disk.term:", "if True:", "Finding: key k")]
-    [TestCase("deposed-read", "self.reads == \"local\"", "self.role == \"leader\"", "and gets: absent")]
     public async Task A_mistake_breaks_its_rule(string rule, string right, string wrong, string finding)
     {
-        using var run = Rules("--system", TinyRaft((right, wrong)), "--rule", rule);
+        const string asked = "self.trace.asked(\"Receive\", kind, self.name, ask)";
+        var system = TinyRaft((right, wrong), (asked, "print(f\"got <{kind}> of {ask['name']}\", flush=True)"));
+        using var run = Rules("--system", system, "--rule", rule, "--stop-at-violation");
 
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
         Assert.That(Fact(run, rule, "state"), Is.EqualTo("Broken"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain(finding));
-        Assert.That(output, Does.Contain("  1. ").And.Contain("rules --seed 1 --system ").And.Contain($"--rule {rule}"));
-        var report = File.ReadAllText(Path.Combine(run.RunDirectory, Fact(run, rule, "directory"), "report.html"));
-        Assert.That(report, Does.Contain("<section id=\"story\">").And.Contain("leads term"));
+        Assert.That(output, Does.Contain($"{rule} is broken: ").And.Contain("  1. ").And.Contain($"--rule {rule}"));
+        var trial = Path.Combine(run.RunDirectory, Fact(run, rule, "directory"));
+        var report = File.ReadAllText(Path.Combine(trial, "report.html"));
+        Assert.That(report, Does.Contain("<section id=\"story\">").And.Contain("leads term").And.Contain("got &lt;vote&gt; of n"));
+        Assert.That(report, Does.Not.Contain("id=\"charts\"").And.Not.Contain("nothing was tested"));
+        var logged = File.ReadLines(Path.Combine(trial, "moves.jsonl")).Select(line => JsonNode.Parse(line)!)
+            .SelectMany(move => move["log"]?.AsArray() ?? [], (move, line) => (Move: move, Line: $"{line}"))
+            .Where(each => each.Line.Contains("got <", StringComparison.Ordinal)).ToList();
+        Assert.That(logged, Is.Not.Empty);
+        Assert.That(logged.Where(each => !each.Line.StartsWith($"{each.Move["to"] ?? each.Move["node"]}: ", StringComparison.Ordinal)), Is.Empty);
+        Assert.That(File.ReadAllText(Path.Combine(trial, "nodes", "n1", "node.log")), Does.Not.Contain("raft-torture move"));
     }
 
     [Test]
-    public async Task A_majority_that_never_serves_again_breaks_the_rule()
+    public async Task A_node_that_does_not_start_again_is_one_finding_under_its_own_name()
     {
-        var keepsConflict = ("if new is not None:", """
-            if new is not None and previous + 1 + new < len(log):
-                        return {"term": self.disk.term, "match": None}
-                    if new is not None:
-            """);
-        using var run = Rules("--system", TinyRaft(keepsConflict), "--rule", "previous-entry", "--liveness-limit", "1");
+        var system = TinyRaft(("        whole = 0\n", "        whole = 0\n        assert not os.path.exists(self.path)\n"));
+        using var run = Rules("--system", system, "--rule", "durable-vote", "--stop-at-violation");
 
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
-        Assert.That(output, Does.Contain("no write succeeded"));
-        Assert.That(Fact(run, "previous-entry", "state"), Is.EqualTo("Broken"));
-    }
-
-    [Test]
-    public async Task A_voter_that_demands_a_longer_log_also_of_a_later_term_breaks_the_rule()
-    {
-        var system = TinyRaft(("tuple(ask[\"last\"]) >= last", "tuple(ask[\"last\"]) >= last and ask[\"last\"][1] >= last[1]"));
-        using var run = Rules("--system", system, "--rule", "up-to-date", "--liveness-limit", "1");
-
-        var (exitCode, output, error) = await run.EndAsync();
-
-        Assert.That(exitCode, Is.EqualTo(1), output + error);
-        Assert.That(output, Does.Contain("has the shorter log").And.Contain("no write succeeded"));
-        Assert.That(Fact(run, "up-to-date", "state"), Is.EqualTo("Broken"));
+        Assert.That((Fact(run, "restart", "state"), Fact(run, "durable-vote", "state")), Is.EqualTo(("Broken", "NotTested")));
     }
 
     [Test]
@@ -164,6 +153,8 @@ public class RulesTests
         var cases = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("testcase").ToList();
         Assert.That(cases.Select(each => each.Attribute("name")!.Value), Is.EqualTo(["durable-vote", "late-request", "durable-entry"]));
         Assert.That(cases[2].Element("skipped")!.Attribute("message")!.Value, Does.Contain("needs a power cut"));
+        Assert.That($"{run.Results()}", Does.Contain("A kill stood in for the power cut"));
+        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "results.sarif")), Does.Not.Contain("durable-entry"));
         Assert.That(TortureRun.ProcessesWith(_folder.FullName), Is.Empty);
     }
 
@@ -232,7 +223,7 @@ public class RulesTests
     }
 
     [Test]
-    public async Task A_cluster_that_never_elects_a_leader_is_unknown_after_one_trial()
+    public async Task A_cluster_that_never_elects_a_leader_is_unknown_after_three_trials()
     {
         using var run = Rules("--system", TinyRaft(("self.majority(len(votes))", "False")), "--liveness-limit", "1");
 
@@ -240,11 +231,11 @@ public class RulesTests
 
         Assert.That(exitCode, Is.EqualTo(2), output + error);
         Assert.That(output, Does.Contain("no write succeeded").And.Contain("21 not tested"));
-        Assert.That(File.ReadAllLines(Path.Combine(run.RunDirectory, "raft-torture.log")), Has.Length.EqualTo(1));
+        Assert.That(File.ReadAllLines(Path.Combine(run.RunDirectory, "raft-torture.log")), Has.Length.EqualTo(3));
     }
 
     [TestCase("reference", 0, "installed a snapshot")]
-    [TestCase("tiny-raft", 2, "needs snapshots")]
+    [TestCase("tiny-raft", 2, "150 writes caused no snapshot")]
     public async Task A_rule_of_snapshots_holds_only_if_one_was_seen(string system, int code, string evidence)
     {
         using var run = Rules("--system", system, "--rule", "snapshot-conflict", "--trial", "0", "--snapshot-threshold", "50");
@@ -253,6 +244,7 @@ public class RulesTests
 
         Assert.That(exitCode, Is.EqualTo(code), output + error);
         Assert.That($"{run.Results()}", Does.Contain(evidence));
+        Assert.That(output, Does.Contain("trial 0 of snapshot-conflict").And.Not.Contain("Everything looks good"));
     }
 
     private static TortureRun Rules(params string[] flags) => TortureRun.StartRules([], [.. flags, "--jobs", "1", "--time-limit", "240"]);
