@@ -28,7 +28,7 @@ internal static class Calibration
         (long Ns, bool HasTerms)[] elections = [.. Enumerable.Range(0, Elections).Select(_ => MeasureElection(c))];
         var electionNs = Math.Max(elections.Select(each => each.Ns).Order().ElementAt(Elections / 2), 2 * heartbeatNs);
 
-        // Without roles the measured election includes the clients' own delays, and says less about the timeout.
+        // Without roles the measured election may include the clients' own delays, and says less about the timeout.
         var maxTickNs = Math.Max((c.Abilities.ReportsLeader ? 4 : 1) * heartbeatNs, electionNs / 50);
         c.Habits = c.Habits with
         {
@@ -156,8 +156,8 @@ internal static class Calibration
         var (term, rest) = (leader.Term, c.Others(leader));
         var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
         var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
-        long? newTermNs = null;
         c.Awaited = $"{Names(rest)} to elect a leader";
+        var newTermNs = c.Abilities.ReportsLeader ? null : AwaitHeartbeats(c, rest, deadline);
         while (!(c.Abilities.ReportsLeader ? c.Flow(rest, IsElected) : write.IsOkAt(rest)))
             deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off", IsElected);
         var hasTerms = Successor()?.Term is { } next && next > term && rest.Count(node => node.Term == next) > c.All.Length / 2;
@@ -170,6 +170,28 @@ internal static class Calibration
         }
 
         Member? Successor() => rest.Except(claims).FirstOrDefault(node => node.Leads);
+    }
+
+    /// <summary>Without roles, a new leader shows by its heartbeats. A write may succeed much later, when a client's retry is due.</summary>
+    /// <returns>When they began; null if they did not, or if these nodes talk that often anyway.</returns>
+    private static long? AwaitHeartbeats(Conductor c, Member[] nodes, Deadline deadline)
+    {
+        const int beats = 4, maxHeartbeats = 60;
+        var (heartbeatNs, talks) = (c.Habits.HeartbeatNs, new List<long>());
+        while (talks.Count < beats && deadline.TickedNs < maxHeartbeats * heartbeatNs)
+        {
+            var before = Received();
+            deadline.Tick(nodes, () => $"{Names(nodes)} elected no leader");
+            c.Flow(nodes);
+            if (talks is [.., var last] && deadline.TickedNs - last > 2 * heartbeatNs + c.Habits.TickAfter(last))
+                talks.Clear();
+            if (Received() > before && (talks is [] || deadline.TickedNs - talks[^1] >= heartbeatNs / 2))
+                talks.Add(deadline.TickedNs);
+        }
+
+        return talks.Count == beats && talks[0] > 2 * heartbeatNs ? talks[0] : null;
+
+        long Received() => nodes.Sum(node => nodes.Sum(node.ReceivedFrom));
     }
 
     /// <summary>The first connection after a long time may be made at once, so the second one counts.</summary>

@@ -123,7 +123,7 @@ internal static class ElectionMoves
         }
 
         // Time passes for this node, and the last leader is not reached. So if a write succeeds, this node leads.
-        if (!c.WriteUntilOk(node, voters, elections))
+        if (!c.WriteUntilOk(node, voters, elections, votersGetTime ? LongestTimeout : elections))
             return false;
         if (c.Abilities.ReportsLeader)
             c.ConfirmClaim(node);

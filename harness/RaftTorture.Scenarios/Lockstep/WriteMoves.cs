@@ -113,10 +113,11 @@ internal static class WriteMoves
     }
 
     /// <summary>Drives a node until it acknowledges a write of a key that nobody reads.</summary>
-    public static bool WriteUntilOk(this Conductor c, Member node, Member[] peers, double elections)
+    /// <inheritdoc cref="ElectionMoves.Drive" path="/param"/>
+    public static bool WriteUntilOk(this Conductor c, Member node, Member[] peers, double elections, double peersAfter = LongestTimeout)
     {
         var (write, sentAtNs) = (c.Clients.Write(node, UnreadKey), node.TickedNs);
-        var isOk = c.Drive(node, peers, IsOk, elections);
+        var isOk = c.Drive(node, peers, IsOk, elections, peersAfter);
         c.Clients.Abandon(write);
         return isOk;
 
