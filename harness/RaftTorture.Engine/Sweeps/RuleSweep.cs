@@ -5,7 +5,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Sweeps;
 
-/// <summary>The sweep that tests the rules of a plan. For each it keeps the trial that failed, or the last one that was not built.</summary>
+/// <summary>Tests the rules of a plan. For each it keeps the trial that failed, or the last one that was not built.</summary>
 internal sealed class RuleSweep : Sweep
 {
     /// <summary>For the systems that take it from the plan. A snapshot is then due after a few batches of writes.</summary>

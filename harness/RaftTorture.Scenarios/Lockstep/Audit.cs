@@ -19,7 +19,7 @@ internal static class Audit
         return c.Others(first).Prepend(first).Append(first).Select(node => ReadAsLeader(c, node)).ToList().Find(gap => gap is not null);
     }
 
-    /// <summary>Lets go of all that a scenario holds, and waits for every node. No leader is deposed: that would cure a stuck one.</summary>
+    /// <summary>Lets go of all that is held, and waits for every node. No leader is deposed: that would cure a stuck follower.</summary>
     /// <returns>The leader.</returns>
     public static Member Heal(Conductor c, string sentence)
     {

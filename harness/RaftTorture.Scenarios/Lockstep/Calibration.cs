@@ -70,7 +70,8 @@ internal static class Calibration
         return !Groups(needed - 1).Take(needed > 1 ? followers.Length : 1).Any(CommitsAtOnce)
             && Groups(needed).All(group => c.WriteUntilOk(leader, group, elections: 1));
 
-        IEnumerable<Member[]> Groups(int size) => followers.Select((_, first) => followers.Concat(followers).Skip(first).Take(size).ToArray());
+        IEnumerable<Member[]> Groups(int size) =>
+            followers.Select((_, first) => followers.Concat(followers).Skip(first).Take(size).ToArray());
 
         bool CommitsAtOnce(Member[] group)
         {
@@ -172,7 +173,7 @@ internal static class Calibration
         Member? Successor() => rest.Except(claims).FirstOrDefault(node => node.Leads);
     }
 
-    /// <summary>Without roles, a new leader shows by its heartbeats. A write may succeed much later, when a client's retry is due.</summary>
+    /// <summary>Without roles, a new leader shows by its heartbeats. A write may succeed much later, with a client's retry.</summary>
     /// <returns>When they began; null if they did not, or if these nodes talk that often anyway.</returns>
     private static long? AwaitHeartbeats(Conductor c, Member[] nodes, Deadline deadline)
     {

@@ -56,7 +56,7 @@ internal static class ClientScenarios
         AwaitAnswer(trial, read, []);
         Need(!hasLateReplies || late.Length > 0, "late replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
-            c.Say($"{old} reads without asking anybody. A lease that counts ticks would assume that no node is ever paused (thesis, section 6.4.1).");
+            c.Say($"{old} asks nobody before it reads. A lease that counts ticks assumes that no node is paused (thesis, section 6.4.1).");
     }
 
     /// <summary>A deposed leader of five nodes still has one follower.</summary>
@@ -172,6 +172,7 @@ internal static class ClientScenarios
         // A leader that refuses at once has no need to ask anybody.
         var isHeard = !read.IsOpen || replies.All(count => count() > 0);
         var isStale = read.Completion is Completion.Ok { Value: Checking.Histories.Value.Nil };
-        trial.Observe(isHeard && !isStale, $"{old}{company} was asked for {key}, which its successor had written (answer: {AnswerOf(read)})");
+        var seen = $"{old}{company} was asked for {key}, which its successor had written (answer: {AnswerOf(read)})";
+        trial.Observe(isHeard && !isStale, seen);
     }
 }

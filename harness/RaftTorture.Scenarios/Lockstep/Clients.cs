@@ -62,8 +62,10 @@ internal sealed class Clients(Conductor conductor, long seed)
     {
         const string letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
         var start = $"v{++_writes}";
-        var padding = Enumerable.Range(0, Math.Max(0, ValueBytes(bytes) - start.Length)).Select(_ => letters[_random.Below(letters.Length)]);
-        return Send(node, new Operation(Functions.Write, key, Value.Of(start + new string([.. padding]))), isSlow);
+        var padding = new char[Math.Max(0, ValueBytes(bytes) - start.Length)];
+        for (var n = 0; n < padding.Length; n++)
+            padding[n] = letters[_random.Below(letters.Length)];
+        return Send(node, new Operation(Functions.Write, key, Value.Of(start + new string(padding))), isSlow);
     }
 
     /// <returns>Whether the last byte of a slow write was still waiting.</returns>

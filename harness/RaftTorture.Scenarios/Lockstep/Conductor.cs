@@ -6,7 +6,7 @@ namespace RaftTorture.Scenarios.Lockstep;
 /// Moves a cluster one step at a time. Nothing is delivered and no time passes unless a move says so. It knows sizes, roles and the
 /// clients' answers, but never what a message means.
 /// </summary>
-/// <remarks>Larger moves are built from these steps: <see cref="ElectionMoves"/>, <see cref="WriteMoves"/>, <see cref="Service"/>.</remarks>
+/// <remarks>The larger moves are <see cref="ElectionMoves"/>, <see cref="WriteMoves"/>, <see cref="Service"/>.</remarks>
 internal sealed class Conductor
 {
     /// <summary>How many ticks a node gets to make a new connection, while time is meant to pass only for another one.</summary>

@@ -134,7 +134,7 @@ internal static class ElectionMoves
         bool HasWon() => node.Leads && voters.All(voter => voter.Term <= node.Term);
     }
 
-    /// <summary>Like <see cref="TryElect"/>, but a leader that never steps down and refuses pre-votes is restarted to get its vote.</summary>
+    /// <summary>Like <see cref="TryElect"/>, but a voter that leads on and refuses pre-votes is restarted to get its vote.</summary>
     public static bool TryElectWithRestart(this Conductor c, Member node, params Member[] voters)
     {
         if (c.TryElect(node, voters))

@@ -47,17 +47,17 @@ internal static class LogScenarios
     public static void FollowerCommit(RuleTrial trial)
     {
         var (c, old, successor, voter) = trial;
-        var (common, connection) = trial.Variant((8, 0), (8, 1), (ManyEntries, 0));
+        var (common, connection, leaders) = trial.Variant((8, 0, 1), (8, 1, 1), (ManyEntries, 0, 1), (ManyEntries, 0, 2));
         c.CommitMany(old, [successor, voter], common, common == ManyEntries ? LargeBytes : 0);
         c.Commit(old, [successor, voter]);
         c.EqualizeLogs(old);
         c.Say($"All logs have these {common + 1} entries.");
         WriteConflict(trial, old, 8);
-        if (common == ManyEntries && c.Abilities.WhyNoRestart is null)
+        if (leaders > 1 && c.Abilities.WhyNoRestart is null)
             c.Restart(old); // It forgets what is committed, so a leader may go back further than one request reaches.
         c.Elect(successor, voter);
         c.Commit(successor, [voter], 2);
-        if (common == ManyEntries)
+        if (leaders > 1)
         {
             // The first request of a further leader does not match, so that it has to go back.
             c.Lose([successor, old], [successor, old]);
@@ -71,10 +71,19 @@ internal static class LogScenarios
         var follows = c.HearOneConnection(old, successor, connection);
         c.Say($"{old} hears {successor}, whose commit index lies within the entries that only {old} has.");
         trial.Observe(follows, $"it then heard {successor}, which had committed others in their place");
-        if (common == ManyEntries)
-            trial.Control(c.CommitWithRepair(successor, old), $"{successor} commits with {old} alone");
-        else
-            trial.Control(c.TryCommit(successor, [voter]).IsOk, $"{successor} goes on to commit");
+
+        // Entries that it has wrongly committed do harm only if it applies them before the next request replaces them.
+        var (received, seen, applied) = (old.CountFrom(successor), -1L, successor.Applied);
+        c.Drive(successor, [old], HasCaughtUp, elections: applied is null ? 1 : Habits.LongestTimeout);
+        trial.Control(c.TryCommit(successor, [voter]).IsOk, $"{successor} goes on to commit");
+
+        bool HasCaughtUp()
+        {
+            if (seen != received())
+                c.Tick(old, Math.Clamp(c.Habits.ApplyNs, Habits.MsNs, Math.Max(Habits.MsNs, c.Habits.ElectionNs / 2)));
+            seen = received();
+            return old.Applied >= applied;
+        }
     }
 
     /// <summary>
@@ -84,7 +93,7 @@ internal static class LogScenarios
     {
         var (c, first, rival, voter) = trial;
         var (count, bytes) = trial.Variant(
-            (110, LargeBytes), (24, 60 * LargeBytes), (1, LargeBytes), (ManyEntries, LargeBytes), (40, LargeBytes));
+            (110, LargeBytes), (ManyEntries, LargeBytes), (24, 60 * LargeBytes), (1, LargeBytes), (2 * ManyEntries, LargeBytes));
         c.WriteAlone(first, count, bytes);
         c.Elect(rival, voter);
         c.WriteAlone(rival, 1);

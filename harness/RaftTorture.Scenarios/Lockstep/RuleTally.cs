@@ -44,7 +44,7 @@ internal sealed class RuleTally(Rule rule)
     {
         if (_suspicion is { } suspicion)
         {
-            var isWanted = !suspicion.IsDecided && suspicion.Passed + suspicion.Running < WantedBaselines && suspicion.Attempts < MaxAttempts;
+            var isWanted = suspicion.Passed + suspicion.Running < WantedBaselines && suspicion.Attempts < MaxAttempts;
             return isWanted ? (new TrialChoice(suspicion.Number, IsBaseline: true), -1) : null;
         }
 
@@ -109,7 +109,9 @@ internal sealed class RuleTally(Rule rule)
     private int? RankOf(Variant variant)
     {
         var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
-        if (ofCase.Any(each => each.Running > 0 || each.HasFailed) || variant is { Untestable: >= FewAttempts } or { Attempts: >= MaxAttempts })
+        if (ofCase.Any(each => each.Running > 0 || each.HasFailed))
+            return null;
+        if (variant is { Untestable: >= FewAttempts } or { Attempts: >= MaxAttempts })
             return null;
         if (variant.Case is null)
             return variant.Attempts == 0 ? 1 : null;
@@ -216,7 +218,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
         var situation = SituationOf(trial);
         return trial.Validity switch
         {
-            Validity.Invalid when IsFailedRestart(trial) => new(RuleState.NotTested, $"a node did not start again: see {Rule.Restart.Name}"),
+            Validity.Invalid when IsFailedRestart(trial) => new(RuleState.NotTested, "a node did not start again (see 'restart')"),
             Validity.Invalid when situation?.Facts.Contains(Reached) is true => new(RuleState.Broken, trial.Summary),
             Validity.Invalid => new(RuleState.FailedEarlier, trial.Summary),
             Validity.Valid when situation is not null => new(RuleState.Held, situation.Summary),

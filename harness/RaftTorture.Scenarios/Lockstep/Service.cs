@@ -46,7 +46,7 @@ internal static class Service
         {
             var write = new ProbeWrite(c);
             while (!write.IsOkAt(c.All))
-                deadline.Tick(c.All, () => $"no write succeeded{ErrorOf(write.LastFailed)}{(Leader() is null ? ", and no node leads" : "")}");
+                deadline.Tick(c.All, () => $"no write succeeded{ErrorOf(write.LastFailed)}{Leaderless()}");
             if (!c.Abilities.ReportsLeader)
                 c.Presume(FindLeader(c, write.Node));
             for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
@@ -60,6 +60,8 @@ internal static class Service
         }
 
         Member? Leader() => LeaderAmong(c.All);
+
+        string Leaderless() => Leader() is null ? ", and no node leads" : "";
 
         bool HaveCaughtUp() => Leader() is { } leader
             && c.All.All(node => node.Term == leader.Term && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));
@@ -179,7 +181,7 @@ internal sealed class Deadline(Conductor c)
 
     public long TickedNs { get; private set; }
 
-    /// <summary>Ticks one node after the other. Its messages arrive before the next tick, or two that time out would split the vote.</summary>
+    /// <summary>Ticks each node. Its messages arrive before the next one's tick, or two that time out would split the vote.</summary>
     /// <param name="until">Ends the round early.</param>
     /// <exception cref="FindingException">The limit is reached.</exception>
     public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)

@@ -34,7 +34,8 @@ internal static class SnapshotScenarios
 
         Burst? NextLarge() => c.Drive(leader, [follower], () => Large() is not null, 10) ? Large() : null;
 
-        Burst? Large() => c.Waiting([leader], [follower]).FirstOrDefault(burst => burst.Bytes >= c.Clients.WireBytes(LargeKeys, LargeBytes));
+        Burst? Large() =>
+            c.Waiting([leader], [follower]).FirstOrDefault(burst => burst.Bytes >= c.Clients.WireBytes(LargeKeys, LargeBytes));
     }
 
     /// <summary>A deposed leader gets a snapshot that ends within its own entries, or after them.</summary>
@@ -74,7 +75,7 @@ internal static class SnapshotScenarios
 /// <summary>A node that lacks entries of which its leader may have only a snapshot left.</summary>
 internal sealed class Lag
 {
-    /// <summary>Enough for a node that is asked for a snapshot or takes them often, and for one that takes them every 1,000 entries.</summary>
+    /// <summary>Enough for a node that takes snapshots often or on request, and for one that takes them every 1,000 entries.</summary>
     private const int FewWrites = 150, ManyWrites = 1200;
 
     private const string Advice = "let nodes take them sooner, or describe 'operator.snapshot'";

@@ -122,7 +122,8 @@ internal sealed class FindingException(string check, string message) : Exception
 }
 
 /// <summary>Two nodes have reported to lead the same term.</summary>
-internal sealed class TwoLeadersException(Member earlier, Member later, long term) : Exception($"{earlier} and {later} both lead term {term}")
+internal sealed class TwoLeadersException(Member earlier, Member later, long term)
+    : Exception($"{earlier} and {later} both lead term {term}")
 {
     public Member Later => later;
 

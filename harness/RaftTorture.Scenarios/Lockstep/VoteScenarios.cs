@@ -48,7 +48,8 @@ internal static class VoteScenarios
             return;
 
         // A node that has led may have a longer log, and then refuses the rival in every term.
-        var hasWon = AskInSameTerm(trial, rival, first, preVotes, term, $"the {(restarts ? "restarted " : "")}candidate ", hasControl: !wins);
+        var title = restarts ? "the restarted candidate " : "the candidate ";
+        var hasWon = AskInSameTerm(trial, rival, first, preVotes, term, title, hasControl: !wins);
         if (hasWon && !restarts)
         {
             c.Say($"{first} votes for it. Then the vote of {voter} arrives.");
@@ -244,12 +245,14 @@ internal static class VoteScenarios
         }
     }
 
-    /// <summary>Gives a voter that refuses everybody one tick after the other, until it elects the candidate.</summary>
+    /// <summary>Gives a voter that refuses everybody more and more time, until it elects the candidate.</summary>
     private static bool WinsAfterWait(Conductor c, Member candidate, Member voter)
     {
-        for (var tick = 0; tick < c.Habits.Ticks(LongestTimeout); tick++)
+        // With pre-votes it keeps its term however long it waits, so the steps may be large.
+        var (stepNs, steps) = c.Habits.HasPreVotes ? (c.Habits.ElectionNs, 12) : (c.Habits.TickNs, c.Habits.Ticks(LongestTimeout));
+        for (var step = 0; step < steps; step++)
         {
-            if (c.SendsToAll(voter, c.Tick(voter)))
+            if (c.SendsToAll(voter, c.Tick(voter, stepNs)))
                 c.Lose([voter], c.All);
             if (c.TryElect(candidate, [voter], LongestTimeout, votersGetTime: false))
                 return true;

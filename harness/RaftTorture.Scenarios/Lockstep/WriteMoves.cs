@@ -133,7 +133,7 @@ internal static class WriteMoves
         }
     }
 
-    /// <summary>Lets every follower have the leader's entries. One at a time, because a reply of one may cause a message to another.</summary>
+    /// <summary>Lets each follower have the leader's entries in turn, because a reply of one may cause a message to another.</summary>
     public static void EqualizeLogs(this Conductor c, Member leader)
     {
         foreach (var follower in c.Others(leader))

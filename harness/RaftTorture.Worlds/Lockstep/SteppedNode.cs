@@ -15,7 +15,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     /// <summary>After so many steps in a row that did not end at rest, steps are cut short until one does again.</summary>
     private const int RestlessSteps = 8;
 
-    /// <summary>Idle threads of .NET spin before they sleep, and every step would wait for that. Other runtimes ignore the variable.</summary>
+    /// <summary>Idle threads of .NET spin before they sleep, and every step would wait for that. Others ignore it.</summary>
     private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
 
     /// <summary>The processor time of a step.</summary>

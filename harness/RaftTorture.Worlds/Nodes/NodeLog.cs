@@ -16,7 +16,7 @@ internal sealed partial class NodeLog : IDisposable
     /// <summary>How the line begins that the harness adds when a process has ended.</summary>
     public const string EndOf = "-- process ";
 
-    /// <summary>In lockstep, stands in a node's output before the number of the move that causes the next lines. It is not logged.</summary>
+    /// <summary>In lockstep, precedes the number of the move that causes a node's next lines. It is not logged.</summary>
     public const string MoveMark = "\u001eraft-torture move ";
 
     private const int MaxLinesOfMoves = 100_000;

@@ -40,11 +40,11 @@ public class RulesTests
         var report = File.ReadAllText(Path.Combine(trial, "report.html"));
         Assert.That(report, Does.Contain("<section id=\"story\">").And.Contain("leads term").And.Contain("got &lt;vote&gt; of n"));
         Assert.That(report, Does.Not.Contain("id=\"charts\"").And.Not.Contain("nothing was tested"));
-        var logged = File.ReadLines(Path.Combine(trial, "moves.jsonl")).Select(line => JsonNode.Parse(line)!)
-            .SelectMany(move => move["log"]?.AsArray() ?? [], (move, line) => (Move: move, Line: $"{line}"))
-            .Where(each => each.Line.Contains("got <", StringComparison.Ordinal)).ToList();
-        Assert.That(logged, Is.Not.Empty);
-        Assert.That(logged.Where(each => !each.Line.StartsWith($"{each.Move["to"] ?? each.Move["node"]}: ", StringComparison.Ordinal)), Is.Empty);
+        var arrows = File.ReadLines(Path.Combine(trial, "moves.jsonl")).Select(line => JsonNode.Parse(line)!)
+            .Where(move => $"{move["kind"]}" == "release" && move["log"] is not null).ToList();
+        Assert.That(arrows, Is.Not.Empty);
+        foreach (var (arrow, line) in arrows.SelectMany(move => move["log"]!.AsArray(), (move, line) => (move, $"{line}")))
+            Assert.That(line, Does.StartWith($"{arrow["to"]}: ").And.Not.Match($"got <.*> of (?!{arrow["node"]})"));
         Assert.That(File.ReadAllText(Path.Combine(trial, "nodes", "n1", "node.log")), Does.Not.Contain("raft-torture move"));
     }
 

@@ -13,7 +13,7 @@ using RaftTorture.Simulation.Nodes;
 
 namespace RaftTorture.Simulation.Tests.Lockstep;
 
-/// <summary>Production replicas behind the interface of lockstep, with connections like TCP's. The same seed gives the same trial.</summary>
+/// <summary>Production replicas behind the interface of lockstep, with connections like TCP's. A seed repeats a trial.</summary>
 internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 {
     private readonly MemorySystem _system;
@@ -36,8 +36,6 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         foreach (var node in _nodes.Values)
             node.Start();
     }
-
-    public List<LockstepMove> Moves { get; } = [];
 
     public ISteppedNodes Nodes => this;
 
@@ -180,7 +178,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         ? [.. _nodes.Values.Select(node => (node.Name, $"{node.Replica.AppliedIndex}", node.Digest))]
         : [];
 
-    public void Record(LockstepMove move) => Moves.Add(move);
+    public void Record(LockstepMove move)
+    {
+    }
 
     public void Complete(Request request, Completion completion)
     {
@@ -213,7 +213,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         action();
     }
 
-    private Link LinkOf(string node, string peer) => _links.TryGetValue((node, peer), out var link) ? link : _links[(node, peer)] = new Link();
+    private Link LinkOf(string node, string peer) =>
+        _links.TryGetValue((node, peer), out var link) ? link : _links[(node, peer)] = new Link();
 
     private void Accept(Connection connection, Link link, string node)
     {

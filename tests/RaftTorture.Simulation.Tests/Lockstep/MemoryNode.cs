@@ -115,9 +115,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         var (number, operation) = (++_requests, request.Operation);
         _asked[number] = (request, NowMs);
-        Handle(new Batch([], [operation.F == Functions.Read
-            ? new ClientRequest.Read(number, operation.Key)
-            : new ClientRequest.Write(number, new LogCommand.Once(new KvCommand.Put(operation.Key, ((Value.Text)operation.Value).Content)))]));
+        ClientRequest asked = operation.Value is Value.Text { Content: var value }
+            ? new ClientRequest.Write(number, new LogCommand.Once(new KvCommand.Put(operation.Key, value)))
+            : new ClientRequest.Read(number, operation.Key);
+        Handle(new Batch([], [asked]));
     }
 
     public void TakeSnapshot() => Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
@@ -175,7 +176,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _unapplied.Clear();
         }
 
-        foreach (var (request, _) in _asked.Values.Where(each => system.ClientTimeoutMs > 0 && NowMs - each.SinceMs >= system.ClientTimeoutMs))
+        foreach (var (request, _) in _asked.Values.Where(each => NowMs - each.SinceMs >= system.ClientTimeoutMs))
             cluster.Complete(request, new Completion.Unknown("timeout"));
 
         bool IsDue(int periodMs) => periodMs > 0 && NowMs / periodMs > beforeMs / periodMs;

@@ -58,8 +58,8 @@ internal sealed record MemorySystem(string Name)
 
     public bool HasLease { get; init; }
 
-    /// <summary>A node tells a client "unknown" after this time; 0 for never.</summary>
-    public int ClientTimeoutMs { get; init; }
+    /// <summary>A node tells a client "unknown" after this time; null for never.</summary>
+    public int? ClientTimeoutMs { get; init; }
 
     /// <summary>All its times are so many times as long.</summary>
     public int Slowdown { get; init; } = 1;
@@ -89,7 +89,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A bug that the replica's hooks cannot express: a node takes such replies of an earlier term for current ones.</summary>
     public Type? CountsOld { get; init; }
 
-    /// <summary>Another one: a write that a node began to read as the leader is acknowledged without a commit when it no longer is.</summary>
+    /// <summary>Another one: a write that a leader began to read is acknowledged without a commit after it has stepped down.</summary>
     public bool TrustsRoleAtFirstByte { get; init; }
 
     /// <summary>Another one: a node ignores a snapshot that ends within its log, without comparing the terms.</summary>

@@ -71,8 +71,8 @@ internal sealed class RuleTableTests
 
         var outcomes = Correct.Select(system => (System: system, Outcome: Test(rule, plant(system), system))).ToList();
 
-        var wrong = outcomes.Where(each => each.System == Plain ? each.Outcome.State != RuleState.Broken : each.Outcome.State == RuleState.Held);
-        Assert.That(string.Join('\n', wrong), Is.Empty);
+        Assert.That(outcomes.Single(each => each.System == Plain).Outcome, Has.Property("State").EqualTo(RuleState.Broken));
+        Assert.That(string.Join('\n', outcomes.Where(each => each.Outcome.State == RuleState.Held)), Is.Empty);
     }
 
     [Test]
@@ -118,10 +118,10 @@ internal sealed class RuleTableTests
             new("a late term") { TermGaugeMs = 70 },
         ];
 
-        var outcomes = systems.SelectMany(system => Rule.All.Select(rule => (system, rule.Name, Outcome: Test(rule.Name, system)))).ToList();
+        var outcomes = systems.SelectMany(system => Rule.All.Select(rule => (system, rule.Name, Test(rule.Name, system).State))).ToList();
 
-        Assert.That(outcomes.Where(each => each.Outcome.State > RuleState.Held), Is.Empty);
-        Assert.That(outcomes.Where(each => each.Name == "previous-entry").Select(each => each.Outcome.State), Is.All.EqualTo(RuleState.Held));
+        Assert.That(outcomes.Where(each => each.State > RuleState.Held), Is.Empty);
+        Assert.That(outcomes.Where(each => each.Name == "previous-entry").Select(each => each.State), Is.All.EqualTo(RuleState.Held));
     }
 
     [TestCase("durable-vote", RuleState.Held, "A kill stood in for the power cut")]
@@ -194,7 +194,8 @@ internal sealed class RuleTableTests
     private static void AssertOutcome(RuleOutcome outcome, RuleState state, string why) =>
         Assert.That(outcome, Has.Property("State").EqualTo(state).And.Property("Why").Contains(why));
 
-    private static (string, string, Func<MemorySystem, MemorySystem>) Mutant(string rule, string id) => (rule, id, system => system.With(id));
+    private static (string, string, Func<MemorySystem, MemorySystem>) Mutant(string rule, string id) =>
+        (rule, id, system => system.With(id));
 
     private static Plan PlanOf(Rule rule, int trial) =>
         new() { Seed = 1, Nodes = [.. Enumerable.Range(1, rule.NodeCount).Select(n => $"n{n}")], Trial = trial, LivenessSeconds = 1 };
@@ -223,8 +224,6 @@ internal sealed class RuleTableTests
             ended(verdict);
             habits = habits.Merge(habits, trial.Conductor.Habits);
             tally.Add(choice, RuleOutcome.From(verdict));
-            if (Environment.GetEnvironmentVariable("STORY") == $"{system}")
-                TestContext.Out.WriteLine($"{choice} {RuleOutcome.From(verdict)}\n  {string.Join("\n  ", cluster.Moves.Where(m => m.Kind == MoveKind.Sentence).Select(m => m.Text))}");
         }
 
         return tally.Outcome!;
