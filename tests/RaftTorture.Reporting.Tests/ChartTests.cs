@@ -50,8 +50,12 @@ public class ChartTests
     [TestCase("majorities-ring: n1>n3 n3>n1 n2>n4 n4>n2 n2>n5 n5>n2", "majorities-ring: n1>n3 n3>n1 n2>n4 n4>n2 n2>n5 n5>n2")]
     [TestCase("one-way: n1>n2", "one-way: n1>n2")]
     [TestCase("n1 n2", "n1 n2")]
-    public void Links_are_said_by_their_sides_where_that_says_the_same(string description, string words) =>
-        Assert.That(LinkWords.Of(description), Is.EqualTo(words));
+    public void Links_are_said_by_their_sides_where_that_says_the_same(string description, string words)
+    {
+        var ends = description.Split(' ').Select(word => word.Split('>')).Where(pair => pair.Length == 2);
+
+        Assert.That(LinkWords.Shorten(description, [.. ends.Select(pair => new Link(pair[0], pair[1]))]), Is.EqualTo(words));
+    }
 
     [Test]
     public void Every_fault_shades_all_charts_and_fills_its_lane()

@@ -17,6 +17,15 @@ public class LikelyCauseTests
         Assert.That(CauseOf(TwoLeaders().Fault(FaultKind.Kill, "n3", 2, 3)), Is.EqualTo("forgotten-vote"));
 
     [Test]
+    public void Two_leaders_in_a_term_after_a_restart_of_the_first_mean_that_it_forgot_its_own_vote()
+    {
+        var cause = TwoLeaders().Fault(FaultKind.Kill, "n1", 2, 3).Diagnosed().Incidents[0].Cause!;
+
+        Assert.That(cause.Evidence, Is.EqualTo("n1 and n2 both led term 4. Only n1 restarted before n2 won."));
+        Assert.That(cause.Command, Does.EndWith("--rule own-vote"));
+    }
+
+    [Test]
     public void A_node_that_wins_a_term_that_it_had_reached_before_its_restart_forgot_the_term() => Assert.That(
         CauseOf(TwoLeaders().Reports("n2", 4, 1, 2).Fault(FaultKind.Kill, "n2", 2, 3)), Is.EqualTo("forgotten-term"));
 
@@ -127,6 +136,13 @@ public class LikelyCauseTests
     public void A_write_that_a_cut_off_leader_acknowledged_had_no_majority() =>
         Assert.That(CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.5).Read("n2", "x", null, 8)), Is.EqualTo("minority-commit"));
 
+    [TestCase(null, "minority-commit")]
+    [TestCase(3, null)]
+    public void Two_of_five_nodes_may_be_a_majority_if_only_three_vote(int? voters, string? cause) => Assert.That(
+        CauseOf(new ScriptedRun { Nodes = ["n1", "n2", "n3", "n4", "n5"], Voters = voters }.Leads("n1", 1, 1, 9).CutOff(["n1", "n3"], 5, 9)
+            .Write("n1", "x", 1, 5.5).Leads("n2", 2, 6).Read("n2", "x", null, 8)),
+        Is.EqualTo(cause));
+
     [Test]
     public void A_follower_without_a_new_leader_does_not_show_that_such_a_write_is_gone() => Assert.That(
         CauseOf(Deposed(until: 9).Write("n1", "x", 1, 5.1).Read("n3", "x", null, 5.2)), Is.EqualTo("follower-read"));
@@ -144,6 +160,18 @@ public class LikelyCauseTests
         CauseOf(Failover().Miss("n1", "x", 2, 3, 4.2).Write("n1", "x", 2, 4.4).Read("n2", "x", 3, 8)), Is.EqualTo("applied-twice"));
 
     [Test]
+    public void The_story_of_an_entry_that_was_applied_twice_has_the_restart_that_did_it()
+    {
+        var run = new ScriptedRun().Leads("n1", 1, 1, 7).Miss("n1", "x", 2, 3, 4.2).Write("n1", "x", 2, 4.4)
+            .Fault(FaultKind.Kill, "n2", 5, 5.5).Leads("n2", 2, 8).Fault(FaultKind.Kill, "n3", 10, 11).Read("n2", "x", 3, 20);
+
+        var incident = run.Diagnosed().Incidents[0];
+
+        Assert.That(incident.Cause!.Id, Is.EqualTo("applied-twice"));
+        Assert.That(incident.Story, Has.One.Contains("n2 was down").And.One.Contains("n2 was started again"));
+    }
+
+    [Test]
     public void A_cas_that_missed_on_one_node_only_shows_that_another_skipped_a_write() => Assert.That(
         CauseOf(Failover().Write("n1", "x", 2, 4.2).Miss("n1", "x", 1, 3, 4.4).Read("n2", "x", 3, 8)), Is.EqualTo("diverged-replica"));
 
@@ -159,20 +187,22 @@ public class LikelyCauseTests
             (cause.Id, cause.Evidence.EndsWith("503 no leader", StringComparison.Ordinal)), Is.EqualTo(("failed-write-applied", true)));
     }
 
-    [Test]
-    public void An_error_that_was_taken_for_an_absent_key_blames_the_target_file()
+    [TestCase(503, "error-as-absent")]
+    [TestCase(5, null)]
+    public void Only_a_server_error_that_was_taken_for_an_absent_key_blames_the_target_file(int status, string? cause)
     {
         var run = Failover().Read("n2", "x", null, 8).Recorded();
         var keys = run.Verdict.Parts[0];
-        keys = keys with { Parts = [keys.Parts[0] with { Facts = [new(Diagnosis.RawAnswerFact, "503 not ready")] }] };
+        var key = keys.Parts[0] with { Facts = [new(Diagnosis.RawAnswerFact, $"{status} not ready")], AnswerStatus = status };
 
-        Assert.That(
-            Diagnosis.Add(run with { Verdict = Verdict.Compose("run", [keys]) }).Incidents[0].Cause!.Id, Is.EqualTo("error-as-absent"));
+        var incidents = Diagnosis.Add(run with { Verdict = Verdict.Compose("run", [keys with { Parts = [key] }]) }).Incidents;
+
+        Assert.That(incidents[0].Cause?.Id, Is.EqualTo(cause));
     }
 
     [Test]
     public void A_node_that_does_not_start_after_a_power_cut_cannot_read_its_data() => Assert.That(
-        CauseOf(Failover().Fault(FaultKind.Power, "n3", 7, 8).Exit("n3", 8, ProcessesVerdict.NoStart)), Is.EqualTo("unreadable-data"));
+        CauseOf(Failover().Fault(FaultKind.Power, "n3", 7, 8).Exit("n3", 8, isAtStart: true)), Is.EqualTo("unreadable-data"));
 
     [Test]
     public void An_outage_with_a_leader_is_stuck_replication() =>
@@ -190,7 +220,7 @@ public class LikelyCauseTests
 
     [Test]
     public void An_outage_after_a_request_for_a_transfer_has_no_cause() =>
-        Assert.That(CauseOf(Failover().Fault(FaultKind.Transfer, "to n3", 5.5, 8).With(Outage)), Is.Null);
+        Assert.That(CauseOf(Failover().Fault(FaultKind.Transfer, "n3", 5.5, 8).With(Outage)), Is.Null);
 
     [TestCase(30, "no-election")]
     [TestCase(2, null)]

@@ -59,8 +59,8 @@ public class ReplayDataTests
     {
         FaultPeriod[] faults =
         [
-            new(FaultKind.Partition, "bridge: n1>n3 n3>n1", 10, 50),
-            new(FaultKind.Kill, "n2 n4", 20, 60),
+            new(FaultKind.Partition, "bridge: n1>n3 n3>n1", 10, 50) { Links = [new("n1", "n3"), new("n3", "n1")] },
+            new(FaultKind.Kill, "n2 n4", 20, 60) { Nodes = ["n2", "n4"] },
         ];
 
         var told = FaultLines.Of(faults, startNs: 1_000).Select(line =>

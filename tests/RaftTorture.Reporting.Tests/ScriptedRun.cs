@@ -7,18 +7,21 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Tests;
 
-/// <summary>A paced run of three nodes, told step by step and judged by the real checkers. Times are seconds.</summary>
+/// <summary>A paced run, told step by step and judged by the real checkers. Times are seconds.</summary>
 internal sealed class ScriptedRun
 {
     /// <summary>The error of an operation whose outcome is unknown.</summary>
     public const string Timeout = "timeout";
 
-    private static readonly string[] Nodes = ["n1", "n2", "n3"];
-
     private readonly List<HistoryEvent> _events = [];
     private readonly List<Receipt> _receipts = [];
     private readonly List<StatusSpan> _statuses = [];
     private readonly List<Verdict> _parts = [];
+
+    public string[] Nodes { get; init; } = ["n1", "n2", "n3"];
+
+    /// <summary>Null if the system does not state it.</summary>
+    public int? Voters { get; init; }
 
     public ScriptedRun Leads(string node, long term, double from, double until = 100) =>
         Reports(node, term, from, until, isLeader: true).Reports(node, term + 1, until, until);
@@ -29,18 +32,22 @@ internal sealed class ScriptedRun
         return this;
     }
 
-    public ScriptedRun Isolated(string node, double from, double until, string situation = "deposed leader") => Fault(
-        FaultKind.Partition,
-        $"one: {string.Join(' ', Nodes.Except([node]).Select(other => $"{node}>{other} {other}>{node}"))}",
-        from,
-        until,
-        situation);
+    public ScriptedRun Isolated(string node, double from, double until, string situation = "deposed leader") =>
+        CutOff([node], from, until, situation);
 
-    public ScriptedRun Fault(
-        FaultKind kind, string description, double from, double until, string situation = "blackout", string f = "fault")
+    public ScriptedRun CutOff(string[] side, double from, double until, string situation = "deposed leader")
     {
-        _receipts.Add(new(kind, f, description, false, true, "", Ns(from), Ns(from)) { Cause = situation });
-        _receipts.Add(new(kind, "heal", description, true, true, "", Ns(until), Ns(until)) { Cause = situation });
+        var partition = new Fault.Partition("one", PartitionShapes.Between([.. side], [.. Nodes.Except(side)]));
+        _receipts.Add(Receipt.Create(partition, true, "", Ns(from), Ns(from)) with { Cause = situation });
+        _receipts.Add(Receipt.Create(partition.Heal, true, "", Ns(until), Ns(until)) with { Cause = situation });
+        return this;
+    }
+
+    /// <param name="nodes">Separated by spaces.</param>
+    public ScriptedRun Fault(FaultKind kind, string nodes, double from, double until, string situation = "blackout", string f = "fault")
+    {
+        _receipts.Add(new(kind, f, nodes, false, true, "", Ns(from), Ns(from)) { Cause = situation, Nodes = nodes.Split(' ') });
+        _receipts.Add(new(kind, "heal", nodes, true, true, "", Ns(until), Ns(until)) { Cause = situation });
         return this;
     }
 
@@ -64,9 +71,11 @@ internal sealed class ScriptedRun
     public ScriptedRun Read(string node, string key, int? value, double at) =>
         Call(node, "read", key, Value.Absent, value is { } number ? Value.Of(number) : Value.Absent, at, 0.01, null);
 
-    public ScriptedRun Exit(string node, double at, string how = " ended by itself with code 2") =>
-        With(ProcessesVerdict.Of(
-            [new NodeExit(node, 2, $"{node}{how}; its log ends: leads | panic: no such entry | bye") { ClockNs = Ns(at) }]));
+    public ScriptedRun Exit(string node, double at, bool isAtStart = false)
+    {
+        var sentence = $"{node} ended by itself with code 2; its log ends: leads | panic: no such entry | bye";
+        return With(ProcessesVerdict.Of([new NodeExit(node, 2, sentence) { ClockNs = Ns(at), IsAtStart = isAtStart }]));
+    }
 
     public ScriptedRun With(Verdict part)
     {
@@ -92,7 +101,7 @@ internal sealed class ScriptedRun
             [.. statuses.Where(span => span.IsLeader).Select(span => new LeaderSeen(span.FirstNs, span.Node, span.Term))],
             [new(Phase.Heal, Ns(90))],
             Verdict.Compose("run", [.. parts.OfType<Verdict>()]),
-            [])
+            Voters is null ? [] : [new(RunRecord.Voters, $"{Voters}")])
         {
             Statuses = [.. statuses],
         };

@@ -72,7 +72,8 @@ public class SummaryTests
     {
         var moved = new Receipt(FaultKind.Transfer, "transfer-leadership", "to n2", IsHeal: false, Confirmed: true, "n2 leads", 10, 25);
 
-        Assert.That(FaultPeriod.From([moved], endNs: 100), Is.EqualTo(new[] { new FaultPeriod(FaultKind.Transfer, "to n2", 10, 25) }));
+        var period = new FaultPeriod(FaultKind.Transfer, "to n2", 10, 25) { F = moved.F, Links = moved.Links };
+        Assert.That(FaultPeriod.From([moved], endNs: 100), Is.EqualTo(new[] { period }));
     }
 
     [Test]

@@ -139,9 +139,9 @@ internal static class SyntheticRun
         for (var n = 0; 5 + (n * 9) + 5 < seconds; n++)
         {
             var fault = Fault(n);
-            receipts.Add(Receipt(fault, (5 + (n * 9)) * NsPerSecond, isHeal: false));
+            receipts.Add(CreateReceipt(fault, (5 + (n * 9)) * NsPerSecond));
             if (fault.Heal is not null)
-                receipts.Add(Receipt(fault.Heal, (10 + (n * 9)) * NsPerSecond, isHeal: true));
+                receipts.Add(CreateReceipt(fault.Heal, (10 + (n * 9)) * NsPerSecond));
         }
 
         return receipts.ToImmutable();
@@ -158,8 +158,8 @@ internal static class SyntheticRun
         _ => new Fault.Shrink("n5"),
     };
 
-    private static Receipt Receipt(Fault fault, long startNs, bool isHeal) =>
-        new(fault.Kind, fault.F, fault.Description, isHeal, true, "probe answered as expected after 41 ms", startNs, startNs + (41 * NsPerMs));
+    private static Receipt CreateReceipt(Fault fault, long startNs) =>
+        Receipt.Create(fault, true, "probe answered as expected after 41 ms", startNs, startNs + (41 * NsPerMs));
 
     private static ImmutableArray<LeaderSeen> Leaders(int seconds) =>
         [.. Enumerable.Range(0, (seconds / 12) + 1).Select(n => new LeaderSeen((n * 12 * NsPerSecond) + (200 * NsPerMs), Nodes[n * 3 % Nodes.Length], n + 1))];

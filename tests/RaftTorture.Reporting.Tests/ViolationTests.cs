@@ -135,7 +135,7 @@ public class ViolationTests
                 "power" => new Fault.CutPower([.. Run.Plan.Nodes]),
                 _ => new Fault.Partition("majority", [new Link("n1", "n2"), new Link("n1", "n3")]),
             };
-            return new Receipt(fault.Kind, fault.F, fault.Description, isHeal, true, "seen", atNs, atNs);
+            return Scenarios.Faults.Receipt.Create(fault, true, "seen", atNs, atNs) with { IsHeal = isHeal };
         }
     }
 
@@ -161,7 +161,7 @@ public class ViolationTests
     [Test]
     public void A_fault_that_was_not_confirmed_is_not_told_as_a_fact()
     {
-        var pause = new Receipt(FaultKind.Pause, "pause", "n2", false, false, "it still answers", 0, 0);
+        var pause = new Receipt(FaultKind.Pause, "pause", "n2", false, false, "it still answers", 0, 0) { Nodes = ["n2"] };
 
         Assert.That(ViolationContext.Of(RunSummary.Of(Run with { Receipts = [pause] })), Does.EndWith("tried but not confirmed (n2)."));
     }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 
@@ -34,6 +35,14 @@ public sealed record Verdict(string Checker, Validity Validity, string Summary)
 
     /// <summary>Proofs that keys are valid: one verified order per key. Empty if the checker does not provide them.</summary>
     public IReadOnlyList<Linearization> Linearizations { get; init; } = [];
+
+    /// <summary>The first node that ended or logged a failure, for the checks of a run that look for these.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal NodeFailure? NodeFailure { get; init; }
+
+    /// <summary>The status of the answer that a target file took for an absent key, if the violation rests on one.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal int? AnswerStatus { get; init; }
 
     /// <summary>Why no answer in the history could have contradicted the model; null if one could, or if the checker cannot tell.</summary>
     internal string? WhyUntested { get; init; }
@@ -75,3 +84,8 @@ public sealed record Verdict(string Checker, Validity Validity, string Summary)
         };
     }
 }
+
+/// <summary>A node that ended by itself, or logged a failure.</summary>
+/// <param name="TimeNs">Nanoseconds since the start of the run.</param>
+/// <param name="IsAtStart">Whether it ended when it was started again, before it was ready.</param>
+internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = false);

@@ -121,7 +121,7 @@ public sealed class RunMeter(Plan plan, TimeProvider time) : IRunObserver
 
     private IEnumerable<string> InForce() => FaultPeriod.From(_receipts, long.MaxValue)
         .Where(fault => fault.EndNs == long.MaxValue)
-        .Select(fault => $"{fault.Kind.Word()} {LinkWords.Of(fault.Description)}");
+        .Select(fault => $"{fault.Kind.Word()} {fault.ShortDescription}");
 }
 
 /// <summary>The state of a run at one moment.</summary>

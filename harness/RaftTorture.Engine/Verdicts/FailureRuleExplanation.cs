@@ -40,11 +40,15 @@ internal static class FailureRuleExplanation
             };
         }
 
-        if (directory.ReadAbsentAnswer(read.Index) is not var (_, answer, line))
+        if (directory.ReadAbsentAnswer(read.Index) is not (_, var answer, var line) absent)
             return verdict;
         var text = File.ReadLines(source.File).ElementAtOrDefault((int)line - 1)?.Trim(' ', '-');
         var rule = $"line {line} of {Path.GetFileName(source.File)} takes the answer \"{answer}\" for an absent key: {text}";
-        return verdict with { Facts = [.. verdict.Facts, new(Diagnosis.TargetRuleFact, rule), new(Diagnosis.RawAnswerFact, answer)] };
+        return verdict with
+        {
+            Facts = [.. verdict.Facts, new(Diagnosis.TargetRuleFact, rule), new(Diagnosis.RawAnswerFact, answer)],
+            AnswerStatus = absent.Status,
+        };
     }
 
     /// <summary>The summary of an invalid verdict is about its first violation.</summary>

@@ -56,11 +56,14 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             return new(Mistake.ForgottenTerm, own.InForceNs, $"{both}, although {before}.");
         }
 
-        var restart = cluster.Crashes.Find(crash => crash.InForceNs >= termNs - PollDelayNs && crash.HealNs <= other.FirstNs
-            && FaultWords.NodesOf(crash).Except([one.Node]).Any());
-        return restart is null
-            ? new(Mistake.SecondVote, other.FirstNs, $"{both}, and no node restarted in between.")
-            : new(Mistake.ForgottenVote, other.FirstNs, $"{both}. {Nodes(restart)} restarted before {other.Node} won.");
+        var restarts = cluster.Crashes.FindAll(crash => crash.InForceNs >= termNs - PollDelayNs && crash.HealNs <= other.FirstNs);
+        if (restarts.Find(crash => crash.Nodes.Any(node => node != one.Node)) is { } restart)
+            return new(Mistake.ForgottenVote, other.FirstNs, $"{both}. {Nodes(restart)} restarted before {other.Node} won.");
+
+        // A restart before its own election cannot have taken the first leader's vote.
+        return restarts.Find(crash => crash.InForceNs >= one.FirstNs) is { } ofLeader
+            ? new(Mistake.ForgottenOwnVote, ofLeader.InForceNs, $"{both}. Only {one.Node} restarted before {other.Node} won.")
+            : new(Mistake.SecondVote, other.FirstNs, $"{both}, and no node restarted in between.");
     }
 
     /// <summary>A power cut that takes the term and acknowledged writes shows that nothing is flushed.</summary>
@@ -78,8 +81,12 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     private Guess? OfViolation(Failure failure)
     {
         var (violation, answer) = (failure.Violation!, failure.Wrong!.Completion!);
-        if (failure.Owner!.Facts.FirstOrDefault(fact => fact.Key == Diagnosis.RawAnswerFact).Value is ['5', ..] error)
+        if (failure.Owner!.AnswerStatus is >= 500 and <= 599)
+        {
+            var error = failure.Owner.Facts.FirstOrDefault(fact => fact.Key == Diagnosis.RawAnswerFact).Value;
             return new(Mistake.ErrorAsAbsent, answer.TimeNs, $"The read that missed the write was answered with: {error}");
+        }
+
         var leader = cluster.PeriodOf(answer.Node, failure.Wrong.Invoke.TimeNs, answer.TimeNs);
         if (leader is not null && (AfterDiskError(failure, leader) ?? OwnTail(answer, leader)) is { } guess)
             return guess;
@@ -88,10 +95,10 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
             ViolationClass.GarbageRead => OfOtherKey(answer),
             ViolationClass.AbortedRead when violation.Named.FirstOrDefault(IsRefused)?.Completion is { } failed =>
                 new(Mistake.FailedWriteApplied, failed.TimeNs, $"Its value was read, although {failed.Node} had answered: {failed.Error}"),
-            ViolationClass.AbortedRead => MissedAndApplied(violation, answer),
+            ViolationClass.AbortedRead => MissedAndApplied(failure, answer),
             ViolationClass.DuplicateApply or ViolationClass.DuplicateElement => _missed.IsExplainedByLoss(failure)
                 ? null
-                : new(Mistake.AppliedTwice, answer.TimeNs, "A value came back after a later write had replaced it, or was there twice."),
+                : AppliedTwice(failure.SinceNs, answer, "A value came back after a later write had replaced it, or was there twice."),
             ViolationClass.StaleRead or ViolationClass.LostWrite or ViolationClass.LostElement or ViolationClass.Inversion
                 when failure.Known is { } known => _missed.Explain(known, failure.Wrong),
             _ => null,
@@ -105,7 +112,7 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     {
         var disk = run.Faults.LastOrDefault(fault => fault is { Kind: FaultKind.Disk, IsConfirmed: true }
             && fault.StartNs <= failure.SinceNs && failure.SinceNs <= fault.EndNs + SecondNs && fault.EndNs < leader.StartNs
-            && FaultWords.NodesOf(fault).Contains(leader.Node));
+            && fault.Nodes.Contains(leader.Node));
         var hasFailed = run.Record.Receipts.Any(receipt => receipt.StartNs == disk?.StartNs && receipt.F is "fill-disk" or "fail-disk");
         return hasFailed && LastCrash(leader.Node, failure.SeenNs) is var crash
             && !(crash?.Kind == FaultKind.Power && crash.StartNs > disk!.StartNs)
@@ -134,9 +141,9 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     }
 
     /// <summary>One entry had two results. It was applied again after later ones, or to states that differed.</summary>
-    private Guess? MissedAndApplied(Violation violation, HistoryEvent answer)
+    private Guess? MissedAndApplied(Failure failure, HistoryEvent answer)
     {
-        if (violation.Named.FirstOrDefault(other => other.Completion?.Error == HistoryEvent.CasMiss)
+        if (failure.Violation!.Named.FirstOrDefault(other => other.Completion?.Error == HistoryEvent.CasMiss)
             is not { Invocation: { Value: Value.Items { Content: [var expected, _] } } asked, Completion: { } miss })
         {
             return null;
@@ -144,10 +151,21 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
 
         var writer = run.Spans.FirstOrDefault(span => span.Invoke.Key == asked.Key && MissedWrites.ValueOf(span.Invoke) == expected);
         if (writer?.Invoke.Index > asked.Index)
-            return new(Mistake.AppliedTwice, answer.TimeNs, "A compare-and-set missed, and succeeded after a later one had set its value.");
+            return AppliedTwice(miss.TimeNs, answer, "A compare-and-set missed, and succeeded after a later one had set its value.");
         return miss.Node == answer.Node
             ? null
             : new(Mistake.DivergedReplica, miss.TimeNs, $"The same compare-and-set missed on {miss.Node} and succeeded on {answer.Node}.");
+    }
+
+    /// <summary>A node replays its log when it starts. So the last restart of the answering node, or of its leader, is decisive.</summary>
+    private Guess AppliedTwice(long sinceNs, HistoryEvent answer, string evidence)
+    {
+        var leader = cluster.LeaderAt(answer.TimeNs)?.Node;
+        var restart = run.Faults.LastOrDefault(fault =>
+            fault is { IsConfirmed: true, Kind: FaultKind.Kill or FaultKind.Power or FaultKind.Restart or FaultKind.Point }
+            && fault.EndNs >= sinceNs && fault.InForceNs <= answer.TimeNs
+            && fault.Nodes.Any(node => node == answer.Node || node == leader));
+        return new(Mistake.AppliedTwice, restart?.InForceNs ?? answer.TimeNs, evidence);
     }
 
     private Guess? OfOtherKey(HistoryEvent answer) => WriterOf(answer.Observed ?? answer.Value) is { } owner
@@ -158,13 +176,13 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
 
     /// <summary>The last crash of a node after which it had been started again by a moment.</summary>
     private FaultPeriod? LastCrash(string node, long atNs) =>
-        cluster.Crashes.FindLast(crash => crash.HealNs <= atNs && FaultWords.NodesOf(crash).Contains(node));
+        cluster.Crashes.FindLast(crash => crash.HealNs <= atNs && crash.Nodes.Contains(node));
 
     /// <summary>The heal of a crash lasts until its nodes are ready.</summary>
     private Guess? FailedStart(Failure exit)
     {
-        var crash = cluster.Crashes.FindLast(crash => crash.StartNs <= exit.SeenNs && FaultWords.NodesOf(crash).Contains(exit.Node));
-        return crash is not null && ProcessesVerdict.IsFailedStart(exit.Part)
+        var crash = cluster.Crashes.FindLast(crash => crash.StartNs <= exit.SeenNs && crash.Nodes.Contains(exit.Node));
+        return crash is not null && exit.Part.NodeFailure is { IsAtStart: true }
             ? new(Mistake.UnreadableData, crash.InForceNs, $"{exit.Node} ran until the {Name(crash)}, and ended when it started again.")
             : null;
     }
@@ -197,7 +215,7 @@ internal sealed class CauseFinder(RunSummary run, ClusterTimeline cluster)
     {
         var (startNs, endNs) = ((outage.SinceNs + outage.SeenNs) / 2, (outage.SinceNs + 3 * outage.SeenNs) / 4);
         var periods = cluster.Leaders.FindAll(period => period.StartNs <= endNs && period.EndNs >= startNs
-            && !cluster.LackedMajority(period.Node, startNs, endNs));
+            && cluster.ReachedMajority(period.Node, startNs, endNs));
 
         // A leader also refuses writes while it hands over, which has nothing to do with replication.
         var wasAsked = run.Faults.Any(fault => fault.Kind == FaultKind.Transfer && periods.Exists(led => led.StartNs <= fault.EndNs));

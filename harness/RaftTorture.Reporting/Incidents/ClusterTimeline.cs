@@ -1,5 +1,4 @@
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
@@ -33,21 +32,21 @@ internal sealed class ClusterTimeline
     private const long StepNs = 10_000_000;
 
     private readonly RunRecord _run;
+    private readonly int _voters;
     private readonly ILookup<string, FaultPeriod> _stops;
-    private readonly ILookup<string, FaultPeriod> _cuts;
+    private readonly ILookup<Link, FaultPeriod> _cuts;
     private readonly HashSet<(string Node, long Term)> _terms;
 
     public ClusterTimeline(RunSummary summary)
     {
         _run = summary.Record;
+        _voters = _run.VoterCount;
         _terms = [.. _run.Statuses.Select(span => (span.Node, span.Term))];
         var confirmed = summary.Faults.Where(fault => fault.IsConfirmed).ToList();
         Crashes = confirmed.FindAll(fault => fault.Kind is FaultKind.Kill or FaultKind.Power);
         _stops = Crashes.Concat(confirmed.Where(fault => fault.Kind == FaultKind.Pause))
-            .SelectMany(fault => FaultWords.NodesOf(fault).Select(node => (node, fault))).ToLookup(each => each.node, each => each.fault);
-        _cuts = confirmed.Where(fault => fault.Kind == FaultKind.Partition)
-            .SelectMany(fault => fault.Description.Split(' ').Select(link => (link, fault)))
-                .ToLookup(each => each.link, each => each.fault);
+            .SelectMany(fault => fault.Nodes.Select(node => (node, fault))).ToLookup(each => each.node, each => each.fault);
+        _cuts = confirmed.SelectMany(fault => fault.Links.Select(link => (link, fault))).ToLookup(each => each.link, each => each.fault);
         Leaders = [.. (_run.Statuses.IsEmpty ? FromLeaders() : FromStatuses()).Select(UntilCrash).OrderBy(period => period.StartNs)];
     }
 
@@ -77,11 +76,17 @@ internal sealed class ClusterTimeline
     public int Reach(string node, long startNs, long endNs) =>
         _run.Plan.Nodes.Count(other => other == node || !WereApart(node, other, startNs, endNs));
 
-    public bool LackedMajority(string node, long startNs, long endNs) => 2 * Reach(node, startNs, endNs) <= _run.Plan.Nodes.Length;
+    /// <summary>Whether a node reached too few for a majority of the voters during a time, even if all of them vote.</summary>
+    public bool LackedMajority(string node, long startNs, long endNs) => !MayBeMajority(Reach(node, startNs, endNs));
+
+    /// <summary>Whether a node reached a majority of the voters during a time, whichever nodes vote.</summary>
+    public bool ReachedMajority(string node, long startNs, long endNs) => IsMajority(Reach(node, startNs, endNs));
 
     /// <summary>Whether no fault, not even one that was just being applied, kept a node from a majority at a moment.</summary>
-    public bool HadMajority(string node, long atNs) => _run.Plan.Nodes.Length < 2 * _run.Plan.Nodes.Count(
-        other => other == node || !Between(node, other).Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs));
+    public bool HadMajority(string node, long atNs) => IsMajority(Undisturbed(node, atNs));
+
+    /// <summary>The same, if the nodes that it reached are those that vote.</summary>
+    public bool MayHaveHadMajority(string node, long atNs) => MayBeMajority(Undisturbed(node, atNs));
 
     /// <summary>For how long a node could hear from another node that led, up to <see cref="CatchUpNs"/>.</summary>
     public long ContactNs(string node, long startNs, long endNs)
@@ -96,7 +101,7 @@ internal sealed class ClusterTimeline
 
         return contactNs;
 
-        bool CannotHear(string leader, long atNs) => _stops[node].Concat(_stops[leader]).Concat(_cuts[$"{leader}>{node}"])
+        bool CannotHear(string leader, long atNs) => _stops[node].Concat(_stops[leader]).Concat(_cuts[new(leader, node)])
             .Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs);
     }
 
@@ -104,12 +109,20 @@ internal sealed class ClusterTimeline
     public bool HasFollowed(string node, long startNs, long endNs) => Leaders.Exists(leader => leader.Node != node
         && ContactNs(node, Math.Max(startNs, leader.StartNs), Math.Min(endNs, leader.LastSeenNs)) >= CatchUpNs);
 
+    /// <summary>A run records how many nodes vote, but not which. So those that stand by may all be among these.</summary>
+    private bool IsMajority(int nodes) => MayBeMajority(nodes - (_run.Plan.Nodes.Length - _voters));
+
+    private bool MayBeMajority(int nodes) => 2 * nodes > _voters;
+
+    private int Undisturbed(string node, long atNs) => _run.Plan.Nodes.Count(
+        other => other == node || !Between(node, other).Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs));
+
     /// <summary>An open link proves no contact. A node that reported only earlier terms under a leader has not followed it.</summary>
     private bool MayHaveFollowed(string node, LeaderPeriod leader) => _terms.Contains((node, leader.Term))
         || !_run.Statuses.Any(span => span.Node == node && span.Term < leader.Term && span.LastNs >= leader.StartNs);
 
     private IEnumerable<FaultPeriod> Between(string one, string other) =>
-        _stops[one].Concat(_stops[other]).Concat(_cuts[$"{one}>{other}"]).Concat(_cuts[$"{other}>{one}"]);
+        _stops[one].Concat(_stops[other]).Concat(_cuts[new(one, other)]).Concat(_cuts[new(other, one)]);
 
     private IEnumerable<LeaderPeriod> FromStatuses() =>
         from spans in _run.Statuses.GroupBy(span => span.Node, (_, spans) => spans.ToList())

@@ -13,6 +13,7 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
     public static readonly Mistake
         SecondVote = new("second-vote", "A node voted for two candidates in one term, or a vote was counted wrongly.", "one-vote"),
         ForgottenVote = new("forgotten-vote", "A node forgot its vote in a restart, and voted again in that term.", "durable-vote"),
+        ForgottenOwnVote = new("forgotten-own-vote", "A leader forgot its vote for itself in a restart, and voted again.", "own-vote"),
         ForgottenTerm = new("forgotten-term", "Nodes do not store their term, or do not read it when they start.", "durable-term"),
         MissingFlush = new("missing-flush", "A flush is missing: nodes answer before their data are on the disk.", "durable-entry"),
         LostInRestart = new("lost-in-restart", "Nodes acknowledge entries that they do not have after a restart.", "durable-entry"),

@@ -172,14 +172,14 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     /// <summary>The first crash of a follower after a write. Without one, a majority has the write, whatever it has flushed.</summary>
     private FaultPeriod? VoterCrash(OperationSpan write, long untilNs) => cluster.Crashes.Find(crash =>
         crash.InForceNs >= Start(write) && crash.StartNs <= untilNs
-        && FaultWords.NodesOf(crash).Any(node => node != cluster.LeaderAt(End(write))?.Node));
+        && crash.Nodes.Any(node => node != cluster.LeaderAt(End(write))?.Node));
 
     /// <returns>Null if the voters may have lacked the write too: its leader was being cut off, or an earlier one reached them.</returns>
     private Guess? OldLogElected(OperationSpan write, LeaderPeriod winner)
     {
         var (ackNs, term) = (End(write), PeriodOf(write)?.Term);
         if (!cluster.HadMajority(write.Completion!.Node ?? "", ackNs)
-            || cluster.Leaders.Exists(old => old.Term < term && old.EndNs > ackNs && cluster.HadMajority(old.Node, ackNs)))
+            || cluster.Leaders.Exists(old => old.Term < term && old.EndNs > ackNs && cluster.MayHaveHadMajority(old.Node, ackNs)))
         {
             return null;
         }
@@ -214,7 +214,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
         if (WasDeposed(node, lost))
             return new(Mistake.KeptConflict, End(lost), $"{lacks}, when it had just been replaced as the leader. {proof}");
         var wasAway = cluster.ContactNs(node, Start(lost), End(lost) + CatchUpNs) <= NoContactNs && !IsUnder(leader, lost);
-        return wasAway && cluster.Crashes.Exists(crash => FaultWords.NodesOf(crash).Contains(node) && crash.HealNs > End(lost)
+        return wasAway && cluster.Crashes.Exists(crash => crash.Nodes.Contains(node) && crash.HealNs > End(lost)
             && crash.StartNs < End(lost) + CatchUpNs)
             ? new(Mistake.DivergedSinceRestart, End(lost), $"{lacks}, when it was down. {proof}")
             : new(Mistake.DivergedReplica, End(lost), $"{lacks}. {proof}");

@@ -24,20 +24,15 @@ public static partial class FaultLines
     {
         Down = [.. NodesIn(inForce, FaultKind.Kill, FaultKind.Power)],
         Paused = [.. NodesIn(inForce, FaultKind.Pause)],
-        Cut =
-        [
-            .. Of(inForce, FaultKind.Partition).SelectMany(fault => Link().Matches(fault.Description))
-                .Select(link => new[] { link.Groups[1].Value, link.Groups[2].Value }),
-        ],
+        Cut = [.. inForce.SelectMany(fault => fault.Links).Select(link => Numbers([link.From, link.To])).Where(ends => ends.Length == 2)],
     };
 
     private static IEnumerable<string> NodesIn(FaultPeriod[] inForce, params FaultKind[] kinds) =>
-        Of(inForce, kinds).SelectMany(fault => Node().Matches(fault.Description)).Select(node => node.Groups[1].Value).Distinct();
+        Numbers(inForce.Where(fault => kinds.Contains(fault.Kind)).SelectMany(fault => fault.Nodes)).Distinct();
 
-    private static IEnumerable<FaultPeriod> Of(FaultPeriod[] inForce, params FaultKind[] kinds) => inForce.Where(fault => kinds.Contains(fault.Kind));
-
-    [GeneratedRegex(@"\bn(\d+)>n(\d+)\b")]
-    private static partial Regex Link();
+    /// <summary>Traces name a node by its number.</summary>
+    private static string[] Numbers(IEnumerable<string> nodes) =>
+        [.. nodes.SelectMany(node => Node().Matches(node)).Select(node => node.Groups[1].Value)];
 
     [GeneratedRegex(@"\bn(\d+)\b")]
     private static partial Regex Node();

@@ -31,7 +31,7 @@ public static class ReceiptsSection
           <td>{Duration.Moment(receipt.StartNs)}</td>
           <td>{Duration.Of(receipt.EndNs - receipt.StartNs)}</td>
           <td><span class="key fault {receipt.Kind.Word()}"></span>{receipt.F}</td>
-          <td>{LinkWords.Of(receipt.Description)}</td>
+          <td>{LinkWords.Shorten(receipt.Description, receipt.Links)}</td>
           <td class="{(receipt.Confirmed ? "confirmed" : "unconfirmed")}">{(receipt.Confirmed ? "✓ confirmed" : "✗ not confirmed")}</td>
           <td>{receipt.Evidence}</td>
         </tr>

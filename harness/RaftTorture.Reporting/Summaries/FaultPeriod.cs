@@ -14,18 +14,32 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
     /// <summary>Whether a probe saw it take effect.</summary>
     public bool IsConfirmed { get; init; } = true;
 
-    /// <summary>Whether it involves one of some nodes. A transfer of leadership, or a fault without nodes, may involve any.</summary>
+    /// <inheritdoc cref="Receipt.F"/>
+    public string F { get; init; } = "";
+
+    /// <summary>The nodes that it names.</summary>
+    public IReadOnlyList<string> Nodes { get; init; } = [];
+
+    /// <inheritdoc cref="Receipt.Links"/>
+    public IReadOnlyList<Link> Links { get; init; } = [];
+
+    /// <inheritdoc cref="Receipt.Shape"/>
+    public string? Shape { get; init; }
+
+    /// <summary>The description, with groups of nodes in place of links where that says the same.</summary>
+    public string ShortDescription => LinkWords.Shorten(Description, Links);
+
+    /// <summary>Whether it involves one of some nodes. A transfer, a packet fault, or a fault without nodes may involve any.</summary>
     /// <remarks>
-    /// Every node is on one side of a partition. So a fault of links counts only if it lies between two of these nodes, leaves one of them
+    /// Every node is on one side of a partition. So it counts only if it lies between two of these nodes, leaves one of them
     /// without a majority, or has only links of one of them.
     /// </remarks>
     /// <param name="all">All nodes of the cluster.</param>
     public bool Involves(IReadOnlyCollection<string> nodes, IReadOnlyCollection<string> all)
     {
-        var words = Description.Split([' ', ',', ':', ';', '(', ')']);
-        string[][] links = [.. words.Select(word => word.Split('>')).Where(ends => ends.Length == 2 && ends.All(all.Contains))];
-        if (links.Length == 0)
-            return Kind == FaultKind.Transfer || words.Any(nodes.Contains) || !words.Any(all.Contains);
+        if (Links.Count == 0)
+            return Kind is FaultKind.Transfer or FaultKind.Packet || Nodes.Count == 0 || Nodes.Any(nodes.Contains);
+        string[][] links = [.. Links.Select(link => (string[])[link.From, link.To])];
         return nodes.Any(node =>
         {
             var peers = links.Where(ends => ends.Contains(node)).SelectMany(ends => ends).Where(peer => peer != node).ToHashSet();
@@ -59,7 +73,14 @@ public sealed record FaultPeriod(FaultKind Kind, string Description, long StartN
     }
 
     private static FaultPeriod Period(Receipt fault, long endNs) =>
-        new(fault.Kind, fault.Description, fault.StartNs, endNs) { IsConfirmed = fault.Confirmed };
+        new(fault.Kind, fault.Description, fault.StartNs, endNs)
+        {
+            IsConfirmed = fault.Confirmed,
+            F = fault.F,
+            Nodes = fault.Nodes ?? [],
+            Links = fault.Links,
+            Shape = fault.Shape,
+        };
 
     private static void End(Receipt heal, List<FaultPeriod> inForce, List<FaultPeriod> ended)
     {

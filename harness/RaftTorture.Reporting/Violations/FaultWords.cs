@@ -11,7 +11,7 @@ internal static class FaultWords
     /// <param name="all">The names of all nodes.</param>
     public static string Of(FaultPeriod fault, IReadOnlyCollection<string> all)
     {
-        var (nodes, details) = (NodesOf(fault), LinkWords.Of(fault.Description));
+        var (nodes, details) = (NodesOf(fault), fault.ShortDescription);
         var (who, were) = (Who(nodes, all), Were(nodes));
         return fault.Kind switch
         {
@@ -23,9 +23,9 @@ internal static class FaultWords
             FaultKind.Corruption => $"{who} {were} down, with damaged data",
             FaultKind.Membership => $"{who} {were} not a member",
             FaultKind.Snapshot => $"{who} {were} asked for a snapshot",
-            FaultKind.Custom => $"{who} had the fault {fault.Description.Split(", ")[^1]}",
+            FaultKind.Custom => $"{who} had the fault {fault.F}",
             FaultKind.Transfer => $"the leader was asked to transfer its leadership {details}",
-            FaultKind.Partition => Cut(details),
+            FaultKind.Partition => Cut(fault),
             FaultKind.Packet => $"packets were disturbed ({details})",
             FaultKind.Clock => $"clocks were wrong ({details})",
             FaultKind.Cpu => $"processor time was limited ({details})",
@@ -53,27 +53,22 @@ internal static class FaultWords
         _ => Of(fault, all),
     };
 
-    public static string[] NodesOf(FaultPeriod fault) => [.. fault.Description.Split(',')[0].Split(' ').Order(StringComparer.Ordinal)];
+    public static string[] NodesOf(FaultPeriod fault) => [.. fault.Nodes.Order(StringComparer.Ordinal)];
 
     /// <summary>"a", "a and b", "a, b, and c": clauses may have commas and conjunctions of their own.</summary>
     public static string Joined(IReadOnlyList<string> clauses) => clauses.Count == 1 ? clauses[0] : $"{string.Join(", ", clauses.SkipLast(1))}, and {clauses[^1]}";
 
-    /// <param name="links">Such as <c>majority: n1 n2 | n3</c>, or <c>majority: n1 > n2 n3</c> for one direction.</param>
-    private static string Cut(string links)
+    private static string Cut(FaultPeriod partition)
     {
-        var groups = links[(links.IndexOf(": ", StringComparison.Ordinal) is >= 0 and var name ? name + 2 : 0)..];
-        if (groups.Split(" | ") is [var one, var other])
-        {
-            string[][] sides = [.. new[] { one.Split(' '), other.Split(' ') }.OrderBy(side => side.Length)];
-            return $"{Listed(sides[0])} {Were(sides[0])} cut off from {Listed(sides[1])}";
-        }
+        if (LinkWords.Sides(partition.Links)?.OrderBy(side => side.Length).ToArray() is [var smaller, var larger])
+            return $"{Listed(smaller)} {Were(smaller)} cut off from {Listed(larger)}";
+        if (LinkWords.OneWay(partition.Links) is var (from, to))
+            return $"no message from {Listed(from)} reached {Listed(to)}";
 
         // The table of faults has the links of other shapes, which are too many for a sentence.
-        return groups.Split(" > ") is [var from, var to]
-            ? $"no message from {Listed(from.Split(' '))} reached {Listed(to.Split(' '))}"
-            : links.StartsWith("only ", StringComparison.Ordinal)
-                ? $"links were cut so that {links.Split(": ")[0].Replace(" can ", " could ")}"
-            : $"the network was cut in the shape {links.Split(": ")[0]}";
+        return partition.Shape?.StartsWith("only ", StringComparison.Ordinal) is true
+            ? $"links were cut so that {partition.Shape.Replace(" can ", " could ")}"
+            : $"the network was cut in the shape {partition.Shape}";
     }
 
     private static string Who(string[] nodes, IReadOnlyCollection<string> all) =>

@@ -72,5 +72,5 @@ internal sealed class Leadership(RunSummary summary, long atNs)
         || summary.Faults.Any(fault =>
             fault.Kind == FaultKind.Pause && Hits(fault, node) && fault.StartNs <= atNs && atNs - fault.EndNs <= RecentNs);
 
-    private static bool Hits(FaultPeriod fault, string node) => FaultWords.NodesOf(fault).Contains(node);
+    private static bool Hits(FaultPeriod fault, string node) => fault.Nodes.Contains(node);
 }

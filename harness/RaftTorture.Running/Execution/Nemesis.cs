@@ -168,10 +168,9 @@ internal sealed class Nemesis(
         if (StartsNodes(fault))
             _exitsAtStart[fault] = effect.ExitsAtStart;
         var ended = recorder.Record(eventPosition => HistoryEventFactory.Fault(eventPosition, fault, evidence, effect.Confirmed ? null : "unconfirmed"));
-        var receipt = new Receipt(fault.Kind, fault.F, fault.Description, fault.IsHeal, effect.Confirmed, evidence, startNs, ended.TimeNs)
+        var receipt = Receipt.Create(fault, effect.Confirmed, evidence, startNs, ended.TimeNs) with
         {
             Cause = faultCause?.Name,
-            HealedBy = fault.Heal?.Description,
             Step = fault.IsHeal ? null : FaultText.Write(fault),
         };
         _receipts = _receipts.Add(receipt);

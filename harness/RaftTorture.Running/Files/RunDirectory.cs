@@ -142,10 +142,10 @@ public sealed class RunDirectory
         return new RunRecord(
             PlanYaml.Parse(YamlFile.Read(directory.Plan), directory.Plan),
             [.. history.Events],
-            [.. JsonLines.Read<Receipt>(directory.Faults, notice)],
+            [.. JsonLines.Read<Receipt>(directory.Faults, notice).Select(OlderRuns.AddFields)],
             [.. JsonLines.Read<LeaderSeen>(directory.Leaders, notice)],
             resultsFile.Phases,
-            resultsFile.Verdict,
+            OlderRuns.AddFields(resultsFile.Verdict),
             resultsFile.Environment)
         {
             Claims = [.. JsonLines.Read<LeaderClaims>(directory.Claims, notice)],
@@ -210,7 +210,9 @@ public sealed class RunDirectory
     /// The answer that a target file has taken for an absent key; null if none was recorded for this event of the history.
     /// </summary>
     internal AbsentAnswer? ReadAbsentAnswer(long index) =>
-        JsonLines.Read<AbsentAnswer>(AbsentAnswers, notice: null).FirstOrDefault(answer => answer.Index == index);
+        JsonLines.Read<AbsentAnswer>(AbsentAnswers, notice: null).FirstOrDefault(answer => answer.Index == index) is { } found
+            ? found with { Status = found.Status ?? OlderRuns.ParseStatus(found.Answer) }
+            : null;
 
     internal void WriteChecks(NodeChecks checks) => File.WriteAllText(Checks, JsonSerializer.Serialize(checks, RunJson.Document));
 
@@ -310,7 +312,11 @@ public sealed class RunDirectory
 /// <param name="Index">The position of a completed read in the history.</param>
 /// <param name="Answer">The status and body of its answer.</param>
 /// <param name="Line">The line of the target file with the rule that matched.</param>
-internal sealed record AbsentAnswer(long Index, string Answer, long Line);
+internal sealed record AbsentAnswer(long Index, string Answer, long Line)
+{
+    /// <summary>The status alone; null in a line of an earlier version.</summary>
+    public int? Status { get; init; }
+}
 
 /// <summary>The content of <c>results.json</c>.</summary>
 internal sealed record ResultsFile(

@@ -52,6 +52,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
 
     public void Applied(Receipt receipt)
     {
+        receipt = OlderRuns.AddFields(receipt); // Those of the lockstep world are not made by Receipt.Create.
         Receipts.Add(receipt);
         _faults.Append(receipt);
         Log($"{receipt.F} {receipt.Description}: {(receipt.Confirmed ? "confirmed" : "NOT CONFIRMED")}, {receipt.Evidence}");
@@ -97,7 +98,8 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
 
     public void ReadAsAbsent(HistoryEvent completion, RawAnswer answer)
     {
-        var absent = new AbsentAnswer(completion.Index, LogPatterns.Shorten($"{answer.Status} {answer.Body}".Trim()), answer.RuleLine ?? 0);
+        var text = LogPatterns.Shorten($"{answer.Status} {answer.Body}".Trim());
+        var absent = new AbsentAnswer(completion.Index, text, answer.RuleLine ?? 0) { Status = answer.Status };
         lock (_gate)
             directory.Try(directory.AbsentAnswers, () => _absent.Value.Append(absent));
     }

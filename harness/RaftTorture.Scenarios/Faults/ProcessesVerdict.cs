@@ -9,11 +9,6 @@ public static class ProcessesVerdict
 {
     public const string Name = "processes";
 
-    /// <summary>Follows the name of a node that ended before it was ready again.</summary>
-    public const string NoStart = " does not start again with its data: ";
-
-    private const string Ended = " ended";
-
     /// <param name="exits">Nodes that exited without a fault of the harness.</param>
     /// <param name="startNs">The start of the run on the machine's monotonic clock.</param>
     public static Verdict Of(IReadOnlyList<NodeExit> exits, long startNs = 0)
@@ -21,23 +16,22 @@ public static class ProcessesVerdict
         if (exits.Count == 0)
             return new Verdict(Name, Validity.Valid, "no node ended by itself");
         var crashes = exits.Where(exit => !exit.IsFromOutside).ToList();
-        return crashes.Count > 0
-            ? new Verdict(Name, Validity.Invalid, Sentence(crashes)) { Facts = [.. crashes.Where(exit => exit.ClockNs > 0).Select(exit => Fact(exit, startNs))] }
-            : new Verdict(Name, Validity.Unknown, $"{Sentence(exits)}; another program or user on this machine ended it");
+        if (crashes.Count == 0)
+            return new Verdict(Name, Validity.Unknown, $"{Sentence(exits)}; another program or user on this machine ended it");
+        var dated = crashes.FindAll(exit => exit.ClockNs > 0);
+        return new Verdict(Name, Validity.Invalid, Sentence(crashes))
+        {
+            Facts = [.. dated.Select(exit => Fact(exit, startNs))],
+            NodeFailure = dated is [var first, ..] ? new(first.Node, first.ClockNs - startNs, first.IsAtStart) : null,
+        };
     }
 
     /// <summary>The first crash that the verdict on a run names: the node, and when it ended, in nanoseconds since the start; null if there is none.</summary>
     public static (string Node, long AtNs)? FirstCrash(Verdict run) =>
-        run.Parts.FirstOrDefault(part => part is { Checker: Name, Validity: Validity.Invalid }) is { Facts: [var (key, value), ..] }
-        && key.EndsWith(Ended, StringComparison.Ordinal) && double.TryParse(value.Split(' ')[0], CultureInfo.InvariantCulture, out var seconds)
-            ? (key[..^Ended.Length], (long)(seconds * 1e9))
-            : null;
-
-    /// <summary>Whether the first node that the verdict of this check names ended before it was ready again.</summary>
-    public static bool IsFailedStart(Verdict processes) => processes.Summary.Contains(NoStart, StringComparison.Ordinal);
+        run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
 
     private static KeyValuePair<string, string> Fact(NodeExit exit, long startNs) =>
-        new($"{exit.Node}{Ended}", string.Create(CultureInfo.InvariantCulture, $"{(exit.ClockNs - startNs) / 1e9:0.000} s"));
+        new($"{exit.Node} ended", string.Create(CultureInfo.InvariantCulture, $"{(exit.ClockNs - startNs) / 1e9:0.000} s"));
 
     private static string Sentence(IReadOnlyList<NodeExit> exits) =>
         (exits.Count > 1 ? $"{exits.Count} times a node ended by itself, and this was the first: " : "") + exits[0].Sentence;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftTorture.Scenarios.Faults.Explicit;
 
 namespace RaftTorture.Scenarios.Faults;
 
@@ -32,6 +33,24 @@ public sealed record Receipt(
 
     /// <summary>The fault as a step of a scenario, by which it can be applied again; null for a heal.</summary>
     public string? Step { get; init; }
+
+    /// <summary>The nodes that the fault names, also as the ends of its links; null only in a line of an earlier version.</summary>
+    public IReadOnlyList<string>? Nodes { get; init; }
+
+    /// <summary>The directed links that a partition cuts; empty for other faults.</summary>
+    public IReadOnlyList<Link> Links { get; init; } = [];
+
+    /// <summary>The name of a partition's shape, such as <c>halves</c>; null for other faults.</summary>
+    public string? Shape { get; init; }
+
+    public static Receipt Create(Fault fault, bool confirmed, string evidence, long startNs, long endNs) =>
+        new(fault.Kind, fault.F, fault.Description, fault.IsHeal, confirmed, evidence, startNs, endNs)
+        {
+            HealedBy = fault.Heal?.Description,
+            Nodes = FaultText.NodesOf(fault),
+            Links = (fault as Fault.Partition)?.Cut ?? [],
+            Shape = (fault as Fault.Partition)?.Shape,
+        };
 
     /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
     public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };

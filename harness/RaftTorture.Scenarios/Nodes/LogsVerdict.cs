@@ -78,10 +78,7 @@ public static partial class LogsVerdict
 
     /// <summary>The node and time (nanoseconds since the start) of the first line that made a run invalid; null if there is none.</summary>
     public static (string Node, long AtNs)? FirstMatch(Verdict run) =>
-        run.Parts.FirstOrDefault(part => part is { Checker: Name, Validity: Validity.Invalid }) is { Facts: [var (node, place), ..] }
-        && double.TryParse(place.Split(' ')[0], CultureInfo.InvariantCulture, out var seconds)
-            ? (node, (long)(seconds * 1e9))
-            : null;
+        run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
 
     private static Verdict Invalid(IReadOnlyList<LogLine> firstOfEachNode, long matches)
     {
@@ -90,6 +87,7 @@ public static partial class LogsVerdict
         return new Verdict(Name, Validity.Invalid, $"{first.Node} logged a failure{more} at {Place(first)}")
         {
             Facts = [.. firstOfEachNode.Select(line => KeyValuePair.Create(line.Node, Place(line)))],
+            NodeFailure = new(first.Node, first.TimeNs),
         };
     }
 

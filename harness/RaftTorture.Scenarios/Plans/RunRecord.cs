@@ -34,6 +34,14 @@ public sealed record RunRecord(
     /// <summary>The environment entry with the share of the time under load in which the harness's timers were overdue.</summary>
     public const string Lateness = "harness late, % of the time";
 
+    /// <summary>The environment entry with the number of nodes that vote, if the system states it.</summary>
+    public const string Voters = "voters";
+
+    /// <summary>The value of <see cref="Voters"/>; the number of nodes if there is none, or if that is lower.</summary>
+    public int VoterCount => int.TryParse(Environment.FirstOrDefault(entry => entry.Key == Voters).Value, out var count)
+        ? Math.Min(count, Plan.Nodes.Length)
+        : Plan.Nodes.Length;
+
     /// <summary>The value of <see cref="Lateness"/>; 0 if there is none.</summary>
     public int LatePercent => int.TryParse(Environment.FirstOrDefault(entry => entry.Key == Lateness).Value, out var share) ? share : 0;
 
