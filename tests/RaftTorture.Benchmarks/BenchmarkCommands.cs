@@ -2,15 +2,12 @@ using System.CommandLine;
 using RaftTorture.Benchmarks.Comparison;
 using RaftTorture.Benchmarks.Harness;
 using RaftTorture.Benchmarks.Judge;
-using RaftTorture.Benchmarks.JudgeRules;
-using RaftTorture.Benchmarks.LeaderKill;
 using RaftTorture.Benchmarks.LogLength;
 using RaftTorture.Benchmarks.LongHistories;
 using RaftTorture.Benchmarks.Memory;
 using RaftTorture.Benchmarks.Simulations;
 using RaftTorture.Benchmarks.Start;
 using RaftTorture.Benchmarks.Transactions;
-using RaftTorture.Benchmarks.Worlds;
 using Spectre.Console;
 
 namespace RaftTorture.Benchmarks;
@@ -40,11 +37,8 @@ internal static class BenchmarkCommands
             StartCommand.Create(),
             MemoryCommand.Create(),
             LogLengthCommand.Create(),
-            LeaderKillCommand.Create(),
             HarnessCommand.Create(),
-            WorldsCommand.Create(),
             SimulationCommand.Create(),
-            JudgeRulesCommand.Create(),
             JudgeCommand.Create(),
             TransactionsCommand.Create(),
             LongHistoriesCommand.Create(),

@@ -58,9 +58,6 @@ internal sealed class NodeProcess : IDisposable
             throw new BenchmarkException($"{_process.StartInfo.FileName} ended with {_process.ExitCode}:\n{string.Join('\n', _lastLines)}");
     }
 
-    /// <summary>SIGKILL: it does not get to say goodbye. Returns at once.</summary>
-    public void Kill() => _process.Kill();
-
     public void Dispose()
     {
         AppDomain.CurrentDomain.ProcessExit -= OnProcessExit;

@@ -65,17 +65,6 @@ internal sealed class RaftCluster : ICluster
         return new RaftStoreClient(nodes, nodes.Single(node => node.Value == home).Key, seed);
     }
 
-    /// <summary>SIGKILL.</summary>
-    public void Kill(Uri node) => _nodes[IndexOf(node)].Kill();
-
-    /// <summary>Starts a node again that was killed.</summary>
-    public void Restart(Uri node)
-    {
-        var index = IndexOf(node);
-        _nodes[index].Dispose();
-        _nodes[index] = Run(index);
-    }
-
     public void Dispose()
     {
         foreach (var node in _nodes)
@@ -98,8 +87,6 @@ internal sealed class RaftCluster : ICluster
     }
 
     private Uri Address(int node) => new($"http://127.0.0.1:{_ports[node]}");
-
-    private int IndexOf(Uri node) => Enumerable.Range(0, Count).Single(i => Address(i) == node);
 
     private NodeProcess Run(int node)
     {

@@ -2,7 +2,8 @@ namespace RaftTorture.Checking.Objects.Registers.Search;
 
 /// <summary>
 /// Rules that reduce the search. Each one is justified by an exchange argument: every linearization can be transformed into one that the
-/// reduced search still finds, so no verdict changes. All are on by default; the benchmark <c>judge-rules</c> measures each one.
+/// reduced search still finds, so no verdict changes. All are on by default, because without any one of them some histories
+/// stay undecided.
 /// </summary>
 internal sealed record PruningRules
 {
