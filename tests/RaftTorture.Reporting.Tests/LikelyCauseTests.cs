@@ -220,7 +220,7 @@ public class LikelyCauseTests
 
     [Test]
     public void An_outage_after_a_request_for_a_transfer_has_no_cause() =>
-        Assert.That(CauseOf(Failover().Fault(FaultKind.Transfer, "n3", 5.5, 8).With(Outage)), Is.Null);
+        Assert.That(CauseOf(Failover().Fault(FaultKind.Transfer, "", 5.5, 8).With(Outage)), Is.Null);
 
     [TestCase(30, "no-election")]
     [TestCase(2, null)]

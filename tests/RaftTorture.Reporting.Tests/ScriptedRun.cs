@@ -2,6 +2,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
@@ -38,15 +39,16 @@ internal sealed class ScriptedRun
     public ScriptedRun CutOff(string[] side, double from, double until, string situation = "deposed leader")
     {
         var partition = new Fault.Partition("one", PartitionShapes.Between([.. side], [.. Nodes.Except(side)]));
-        _receipts.Add(Receipt.Create(partition, true, "", Ns(from), Ns(from)) with { Cause = situation });
-        _receipts.Add(Receipt.Create(partition.Heal, true, "", Ns(until), Ns(until)) with { Cause = situation });
+        _receipts.Add(RecordedFaults.CreateReceipt(partition, true, "", Ns(from), Ns(from)) with { Cause = situation });
+        _receipts.Add(RecordedFaults.CreateReceipt(partition.Heal, true, "", Ns(until), Ns(until)) with { Cause = situation });
         return this;
     }
 
     /// <param name="nodes">Separated by spaces.</param>
     public ScriptedRun Fault(FaultKind kind, string nodes, double from, double until, string situation = "blackout", string f = "fault")
     {
-        _receipts.Add(new(kind, f, nodes, false, true, "", Ns(from), Ns(from)) { Cause = situation, Nodes = nodes.Split(' ') });
+        var named = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        _receipts.Add(new(kind, f, nodes, false, true, "", Ns(from), Ns(from)) { Cause = situation, Nodes = named });
         _receipts.Add(new(kind, "heal", nodes, true, true, "", Ns(until), Ns(until)) { Cause = situation });
         return this;
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -159,7 +160,7 @@ internal static class SyntheticRun
     };
 
     private static Receipt CreateReceipt(Fault fault, long startNs) =>
-        Receipt.Create(fault, true, "probe answered as expected after 41 ms", startNs, startNs + (41 * NsPerMs));
+        RecordedFaults.CreateReceipt(fault, true, "probe answered as expected after 41 ms", startNs, startNs + (41 * NsPerMs));
 
     private static ImmutableArray<LeaderSeen> Leaders(int seconds) =>
         [.. Enumerable.Range(0, (seconds / 12) + 1).Select(n => new LeaderSeen((n * 12 * NsPerSecond) + (200 * NsPerMs), Nodes[n * 3 % Nodes.Length], n + 1))];

@@ -7,6 +7,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Terminal;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using Spectre.Console;
@@ -35,7 +36,8 @@ public class TransactionViolationTests
             {
                 History = [.. History],
                 Leaders = [],
-                Receipts = [new(pause.Kind, pause.F, pause.Description, false, true, "seen", 25 * Ms, 25 * Ms), new(pause.Kind, "resume", pause.Description, true, true, "seen", 35 * Ms, 35 * Ms)],
+                Receipts = [RecordedFaults.CreateReceipt(pause, true, "seen", 25 * Ms, 25 * Ms),
+                    new(pause.Kind, "resume", pause.Description, true, true, "seen", 35 * Ms, 35 * Ms)],
                 Verdict = new TransactionChecker(TransactionObjects.Lists, ConsistencyLevel.StrictSerializable).Check(History, CheckLimits.None),
             };
         }

@@ -8,6 +8,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Terminal;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using Spectre.Console;
@@ -135,7 +136,7 @@ public class ViolationTests
                 "power" => new Fault.CutPower([.. Run.Plan.Nodes]),
                 _ => new Fault.Partition("majority", [new Link("n1", "n2"), new Link("n1", "n3")]),
             };
-            return Scenarios.Faults.Receipt.Create(fault, true, "seen", atNs, atNs) with { IsHeal = isHeal };
+            return RecordedFaults.CreateReceipt(fault, true, "seen", atNs, atNs) with { IsHeal = isHeal };
         }
     }
 
@@ -213,7 +214,7 @@ public class ViolationTests
         var kill = new Fault.Kill(["n2"]);
         Receipt[] receipts =
         [
-            new(kill.Kind, kill.F, kill.Description, false, true, "seen", nowNs - 3_900_000, nowNs - 3_900_000),
+            RecordedFaults.CreateReceipt(kill, true, "seen", nowNs - 3_900_000, nowNs - 3_900_000),
             new(kill.Kind, "start", kill.Description, true, true, "seen", nowNs - 3_500_000, nowNs - 3_500_000),
         ];
 

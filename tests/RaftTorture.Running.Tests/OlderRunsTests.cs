@@ -2,6 +2,7 @@ using System.Text.Json;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Running.Tests;
@@ -48,7 +49,8 @@ public class OlderRunsTests
     [Test]
     public void Fields_that_were_recorded_count_whatever_the_text_says()
     {
-        var receipt = Receipt.Create(new Fault.Partition("one", [new("n1", "n2")]), true, "", 0, 1) with { Description = "other: n3>n4" };
+        var cut = new Fault.Partition("one", [new("n1", "n2")]);
+        var receipt = RecordedFaults.CreateReceipt(cut, true, "", 0, 1) with { Description = "other: n3>n4" };
         var verdict = Verdict.Compose("run", [ProcessesVerdict.Of([new NodeExit("n2", 2, "") { ClockNs = 7 }]) with { Facts = [] }]);
 
         Assert.That(OlderRuns.AddFields(Stored(receipt)).Links, Is.EqualTo(new Link[] { new("n1", "n2") }));

@@ -78,5 +78,5 @@ internal static class FaultWords
 
     /// <summary>"a", "a and b", "a, b and c".</summary>
     public static string Listed(string[] words, string conjunction = "and") =>
-        words.Length == 1 ? words[0] : $"{string.Join(", ", words[..^1])} {conjunction} {words[^1]}";
+        words.Length <= 1 ? string.Concat(words) : $"{string.Join(", ", words[..^1])} {conjunction} {words[^1]}";
 }

@@ -168,7 +168,7 @@ internal sealed class Nemesis(
         if (StartsNodes(fault))
             _exitsAtStart[fault] = effect.ExitsAtStart;
         var ended = recorder.Record(eventPosition => HistoryEventFactory.Fault(eventPosition, fault, evidence, effect.Confirmed ? null : "unconfirmed"));
-        var receipt = Receipt.Create(fault, effect.Confirmed, evidence, startNs, ended.TimeNs) with
+        var receipt = RecordedFaults.CreateReceipt(fault, effect.Confirmed, evidence, startNs, ended.TimeNs) with
         {
             Cause = faultCause?.Name,
             Step = fault.IsHeal ? null : FaultText.Write(fault),

@@ -52,7 +52,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
 
     public void Applied(Receipt receipt)
     {
-        receipt = OlderRuns.AddFields(receipt); // Those of the lockstep world are not made by Receipt.Create.
+        receipt = OlderRuns.AddFields(receipt); // Those of the lockstep world are not made by RecordedFaults.CreateReceipt.
         Receipts.Add(receipt);
         _faults.Append(receipt);
         Log($"{receipt.F} {receipt.Description}: {(receipt.Confirmed ? "confirmed" : "NOT CONFIRMED")}, {receipt.Evidence}");

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using RaftTorture.Scenarios.Faults.Explicit;
 
 namespace RaftTorture.Scenarios.Faults;
 
@@ -42,15 +41,6 @@ public sealed record Receipt(
 
     /// <summary>The name of a partition's shape, such as <c>halves</c>; null for other faults.</summary>
     public string? Shape { get; init; }
-
-    public static Receipt Create(Fault fault, bool confirmed, string evidence, long startNs, long endNs) =>
-        new(fault.Kind, fault.F, fault.Description, fault.IsHeal, confirmed, evidence, startNs, endNs)
-        {
-            HealedBy = fault.Heal?.Description,
-            Nodes = FaultText.NodesOf(fault),
-            Links = (fault as Fault.Partition)?.Cut ?? [],
-            Shape = (fault as Fault.Partition)?.Shape,
-        };
 
     /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
     public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };

@@ -28,6 +28,16 @@ public sealed class RecordedFaults
             HealOf(receipt)))];
     }
 
+    /// <summary>The record of a fault or a heal, with its nodes and links as fields.</summary>
+    public static Receipt CreateReceipt(Fault fault, bool confirmed, string evidence, long startNs, long endNs) =>
+        new(fault.Kind, fault.F, fault.Description, fault.IsHeal, confirmed, evidence, startNs, endNs)
+        {
+            HealedBy = fault.Heal?.Description,
+            Nodes = FaultText.NodesOf(fault),
+            Links = (fault as Fault.Partition)?.Cut ?? [],
+            Shape = (fault as Fault.Partition)?.Shape,
+        };
+
     /// <summary>In the order of time, without requests that the cluster refused.</summary>
     public ImmutableArray<RecordedFault> Faults { get; }
 
