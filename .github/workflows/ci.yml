@@ -2,12 +2,18 @@ name: ci
 on:
   push:
   pull_request:
+  workflow_call:
+    inputs:
+      nightly:
+        description: Also the nightly tests, and all cases of the property tests with new seeds.
+        type: boolean
+        default: false
 permissions:
   contents: read
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60 # .ci/run takes up to 40 minutes on 2 cores, and first installs packages here.
+    timeout-minutes: ${{ inputs.nightly && 150 || 60 }}
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
@@ -21,4 +27,11 @@ jobs:
           sudo modprobe -a br_netfilter nf_tables nfnetlink_queue nft_queue loop xfs
       # Some tests give up root's privileges, and must still reach the checkout in the runner's home.
       - run: chmod o+rx "$HOME"
+      - if: ${{ inputs.nightly }}
+        run: printf 'RAFTTORTURE_NIGHTLY=1\nRAFTTORTURE_FUZZ_SEED=%s\n' "$GITHUB_RUN_ID" | tee -a "$GITHUB_ENV"
       - run: bash .ci/run
+      - if: ${{ !cancelled() }}
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-results
+          path: TestResults/ci

@@ -1,4 +1,5 @@
-# Every night: simulated seeds in four shards, real clusters by workload, and the Rafts of others. The evidence is kept, and the trend goes on from the night before.
+# Every night: all tests at their full size, simulated seeds in four shards, real clusters by workload, and the Rafts of others.
+# The evidence is kept, and the trend goes on from the night before.
 name: nightly
 on:
   schedule:
@@ -7,6 +8,11 @@ on:
 permissions:
   contents: read
 jobs:
+  tests:
+    uses: ./.github/workflows/ci.yml
+    with:
+      nightly: true
+
   simulated:
     runs-on: ubuntu-latest
     timeout-minutes: 90

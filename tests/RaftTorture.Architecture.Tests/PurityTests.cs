@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Architecture.Tests;
 
@@ -51,7 +52,7 @@ public partial class PurityTests
     [TearDown]
     public void Remove() => _project.Delete(recursive: true);
 
-    [Test]
+    [Test, Slow]
     public async Task Whatever_is_banned_in_a_pure_project_does_not_compile_and_the_rest_does()
     {
         var output = await BuildAsync();

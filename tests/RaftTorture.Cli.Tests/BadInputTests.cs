@@ -42,10 +42,6 @@ public class BadInputTests
     [TestCase("run --system etcd --nemesis defrag", "unknown nemesis 'defrag': choose from defragment, paced, ")]
     [TestCase("run --nemesis custom", "reference has no custom faults")]
     [TestCase("run --queue-guarantees order", "queue guarantees are for the workload queue, not for mixed")]
-    [TestCase("run --system etcd --world local --workload queue", "the queue workload needs publish, consume, which etcd does not support")]
-    [TestCase("run --system etcd --world local --nemesis partition",
-        "the local world cannot do partition here: processes on loopback have no network, clock or disk of their own: use --world netns")]
-    [TestCase("run --system redis --world local --nemesis transfer", "redis has no administrative command for it")]
     [TestCase("run --system etcd --world local --node-binary x", "--node-binary is for the reference system, not for etcd")]
     [TestCase("run --system no-such-target.yaml", "the target file no-such-target.yaml cannot be read")]
     [TestCase("target check no-such-target.yaml", "the target file no-such-target.yaml cannot be read")]
@@ -82,6 +78,17 @@ public class BadInputTests
         Assert.That(answer.ExitCode, Is.EqualTo(ExitCode.BadArguments));
         Assert.That(answer.Error, Does.Contain(complaint).And.Not.Contain("   at "));
         Assert.That(answer.Error.Split('\n', StringSplitOptions.RemoveEmptyEntries), Has.All.StartsWith("raft-torture: "));
+    }
+
+    [TestCase("run --system etcd --world local --workload queue", "the queue workload needs publish, consume, which etcd does not support")]
+    [TestCase("run --system etcd --world local --nemesis partition",
+        "the local world cannot do partition here: processes on loopback have no network, clock or disk of their own: use --world netns")]
+    [TestCase("run --system redis --world local --nemesis transfer", "redis has no administrative command for it")]
+    public Task So_are_those_that_only_an_installed_system_shows(string line, string complaint)
+    {
+        EndToEnd.Need.Program("etcd");
+        EndToEnd.Need.Program("redis-server");
+        return Bad_arguments_are_named_and_end_with_254(line, complaint);
     }
 
     [TestCase("--nemesis")]

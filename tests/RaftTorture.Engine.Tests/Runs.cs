@@ -11,6 +11,7 @@ using RaftTorture.Worlds;
 
 // Runs mostly wait for their phases to pass.
 [assembly: Parallelizable(ParallelScope.Children)]
+[assembly: LevelOfParallelism(4)]
 [assembly: FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 
 namespace RaftTorture.Engine.Tests;

@@ -54,7 +54,7 @@ public sealed class TortureTests
         Assert.That(verdict.Parts.Select(part => part.Checker), Is.EqualTo(["first-read"]));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_test_brings_its_own_fault_and_checker_and_a_target_file_and_aims_at_the_leader()
     {
         var file = Path.Combine(Directory.CreateTempSubdirectory("raft-torture-own-").FullName, "more.yaml");
@@ -109,7 +109,7 @@ public sealed class TortureTests
         Assert.That(await client.InvokeAsync(new("write", "k", Checking.Histories.Value.Of(1)), default), Is.TypeOf(outcome));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_run_that_is_not_valid_names_seed_node_and_fault_and_attaches_its_files()
     {
         using var attachments = new TestExecutionContext.IsolatedContext(); // The runner must not look for the files, which are deleted.

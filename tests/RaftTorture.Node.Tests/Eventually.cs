@@ -13,7 +13,9 @@ internal static class Eventually
         {
             if (since.Elapsed > Hang.Limit)
                 Assert.Fail(otherwise());
-            await Task.Delay(10);
+
+            // Ever less often, because most conditions ask nodes, which need the processor for what is awaited.
+            await Task.Delay(Math.Clamp((int)since.ElapsedMilliseconds / 8, 10, 100));
         }
     }
 }

@@ -8,6 +8,7 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Running.Tests;
 
 /// <summary>A description of a system is tried before the system is: what does not come as it must is named.</summary>
+[Parallelizable(ParallelScope.All)]
 public sealed class RehearsalTests
 {
     private static readonly string[] Three = ["n1", "n2", "n3"];

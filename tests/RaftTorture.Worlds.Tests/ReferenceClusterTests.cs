@@ -49,6 +49,7 @@ public sealed class ReferenceClusterTests
 
     [Test]
     [Platform("Linux", Reason = "seccomp")]
+    [Slow]
     public async Task All_nodes_can_crash_once_more_when_the_struck_one_is_back()
     {
         BeyondSdk.NeedMachine(WatchedProgram.WhyMissing is null, "x86-64");

@@ -1,5 +1,6 @@
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems.Reference;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Local;
 
@@ -50,7 +51,7 @@ public sealed class StartUpErrorTests
         Assert.That(() => StartAsync(world), ThrowsOneLine("n1").Message.Contains("answers as pid 1 but was started as pid").And.Message.Contains("`exec`"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_cluster_without_a_leader_is_given_up()
     {
         await using var world = await World.CreateAsync(options => options with

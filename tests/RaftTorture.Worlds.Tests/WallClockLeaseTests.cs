@@ -16,6 +16,7 @@ namespace RaftTorture.Worlds.Tests;
 /// answering reads while the others have elected another and written.
 /// </summary>
 [NonParallelizable]
+[Slow]
 public sealed class WallClockLeaseTests
 {
     private const string Variable = "RAFTTORTURE_MUTANT";

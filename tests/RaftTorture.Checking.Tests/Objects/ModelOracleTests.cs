@@ -20,7 +20,7 @@ internal sealed class ModelOracleTests
     {
         var initial = name == "bank" ? Value.Of([Value.Of(2), Value.Of(1)]) : null;
         var isQuickFirst = name is "set" or "append-list" or "multi-register";
-        var linearizable = ModelTrials.Of(name).Compare(ModelCatalog.Create(name, initial), seed: 41, Histories, hasProvenCores: !isQuickFirst);
+        var linearizable = ModelTrials.Of(name).Compare(ModelCatalog.Create(name, initial), TestSize.Seed(41), Histories, hasProvenCores: !isQuickFirst);
         Assert.That(linearizable, Is.InRange(Histories / 10, Histories * 9 / 10), "both verdicts must occur often");
     }
 
@@ -31,7 +31,7 @@ internal sealed class ModelOracleTests
         var trial = ModelTrials.Of("set") with { Ask = dice => (dice.OneOf(["add", "remove", "contains", "contains", "contains"]), Value.Of(dice.Below(elements))) };
 
         // Several elements may have a core each, which the proof does not expect.
-        var linearizable = trial.Compare(ModelCatalog.Create("set"), seed: 42, Histories, hasProvenCores: elements == 1);
+        var linearizable = trial.Compare(ModelCatalog.Create("set"), TestSize.Seed(42), Histories, hasProvenCores: elements == 1);
         Assert.That(linearizable, Is.InRange(Histories / 10, Histories * 9 / 10), "both verdicts must occur often");
     }
 }

@@ -47,10 +47,9 @@ internal sealed class RegisterOrderTests
     }
 
     /// <summary>The memory is not enough to solve all transactions since the old value at once.</summary>
-    [Test]
+    [Test, Nightly]
     public void A_stale_read_after_many_transactions_that_overlap_is_a_G_single()
     {
-        BeyondSdk.SkipUnlessOn("a minute of processor time");
         var history = new SimulatedStore(new Dice(3), TransactionObjects.Registers).Run(30_000, keys: 10, faults: 0, duration: 90);
         var parts = history.Where(e => e.Type == EventType.Ok).SelectMany(e => ((Value.Items)e.Value).Content);
         var old = parts.First(part => part is Value.Items { Content: [Value.Text { Content: "r" }, _, Value.Number] });

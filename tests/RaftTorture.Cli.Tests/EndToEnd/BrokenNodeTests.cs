@@ -31,7 +31,7 @@ public class BrokenNodeTests
     /// finds entries of later terms in its own log and its always-on promise stops it, which the harness sees; or entries of one index
     /// and term differ, which clients see.
     /// </remarks>
-    [Test]
+    [Test, Nightly]
     public async Task A_vote_forgotten_over_a_restart_is_found()
     {
         using var run = TortureRun.StartBroken(

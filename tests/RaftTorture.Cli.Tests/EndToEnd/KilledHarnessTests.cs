@@ -34,7 +34,7 @@ public sealed class KilledHarnessTests
         await Remains.TablesGoneAsync(tables);
     }
 
-    [Test]
+    [Test, Nightly]
     public async Task Of_a_docker_run_the_next_start_leaves_nothing_and_says_so()
     {
         Need.Engine();

@@ -4,6 +4,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>Programs in other languages, which know nothing of this harness but Maelstrom's protocol: one is right, one is not.</summary>
 [Platform("Linux", Reason = "the programs are scripts for Perl and Python")]
+[Parallelizable(ParallelScope.All)]
 public sealed class MaelstromTests
 {
     [OneTimeSetUp]

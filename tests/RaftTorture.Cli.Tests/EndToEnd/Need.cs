@@ -19,12 +19,7 @@ internal static class Need
         BeyondSdk.Need(() => Environment.IsPrivilegedProcess && System.IO.File.Exists("/dev/loop-control") && Runs("mkfs.ext4", "-V"), "loop disks", "root, and apt-get install e2fsprogs");
     }
 
-    /// <summary>Shells let what they start in the background ignore Ctrl-C, and so would all that a test starts.</summary>
-    public static void Interrupts()
-    {
-        var ignored = System.IO.File.ReadLines("/proc/self/status").Single(line => line.StartsWith("SigIgn:", StringComparison.Ordinal))[7..].Trim();
-        BeyondSdk.NeedMachine((Convert.ToUInt64(ignored, 16) & (1 << (Signals.SigInt - 1))) == 0, "Ctrl-C, which shells take from what runs in the background");
-    }
+    public static void Interrupts() => BeyondSdk.NeedInterrupts();
 
     public static void Engine() => BeyondSdk.Need(() => Runs("docker", "version"), "a container engine that answers", "apt-get install docker.io, and start dockerd");
 

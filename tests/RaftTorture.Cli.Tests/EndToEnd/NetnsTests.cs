@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
@@ -10,7 +11,7 @@ public class NetnsTests
     public void NeedNamespaces() => Need.Namespaces();
 
     [TestCase(Privileges.Own)]
-    [TestCase(Privileges.OfUser)]
+    [NightlyCase(Privileges.OfUser)]
     public async Task The_reference_node_is_valid_whatever_is_done_to_it(string privileges)
     {
         using var run = TortureRun.StartUnder(
@@ -26,7 +27,7 @@ public class NetnsTests
         Assert.That(run.NodeProcesses(), Is.Empty);
     }
 
-    [Test]
+    [Test, Nightly]
     public async Task Clocks_are_made_wrong_by_libfaketime_where_that_is_asked_for_and_nothing_of_it_is_left()
     {
         Need.Faketime();

@@ -3,6 +3,7 @@ using RaftTorture.Running.Files;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 [Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Parallelizable]
 public sealed class NodeEvidenceTests
 {
     [Test]

@@ -1,3 +1,5 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>A node that does not flush (D01): no kill can show it, and a power cut of all nodes does.</summary>
@@ -27,7 +29,7 @@ public class PowerCutTests
         Assert.That(Evidence(run, "cut-power"), Has.All.Contains("lost 4096 unflushed bytes").And.All.Contains("kept 4096 flushed"));
     }
 
-    [Test]
+    [Test, Nightly]
     public async Task The_same_node_survives_every_kill()
     {
         using var run = TortureRun.StartBroken("D01", Kills);

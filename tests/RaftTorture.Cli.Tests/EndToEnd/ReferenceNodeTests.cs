@@ -11,8 +11,8 @@ public class ReferenceNodeTests
     public void TakeTimeOnlyInCi() => BeyondSdk.SkipUnlessOn("a few minutes");
 
     [TestCase("register")]
-    [TestCase("append")]
-    [TestCase("set")]
+    [NightlyCase("append")]
+    [NightlyCase("set")]
     public async Task The_reference_node_is_valid_whatever_is_done_to_it(string workload)
     {
         using var run = TortureRun.Start(
@@ -30,7 +30,7 @@ public class ReferenceNodeTests
     }
 
     [TestCase("register")]
-    [TestCase("append")]
+    [NightlyCase("append")]
     public async Task The_reference_node_is_valid_while_it_hands_over_snapshots_and_changes_its_members(string workload)
     {
         using var run = TortureRun.Start(
@@ -45,7 +45,7 @@ public class ReferenceNodeTests
     }
 
     /// <remarks>With so much broken at once, there may never be a leader to ask for a transfer or a change of members: then the faults are unknown, and nothing else is.</remarks>
-    [Test]
+    [Test, Nightly]
     public async Task Nothing_is_wrong_with_the_reference_node_under_everything_at_once()
     {
         using var run = TortureRun.Start("--nemesis", "all", "--nemesis-interval", "2", "--time-limit", "20", "--seed", "7");
@@ -60,7 +60,7 @@ public class ReferenceNodeTests
         Assert.That(run.NodeProcesses(), Is.Empty);
     }
 
-    [Test]
+    [Test, Nightly]
     public async Task A_cluster_whose_leader_is_killed_again_and_again_elects_others_and_stays_valid()
     {
         using var run = TortureRun.Start(

@@ -4,6 +4,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 /// Habits of real servers and clients: a sound one is not blamed, an untested one is not valid, and each message is true.
 /// </summary>
 [Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Parallelizable(ParallelScope.All)]
 public sealed class ServerHabitTests
 {
     [Test]

@@ -73,7 +73,7 @@ public sealed class SshWorldTests
         Assert.That(await _hosts.AskAsync("ssh -F config -O check root@n1"), Does.Contain("Master running"));
     }
 
-    [Explicit("takes two minutes")]
+    [Nightly]
     [TestCase("linearizable", "partition,kill,pause,clock", ExitCode.Valid)]
     [TestCase("serializable", "partition", ExitCode.Invalid)]
     public async Task Etcd_has_the_verdict_of_its_reads_and_its_logs_and_data_come_back(string reads, string faults, int expected)

@@ -2,6 +2,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>A system that keeps its data in a file with a relative path, as many do that were written for one machine.</summary>
 [Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Parallelizable]
 public sealed class TargetDirectoryTests
 {
     private const string Program = """

@@ -29,7 +29,7 @@ public class TracedRunTests
 
     /// <summary>These worlds copy the nodes' files into the run directory only when the cluster is taken down.</summary>
     [TestCase("netns")]
-    [TestCase("docker")]
+    [NightlyCase("docker")]
     public async Task Traces_on_disks_that_lose_power_are_checked_whole(string world)
     {
         Need.LoopDisks();

@@ -83,7 +83,7 @@ public sealed class VendorClusterTests
         ];
     }
 
-    [Explicit("takes two minutes")]
+    [Nightly]
     [TestCase("false", "partition,kill,pause,clock", ExitCode.Valid)]
     [TestCase("true", "partition", ExitCode.Invalid)]
     public async Task A_compose_file_has_the_verdict_of_its_reads(string stale, string faults, int expected)
@@ -97,8 +97,7 @@ public sealed class VendorClusterTests
         Assert.That(Target("data-a"), Does.Not.Exist);
     }
 
-    [Test]
-    [Explicit("takes a minute")]
+    [Test, Nightly]
     public async Task An_image_with_its_own_user_and_volume_survives_kills_and_power_cuts_of_all_nodes()
     {
         using var run = TortureRun.Start(

@@ -2,6 +2,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>What a system of others tells of itself is held against what its clients saw, and its trace against the guarantees of Raft.</summary>
 [Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Parallelizable]
 public sealed class WhiteBoxTests
 {
     private static readonly string TinyRaft = Path.Combine(AppContext.BaseDirectory, "targets", "tiny-raft");

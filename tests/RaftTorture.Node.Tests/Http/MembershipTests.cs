@@ -1,9 +1,11 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests.Http;
 
 /// <summary>An operator at work on real nodes: three found a cluster, a fourth waits to be added.</summary>
 [Parallelizable]
+[Slow]
 public class MembershipTests
 {
     private TemporaryDirectory _directory = null!;

@@ -30,7 +30,7 @@ public class SlowClientTests
     }
 
     [TestCase("POST /kv HTTP/1.1\r\nHost: n1\r\nX-Slow: ", "in the middle of a header")]
-    [TestCase("POST /kv HTTP/1.1\r\nHost: n1\r\nContent-Length: 100000\r\n\r\n{", "in the middle of a body")]
+    [SlowCase("POST /kv HTTP/1.1\r\nHost: n1\r\nContent-Length: 100000\r\n\r\n{", "in the middle of a body")]
     public async Task Who_stops_half_way_is_hung_up_on_and_keeps_nobody_out(string half, string where)
     {
         var before = await _node.StatusAsync();
@@ -44,7 +44,7 @@ public class SlowClientTests
             client.Dispose();
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Who_says_nothing_is_hung_up_on_as_soon_as_who_stops_half_way()
     {
         using var silent = Call("");
@@ -53,7 +53,7 @@ public class SlowClientTests
         Assert.That(await HungUpAsync(silent).WaitAsync(TimeSpan.FromSeconds(100)), Is.Empty);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Many_large_bodies_that_never_end_share_a_limit_of_memory()
     {
         var before = _node.ResidentBytes;

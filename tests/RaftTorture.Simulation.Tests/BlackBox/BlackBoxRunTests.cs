@@ -18,6 +18,7 @@ public sealed class BlackBoxRunTests
     private static IEnumerable<int> Seeds => Enumerable.Range(0, TestSize.Cases(3, 6));
 
     [TestCaseSource(nameof(Seeds))]
+    [Slow]
     public void Correct_nodes_are_valid_in_clusters_of_every_size(int seed)
     {
         var (verdict, _) = Run(Default with { Seed = seed, Nodes = CampaignCase.NodesInTurn(seed) });
@@ -39,7 +40,7 @@ public sealed class BlackBoxRunTests
         Assert.That(history.Where(e => e.Type == EventType.Ok).Select(e => e.Node).Distinct().Count(), Is.GreaterThan(1), "leaders");
     }
 
-    [Test]
+    [Test, Slow]
     public void Clients_are_served_in_most_seconds()
     {
         var served = Run(Default).History.Where(e => e is { Type: EventType.Ok, F: Functions.Write }).Select(e => e.TimeNs / 1_000_000_000);
@@ -64,10 +65,11 @@ public sealed class BlackBoxRunTests
     [TestCase("D01", Description = "blackout")]
     [TestCase("S07", Description = "long absence")]
     [TestCase("Q06", Description = "late replies")]
+    [Slow]
     public void A_few_default_runs_find(string mutant) =>
         Assert.That(Enumerable.Range(1, 5).Any(seed => Run(Default with { Seed = seed }, mutant).Verdict.Validity == Validity.Invalid));
 
-    [Test]
+    [Test, Slow]
     public void A_majority_that_elects_nobody_is_found_although_the_healed_cluster_recovers()
     {
         var verdict = Run(Default, "E07b").Verdict;
@@ -76,7 +78,7 @@ public sealed class BlackBoxRunTests
         Assert.That(verdict.Summary, Does.Match("^no client was served from .* although n., n., n. were up and connected, and n., n."));
     }
 
-    [Test]
+    [Test, Slow]
     public void Progress_under_a_one_way_partition_is_not_demanded() =>
         Assert.That(Run(Default, "L01").Verdict.Validity, Is.EqualTo(Validity.Valid));
 

@@ -10,7 +10,7 @@ namespace RaftTorture.Simulation.Tests.Guided;
 /// <summary>A guided search is led to what it has not seen, and its seed decides all of it.</summary>
 public sealed class GuidedSearchTests
 {
-    [Test]
+    [Test, Slow]
     public void The_same_seed_searches_the_same_way_and_another_one_does_not()
     {
         var first = HashesOf(seed: 1);
@@ -52,7 +52,7 @@ public sealed class GuidedSearchTests
         }
     }
 
-    [Test]
+    [Test, Slow]
     public void It_reaches_more_states_than_as_many_random_runs()
     {
         const int Runs = 10 * GuidedSearch.PlansPerRound;

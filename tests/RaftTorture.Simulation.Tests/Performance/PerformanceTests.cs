@@ -38,7 +38,7 @@ public sealed class PerformanceTests
                 + string.Join('\n', measured.Select(now => string.Create(CultureInfo.InvariantCulture, $"{now.Figure.Name}: {now.Values.Average():0.###}"))));
     }
 
-    [Test]
+    [Test, Slow]
     public void A_slower_node_is_noticed([Range(0, 6)] int regression)
     {
         var (name, change) = Regressions[regression];

@@ -3,6 +3,7 @@ using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Simulation.Faults;
 using RaftTorture.Simulation.Runs;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Simulation.Tests.Runs;
 
@@ -11,9 +12,11 @@ public sealed class HealthyCampaignTests
 {
     private const int SeedsPerTest = 50;
 
+    private static readonly ulong FirstSeed = TestSize.Seed(CommitSeeds.First);
+
     [OneTimeSetUp]
     public void Say_who_chose_the_seeds() => TestContext.Progress.WriteLine(
-        $"sound nodes play {4 * SeedsPerTest} seeds from {CommitSeeds.First} on, chosen by commit {(CommitSeeds.Commit is "" ? "none" : CommitSeeds.Commit)}");
+        $"sound nodes play {4 * SeedsPerTest} seeds from {FirstSeed} on, chosen by commit {(CommitSeeds.Commit is "" ? "none" : CommitSeeds.Commit)}");
 
     [Test]
     public void Nothing_is_found_in_a_sound_cluster([Range(0, 3)] int quarter)
@@ -24,7 +27,7 @@ public sealed class HealthyCampaignTests
         var hooks = new ReplicaHooks { Effects = Seen };
         for (var i = quarter * SeedsPerTest; i < (quarter + 1) * SeedsPerTest; i++)
         {
-            var drawn = SwarmPlanGenerator.Of(CommitSeeds.First + (ulong)i);
+            var drawn = SwarmPlanGenerator.Of(FirstSeed + (ulong)i);
             var result = SimulatedRun.Of(i % 2 == 0 ? drawn : drawn with { Revision = RunPlan.LatestRevision }, hooks);
             Assert.That(result.Finding, Is.Null, () => $"{result.Plan}\n{result.Finding}");
             acknowledged += result.Acknowledged;

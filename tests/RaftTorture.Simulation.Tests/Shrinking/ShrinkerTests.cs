@@ -2,6 +2,7 @@ using RaftTorture.Mutants;
 using RaftTorture.Replica;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Simulation.Tests.Shrinking;
 
@@ -18,7 +19,7 @@ public sealed class ShrinkerTests
     }
 
     /// <summary>No fault and no operation can be left out with the same luck.</summary>
-    [Test]
+    [Test, Slow]
     public void What_is_left_is_needed()
     {
         var (_, shrunk) = ShrunkRunOf(ReadsWithoutAsking.Mutant);

@@ -1,5 +1,6 @@
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Local;
 
@@ -18,6 +19,9 @@ public sealed class AskedReceiptTests
         Case("shrink by the leader", new Fault.Shrink("n1")),
     ];
 
+    /// <summary>Each case waits until the request is given up.</summary>
+    private static IEnumerable<TestCaseData> FailingRequests => Requests.SlowAfter(1);
+
     private static TestCaseData Case(string name, Fault fault) => new TestCaseData(fault).SetArgDisplayNames(name);
 
     [TestCaseSource(nameof(Requests))]
@@ -29,7 +33,7 @@ public sealed class AskedReceiptTests
             Assert.That(await ApplyAsync(world, heal), Has.Property("Confirmed").True);
     }
 
-    [TestCaseSource(nameof(Requests))]
+    [TestCaseSource(nameof(FailingRequests))]
     public async Task An_ok_that_nothing_follows_confirms_nothing(Fault fault)
     {
         await using var world = await World.StartAsync(Nodes(FakeOperator.IsIdle));
@@ -38,7 +42,7 @@ public sealed class AskedReceiptTests
         Assert.That(effect.Evidence, Does.Contain(": ok").And.Contain("not confirmed within"));
     }
 
-    [TestCaseSource(nameof(Requests))]
+    [TestCaseSource(nameof(FailingRequests))]
     public async Task A_refusal_is_given_up_with_its_reason_and_how_often_it_was_heard(Fault fault)
     {
         await using var world = await World.StartAsync(Nodes(FakeOperator.Refuses));
@@ -47,7 +51,7 @@ public sealed class AskedReceiptTests
         Assert.That(effect.Evidence, Does.Contain("refused, not today (").And.Contain("times)"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_transfer_in_a_cluster_without_a_leader_is_given_up()
     {
         await using var world = await World.StartAsync();
@@ -62,7 +66,7 @@ public sealed class AskedReceiptTests
         Assert.That(await ApplyAsync(world, new Fault.Transfer("n1")), Has.Property("Confirmed").False.And.Property("Evidence").EqualTo("n1 leads term 1 already"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_has_nothing_new_to_snapshot_confirms_nothing_and_hinders_nothing()
     {
         await using var world = await World.StartAsync();
@@ -71,7 +75,7 @@ public sealed class AskedReceiptTests
         Assert.That(await ApplyAsync(world, new Fault.TakeSnapshot(["n1", "n2"])), Has.Property("Confirmed").True);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_is_back_only_when_it_has_caught_up()
     {
         await using var world = await World.StartAsync(Nodes(FakeState.Lags, "n3"));

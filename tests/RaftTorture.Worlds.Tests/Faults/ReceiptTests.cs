@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Local;
 
@@ -17,17 +18,17 @@ public sealed class ReceiptTests
     private static IEnumerable<TestCaseData> Faults =>
     [
         Case("blackhole", new Fault.Partition("one", IsolateN1)),
-        Case("reset", new Fault.Partition("one", IsolateN1, CutMode.Reset)),
+        Case("reset", new Fault.Partition("one", IsolateN1, CutMode.Reset)).Slow(),
         Case("one way", new Fault.Partition("one-way", [new("n2", "n3")])),
         Case("delay", new Fault.Packet(IsolateN1, 30, 10)),
-        Case("jitter from nothing", new Fault.Packet([new("n1", "n2")], 150, 150)), // A busy machine alone causes jitter of 20 ms.
-        Case("rate", new Fault.Packet(IsolateN1, 0, 0, 20_000)),
+        Case("jitter from nothing", new Fault.Packet([new("n1", "n2")], 150, 150)).Slow(), // A busy machine alone causes jitter of 20 ms.
+        Case("rate", new Fault.Packet(IsolateN1, 0, 0, 20_000)).Slow(),
         Case("kill", new Fault.Kill(["n2", "n3"])),
         .. OperatingSystem.IsWindows() ? Array.Empty<TestCaseData>() : [Case("pause", new Fault.Pause(["n1"]))],
     ];
 
     /// <summary>A start has no lever: its failure has a test of its own.</summary>
-    private static IEnumerable<TestCaseData> FaultsHealedByLevers => Faults.Where(test => test.Arguments is not [Fault.Kill]);
+    private static IEnumerable<TestCaseData> FaultsHealedByLevers => Faults.Where(test => test.Arguments is not [Fault.Kill]).SlowAfter(1);
 
     private static TestCaseData Case(string name, Fault fault) => new TestCaseData(fault).SetArgDisplayNames(name);
 

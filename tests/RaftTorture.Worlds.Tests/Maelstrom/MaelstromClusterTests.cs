@@ -4,6 +4,7 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Scenarios.Workloads.Maelstrom;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Maelstrom;
 using RaftTorture.Worlds.Nodes;
@@ -35,7 +36,7 @@ public sealed class MaelstromClusterTests
         Assert.That(cluster.UnexpectedExits, Is.Empty);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Signals_that_do_nothing_are_not_confirmed()
     {
         await using var cluster = new MaelstromCluster(OptionsOf("lazy.pl") with { Signal = static (_, _) => { } });
@@ -97,10 +98,10 @@ public sealed class MaelstromClusterTests
     }
 
     [TestCase("say(me, src, type='generated', in_reply_to=number, id=1)", "node n0 replied to generate with {\"type\":\"generated\"")]
-    [TestCase("say(me, src, type='generate_ok', in_reply_to=str(number), id=1)",
+    [SlowCase("say(me, src, type='generate_ok', in_reply_to=str(number), id=1)",
         "node n0 sent a client a message whose in_reply_to is not a number")]
-    [TestCase("say(me, 'n7', type='help')", "node n0 sent a message to n7, which does not exist")]
-    [TestCase("sys.stdout.write('{'); sys.stdout.flush()", "node n0 printed a line without a line feed at its end, which nobody can receive: {")]
+    [SlowCase("say(me, 'n7', type='help')", "node n0 sent a message to n7, which does not exist")]
+    [SlowCase("sys.stdout.write('{'); sys.stdout.flush()", "node n0 printed a line without a line feed at its end, which nobody can receive: {")]
     public async Task A_mistake_against_the_protocol_is_told(string answer, string notice)
     {
         var options = OptionsOf("") with { Nodes = ["n0"], Program = "python3", Arguments = ["-c", $"{Skeleton}    else: {answer}"], Workload = "unique-ids" };

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Scenarios;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 using RaftTorture.Worlds.Maelstrom;
 
 namespace RaftTorture.Worlds.Tests.Maelstrom;
@@ -24,6 +25,9 @@ public sealed class NetworkReceiptTests
         Case("reordering", new Fault.Packet(All, 40, 10) { ReorderPercent = 20 }),
     ];
 
+    /// <summary>Each case waits until the probes give up.</summary>
+    private static IEnumerable<TestCaseData> IdleFaults => Faults.SlowAfter(1);
+
     private static TestCaseData Case(string name, Fault fault) => new TestCaseData(fault).SetArgDisplayNames(name);
 
     [TestCaseSource(nameof(Faults))]
@@ -37,7 +41,7 @@ public sealed class NetworkReceiptTests
         Assert.That((effect.Confirmed, healed.Confirmed), Is.EqualTo((true, true)), $"{effect.Evidence} / {healed.Evidence}");
     }
 
-    [TestCaseSource(nameof(Faults))]
+    [TestCaseSource(nameof(IdleFaults))]
     public async Task What_does_nothing_is_not_confirmed_and_what_does_not_end_neither(Fault fault)
     {
         await using var network = NewNetwork();

@@ -5,6 +5,7 @@ using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Faults.Clocks;
@@ -19,12 +20,12 @@ public sealed class ClockInjectorTests
     private static IEnumerable<TestCaseData> Faults =>
     [
         Case("an hour ahead", new Fault.BumpClock(["n1"], 3_600_000)),
-        Case("half a minute back", new Fault.BumpClock(["n1"], -30_000)),
-        Case("fifty milliseconds", new Fault.BumpClock(["n1"], 50)),
+        Case("half a minute back", new Fault.BumpClock(["n1"], -30_000)).Slow(),
+        Case("fifty milliseconds", new Fault.BumpClock(["n1"], 50)).Slow(),
         Case("half as fast again", new Fault.DriftClock(["n1"], 500_000)),
-        Case("a bad crystal", new Fault.DriftClock(["n1"], -20_000, IsMonotonicToo: true)),
+        Case("a bad crystal", new Fault.DriftClock(["n1"], -20_000, IsMonotonicToo: true)).Slow(),
         Case("a strobe", new Fault.StrobeClock(["n1"], 200, 64)),
-        Case("a fast strobe", new Fault.StrobeClock(["n1"], -500, 1)),
+        Case("a fast strobe", new Fault.StrobeClock(["n1"], -500, 1)).Slow(),
     ];
 
     private static TestCaseData Case(string name, Fault fault) => new TestCaseData(fault).SetArgDisplayNames(name);
@@ -62,7 +63,7 @@ public sealed class ClockInjectorTests
         Assert.That((await ApplyAsync(injector, fault.Heal!)).Confirmed, Is.False);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_jump_that_is_too_small_to_be_told_from_none_is_not_confirmed()
     {
         await using var node = await LoneNode.StartAsync();
@@ -143,7 +144,7 @@ public sealed class ClockInjectorTests
         Assert.That((wrong.Confirmed, right.Confirmed), Is.EqualTo((true, true)), $"{wrong.Evidence} / {right.Evidence}");
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_does_not_tell_its_clock_confirms_nothing()
     {
         await using var node = await LoneNode.StartAsync();

@@ -2,6 +2,7 @@ using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 
@@ -43,7 +44,7 @@ public sealed class CpuInjectorTests
         Assert.That(effect.Confirmed, Is.False, effect.Evidence);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_release_that_does_nothing_is_not_confirmed()
     {
         await using var node = await LoneNode.StartAsync();

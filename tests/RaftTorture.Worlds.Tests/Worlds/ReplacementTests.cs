@@ -1,6 +1,7 @@
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Nodes;
@@ -44,7 +45,7 @@ public sealed class ReplacementTests
         Assert.That((File.Exists(data), story.Cluster.Node("n3").Process!.Pid), Is.EqualTo((true, before)));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Who_does_not_catch_up_is_not_back()
     {
         await using var story = await StartAsync(FakeState.Lags, "n3");

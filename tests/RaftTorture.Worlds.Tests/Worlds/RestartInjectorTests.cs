@@ -1,6 +1,7 @@
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 
@@ -47,7 +48,7 @@ public sealed class RestartInjectorTests
         Assert.That(effect.Evidence, Does.Contain("which it already ran"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Restarts_of_a_node_that_does_not_die_are_not_confirmed()
     {
         await using var node = await LoneNode.StartAsync();

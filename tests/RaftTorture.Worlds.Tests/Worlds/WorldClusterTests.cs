@@ -2,6 +2,7 @@ using System.Diagnostics;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Worlds.Tests.Worlds;
@@ -100,7 +101,7 @@ public sealed class WorldClusterTests
         Assert.That(story.HasToken, Is.False, "a secret is left");
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Signals_that_do_nothing_are_not_confirmed()
     {
         var kernel = new NumbKernel();

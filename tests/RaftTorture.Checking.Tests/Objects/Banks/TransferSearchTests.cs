@@ -11,7 +11,7 @@ internal sealed class TransferSearchTests
 
     [Test]
     public void What_it_decides_agrees_with_brute_force() =>
-        TransferTrial.Run(seed: 71, histories: TestSize.Cases(quick: 1_500, full: 10_000));
+        TransferTrial.Run(TestSize.Seed(71), histories: TestSize.Cases(quick: 1_500, full: 10_000));
 
     [Test]
     public void It_finds_an_order_of_a_long_history_with_many_unknown_transfers([Values(0, 1, 3)] int unknownPercent)

@@ -22,7 +22,7 @@ internal sealed class QueueCoreTests
             Ask = dice => dice.Percent(50) ? ("enqueue", Value.Of(next++)) : ("dequeue", Value.Absent),
             Answers = asked => asked.F == "enqueue" ? [asked.Value] : [Value.Absent, .. Enumerable.Range(next - 6, 7).Select(value => Value.Of(value))],
         };
-        var linearizable = trial.Compare(ModelCatalog.Create(model), seed: 43, Histories, hasProvenCores: true);
+        var linearizable = trial.Compare(ModelCatalog.Create(model), TestSize.Seed(43), Histories, hasProvenCores: true);
         Assert.That(linearizable, Is.InRange(Histories / 10, Histories * 9 / 10), "both verdicts must occur often");
     }
 

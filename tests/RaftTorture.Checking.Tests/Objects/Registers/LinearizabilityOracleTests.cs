@@ -33,7 +33,7 @@ internal sealed class LinearizabilityOracleTests
 
     private static void Compare(ulong seed, bool isUnique, int blindPercent)
     {
-        var dice = new Dice(seed);
+        var dice = new Dice(TestSize.Seed(seed));
         var seen = new Dictionary<bool, int> { [true] = 0, [false] = 0 };
         for (var i = 0; i < Histories; i++)
         {

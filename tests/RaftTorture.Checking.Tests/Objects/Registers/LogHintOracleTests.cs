@@ -15,7 +15,7 @@ internal sealed class LogHintOracleTests
     [Test]
     public void A_log_decides_only_what_brute_force_confirms()
     {
-        var dice = new Dice(11);
+        var dice = new Dice(TestSize.Seed(11));
         var (decided, left) = (0, 0);
         for (var i = 0; i < Histories; i++)
         {

@@ -17,7 +17,7 @@ internal sealed class CollectionOracleTests
 
     private static void Compare(ulong seed, IChecker checker, string f, BruteForce.Specification specification)
     {
-        var dice = new Dice(seed);
+        var dice = new Dice(TestSize.Seed(seed));
         var seen = new Dictionary<bool, int> { [true] = 0, [false] = 0 };
         for (var i = 0; i < Histories; i++)
         {
