@@ -4,6 +4,7 @@ using System.Text.Json;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests;
 
@@ -59,7 +60,7 @@ public class CampaignTests
         Assert.That(answer.Output, Does.Contain("C12 in sim (control) was not found in 1 run"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_valid_night_is_one_line_and_findings_are_compared_with_the_nights_before()
     {
         File.WriteAllText(In("plan.yaml"), "name: night\nseeds: 2\nsystems: [reference]\ncontrols: [E01]");

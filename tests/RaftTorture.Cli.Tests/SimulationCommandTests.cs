@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Mutants;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests;
 
@@ -79,7 +80,7 @@ public class SimulationCommandTests
         Assert.That(answer.Output, Does.Match(@"\| D01 \| \d+ of 10 \| 100 % \|.*\| seed 1: Invariant \w+ \|"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_guided_run_of_the_kill_matrix_is_repeated_by_a_search_of_as_many_runs()
     {
         var matrix = await Invocation.OfAsync("mutants", "--mutant", "R07", "--enough", "1");
@@ -108,7 +109,7 @@ public class SimulationCommandTests
         Assert.That(MutantCatalog.All.Select(mutant => $"| {mutant.Id} |").Where(line => !answer.Output.Contains(line, StringComparison.Ordinal)), Is.Empty);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_mutant_that_was_found_often_enough_is_played_no_more()
     {
         var answer = await Invocation.OfAsync("zoo", "--animal", "D01", "--enough", "3");

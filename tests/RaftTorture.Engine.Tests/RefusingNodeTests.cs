@@ -3,6 +3,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Tests.Fakes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
@@ -42,7 +43,7 @@ public sealed class RefusingNodeTests
         Assert.That(run.Verdict.Parts[0].Validity, Is.EqualTo(Validity.Invalid));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Where_every_node_has_served_each_must_serve_again()
     {
         using var store = new Store();

@@ -25,7 +25,7 @@ public sealed class RunFilesTests
 
         Assert.That(loaded.Plan.Nemesis, Is.EqualTo(run.Plan.Nemesis));
         Assert.That(loaded.History, Is.EqualTo(run.History));
-        Assert.That(loaded.Receipts, Is.EqualTo(run.Receipts).And.Not.Empty);
+        Assert.That(loaded.Receipts, Is.EqualTo(run.Receipts).UsingPropertiesComparer().And.Not.Empty);
         Assert.That(loaded.Leaders, Is.EqualTo(run.Leaders).And.Not.Empty);
         Assert.That(loaded.Claims.Select(claims => claims.TimeNs), Is.EqualTo(run.Claims.Select(claims => claims.TimeNs)).And.Not.Empty);
         Assert.That(loaded.Phases, Is.EqualTo(run.Phases));
@@ -69,7 +69,7 @@ public sealed class RunFilesTests
 
         var notices = new List<string>();
         var loaded = RunDirectory.Load(latest.Path, notices.Add);
-        Assert.That(loaded.Receipts, Is.EqualTo(run.Receipts));
+        Assert.That(loaded.Receipts, Is.EqualTo(run.Receipts).UsingPropertiesComparer());
         Assert.That(loaded.Leaders, Is.EqualTo(run.Leaders));
         Assert.That(notices, Is.EqualTo(new[] { latest.Faults, latest.Leaders }.Select(file =>
             $"{file} ends in an incomplete line, which was ignored: the disk was full, or the harness was killed")));

@@ -31,6 +31,7 @@ public sealed class ReferenceClusterTests
 
     [Test]
     [Platform("Linux", Reason = "seccomp")]
+    [Slow]
     public async Task A_node_that_dies_before_a_flush_in_an_election_or_a_restart_loses_nothing()
     {
         BeyondSdk.NeedMachine(WatchedProgram.WhyMissing is null, "x86-64");

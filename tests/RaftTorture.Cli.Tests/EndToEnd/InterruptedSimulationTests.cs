@@ -9,11 +9,11 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 public sealed class InterruptedSimulationTests
 {
     [TestCase("sim --test-count 1000000", "0 of ", "interrupted: ")]
-    [TestCase("zoo --mutant E01 --enough 100000 --time-limit 100000", "| E01 | ", "interrupted: ")] // It finishes a round of each mutant.
-    [TestCase("zoo shrink", "mutants were found within 200 seeds", "interrupted: ")]
+    [SlowCase("zoo --mutant E01 --enough 100000 --time-limit 100000", "| E01 | ", "interrupted: ")] // It finishes a round of each mutant.
+    [SlowCase("zoo shrink", "mutants were found within 200 seeds", "interrupted: ")]
     [TestCase(
         "explore --world figure8 --terms 9 --time-limit 100000", " states, depth ", "not searched completely, no invariant broke so far")]
-    [TestCase("points --world local", "start: ", "interrupted before there was a result")]
+    [SlowCase("points --world local", "start: ", "interrupted before there was a result")]
     public async Task What_was_played_so_far_is_told(string command, string result, string end)
     {
         var store = Directory.CreateTempSubdirectory("raft-torture-interrupted-");

@@ -1,4 +1,5 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests.Operations;
 
@@ -72,7 +73,7 @@ public class OperationsTests
         await _cluster.WriteAsync(1); // Its word counts again: without it there is no majority.
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_with_many_segments_and_a_snapshot_comes_back_as_it_was()
     {
         await _cluster.WriteAsync(250);

@@ -1,4 +1,5 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests.Operations;
 
@@ -25,7 +26,7 @@ public class SnapshotCrashTests
         _directory.Dispose();
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Every_acknowledged_write_survives_kills_in_the_middle_of_snapshots()
     {
         for (var i = 0; i < 40; i++)

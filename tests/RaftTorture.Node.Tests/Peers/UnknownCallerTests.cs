@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests.Peers;
 
@@ -38,7 +39,7 @@ public class UnknownCallerTests
         }
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Ten_thousand_random_frames_of_strangers_are_one_line_in_the_log()
     {
         var dice = new Random(Seed);

@@ -29,9 +29,9 @@ public sealed class BlackBoxRunTests
 
     [TestCase("partition")]
     [TestCase("kill")]
-    [TestCase("pause")]
-    [TestCase("kill", "pause")]
-    [TestCase("power", "packet")]
+    [SlowCase("pause")]
+    [SlowCase("kill", "pause")]
+    [SlowCase("power", "packet")]
     public void The_schedule_makes_do_with_the_families_that_a_world_has(params string[] families)
     {
         var (verdict, history) = Run(Default with { Nemesis = ["paced", .. families], TimeLimitSeconds = 15 });

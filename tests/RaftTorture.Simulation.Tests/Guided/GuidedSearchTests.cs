@@ -116,6 +116,7 @@ public sealed class GuidedSearchTests
     /// <summary>A voter that is asked while its leader still has a lease, and a disk that returns empty: random runs find them once in 140 and 84 runs.</summary>
     [TestCase("Q12")]
     [TestCase("D10")]
+    [Slow]
     public void It_finds_what_needs_a_situation_before_long(string mutant)
     {
         var hooks = MutantCatalog.HooksOf(MutantCatalog.Find(mutant));
@@ -134,7 +135,7 @@ public sealed class GuidedSearchTests
         Assert.That(withEqualClocks, Is.GreaterThan(20).And.EqualTo(withDeafLeader).Within(1));
     }
 
-    [Test]
+    [Test, Slow]
     public void Nothing_is_found_in_a_sound_cluster()
     {
         var search = new GuidedSearch(4);

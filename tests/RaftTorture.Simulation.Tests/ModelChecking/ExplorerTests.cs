@@ -60,7 +60,7 @@ public sealed class ExplorerTests
             Kill(ConfirmsNewerReads.Mutant, "reads", nameof(FreshRead), 6),
             Kill(ReconfiguresBeforeCommitting.Mutant, "erratum", nameof(LeaderCompleteness), 5),
         ];
-        return quickestFirst.Take(TestSize.Cases(quick: 4, full: quickestFirst.Length));
+        return quickestFirst.SlowAfter(3);
     }
 
     private static TestCaseData Kill(Mutant mutant, string world, string invariant, int moves) =>

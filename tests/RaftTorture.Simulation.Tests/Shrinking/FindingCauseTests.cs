@@ -2,6 +2,7 @@ using RaftTorture.Mutants;
 using RaftTorture.Replica;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Simulation.Tests.Shrinking;
 
@@ -14,9 +15,9 @@ public sealed class FindingCauseTests
     [TestCase("E01", "all nodes lose power")]
     [TestCase("E06", "received the vote of")]
     [TestCase("C01", "asked for votes in term 2")]
-    [TestCase("C10", "received the pre-vote")]
-    [TestCase("D07", "the next flush of n1 fails")]
-    [TestCase("R10", "has all entries up to")]
+    [SlowCase("C10", "received the pre-vote")]
+    [SlowCase("D07", "the next flush of n1 fails")]
+    [SlowCase("R10", "has all entries up to")]
     public void Without_it_the_run_is_saved_whatever_the_delays_after_it(string mutant, string expected)
     {
         var (run, hooks) = ShrunkRunOf(mutant);

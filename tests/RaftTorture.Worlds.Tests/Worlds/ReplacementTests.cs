@@ -34,6 +34,7 @@ public sealed class ReplacementTests
 
     [TestCase(FakeOperator.IsIdle, ": ok")]
     [TestCase(FakeOperator.Refuses, "refused, not today")]
+    [Slow]
     public async Task Who_is_a_member_still_keeps_its_life_and_its_disk(string manner, string told)
     {
         await using var story = await StartAsync(manner);
