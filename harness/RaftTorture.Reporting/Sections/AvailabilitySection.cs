@@ -78,6 +78,7 @@ public static class AvailabilitySection
     private static Html Named(FaultPeriod fault)
     {
         var name = fault.Kind.Word();
-        return Html.Of($"""<span class="named"><span class="key fault {name}"></span>{name} {VisibleText.Of(fault.ShortDescription, 60)}</span> """);
+        return Html.Of(
+            $"""<span class="named"><span class="key fault {name}"></span>{name} {VisibleText.Of(fault.ShortDescription, 60)}</span> """);
     }
 }

@@ -20,7 +20,8 @@ internal sealed class ModelOracleTests
     {
         var initial = name == "bank" ? Value.Of([Value.Of(2), Value.Of(1)]) : null;
         var isQuickFirst = name is "set" or "append-list" or "multi-register";
-        var linearizable = ModelTrials.Of(name).Compare(ModelCatalog.Create(name, initial), TestSize.Seed(41), Histories, hasProvenCores: !isQuickFirst);
+        var linearizable = ModelTrials.Of(name)
+            .Compare(ModelCatalog.Create(name, initial), TestSize.Seed(41), Histories, hasProvenCores: !isQuickFirst);
         Assert.That(linearizable, Is.InRange(Histories / 10, Histories * 9 / 10), "both verdicts must occur often");
     }
 

@@ -16,7 +16,8 @@ public sealed class HealthyCampaignTests
 
     [OneTimeSetUp]
     public void Say_who_chose_the_seeds() => TestContext.Progress.WriteLine(
-        $"sound nodes play {4 * SeedsPerTest} seeds from {FirstSeed} on, chosen by commit {(CommitSeeds.Commit is "" ? "none" : CommitSeeds.Commit)}");
+        $"sound nodes play {4 * SeedsPerTest} seeds from {FirstSeed} on, "
+        + $"chosen by commit {(CommitSeeds.Commit is "" ? "none" : CommitSeeds.Commit)}");
 
     [Test]
     public void Nothing_is_found_in_a_sound_cluster([Range(0, 3)] int quarter)

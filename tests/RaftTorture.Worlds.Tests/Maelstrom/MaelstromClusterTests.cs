@@ -101,7 +101,8 @@ public sealed class MaelstromClusterTests
     [SlowCase("say(me, src, type='generate_ok', in_reply_to=str(number), id=1)",
         "node n0 sent a client a message whose in_reply_to is not a number")]
     [SlowCase("say(me, 'n7', type='help')", "node n0 sent a message to n7, which does not exist")]
-    [SlowCase("sys.stdout.write('{'); sys.stdout.flush()", "node n0 printed a line without a line feed at its end, which nobody can receive: {")]
+    [SlowCase("sys.stdout.write('{'); sys.stdout.flush()",
+        "node n0 printed a line without a line feed at its end, which nobody can receive: {")]
     public async Task A_mistake_against_the_protocol_is_told(string answer, string notice)
     {
         var options = OptionsOf("") with { Nodes = ["n0"], Program = "python3", Arguments = ["-c", $"{Skeleton}    else: {answer}"], Workload = "unique-ids" };
