@@ -105,6 +105,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         using var journal = new RunJournal(directory, Observe(directory));
         directory.WriteChecks((System?.Checks(Plan) ?? new NodeChecks()) with { ClockStartNs = journal.Clock.StartNs });
         var environment = EnvironmentOf(node, journal.Clock);
+        if (cluster.Voters is { } voters)
+            environment = [.. environment, new(RunRecord.Voters, $"{voters}")];
         var workload = Workload ?? WorkloadOf(Plan, cluster);
         RunEvidence evidence;
         ClusterException? startFailure = null;

@@ -8,6 +8,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Terminal;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using Spectre.Console;
@@ -135,7 +136,7 @@ public class ViolationTests
                 "power" => new Fault.CutPower([.. Run.Plan.Nodes]),
                 _ => new Fault.Partition("majority", [new Link("n1", "n2"), new Link("n1", "n3")]),
             };
-            return new Receipt(fault.Kind, fault.F, fault.Description, isHeal, true, "seen", atNs, atNs);
+            return RecordedFaults.CreateReceipt(fault, true, "seen", atNs, atNs) with { IsHeal = isHeal };
         }
     }
 
@@ -161,7 +162,7 @@ public class ViolationTests
     [Test]
     public void A_fault_that_was_not_confirmed_is_not_told_as_a_fact()
     {
-        var pause = new Receipt(FaultKind.Pause, "pause", "n2", false, false, "it still answers", 0, 0);
+        var pause = new Receipt(FaultKind.Pause, "pause", "n2", false, false, "it still answers", 0, 0) { Nodes = ["n2"] };
 
         Assert.That(ViolationContext.Of(RunSummary.Of(Run with { Receipts = [pause] })), Does.EndWith("tried but not confirmed (n2)."));
     }
@@ -213,7 +214,7 @@ public class ViolationTests
         var kill = new Fault.Kill(["n2"]);
         Receipt[] receipts =
         [
-            new(kill.Kind, kill.F, kill.Description, false, true, "seen", nowNs - 3_900_000, nowNs - 3_900_000),
+            RecordedFaults.CreateReceipt(kill, true, "seen", nowNs - 3_900_000, nowNs - 3_900_000),
             new(kill.Kind, "start", kill.Description, true, true, "seen", nowNs - 3_500_000, nowNs - 3_500_000),
         ];
 

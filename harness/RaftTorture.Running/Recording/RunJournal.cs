@@ -97,7 +97,8 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
 
     public void ReadAsAbsent(HistoryEvent completion, RawAnswer answer)
     {
-        var absent = new AbsentAnswer(completion.Index, LogPatterns.Shorten($"{answer.Status} {answer.Body}".Trim()), answer.RuleLine ?? 0);
+        var text = LogPatterns.Shorten($"{answer.Status} {answer.Body}".Trim());
+        var absent = new AbsentAnswer(completion.Index, text, answer.RuleLine ?? 0) { Status = answer.Status };
         lock (_gate)
             directory.Try(directory.AbsentAnswers, () => _absent.Value.Append(absent));
     }

@@ -33,6 +33,15 @@ public sealed record Receipt(
     /// <summary>The fault as a step of a scenario, by which it can be applied again; null for a heal.</summary>
     public string? Step { get; init; }
 
+    /// <summary>The nodes that the fault names, also as the ends of its links; null only in a line of an earlier version.</summary>
+    public IReadOnlyList<string>? Nodes { get; init; }
+
+    /// <summary>The directed links that a partition cuts; empty for other faults.</summary>
+    public IReadOnlyList<Link> Links { get; init; } = [];
+
+    /// <summary>The name of a partition's shape, such as <c>halves</c>; null for other faults.</summary>
+    public string? Shape { get; init; }
+
     /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
     public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };
 }

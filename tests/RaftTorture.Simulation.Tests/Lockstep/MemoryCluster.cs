@@ -156,7 +156,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         }
 
         if (cutsPower && _system.FailsAfterPowerCut)
-            return _crash = $"{node}{ProcessesVerdict.NoStart}its id is empty";
+            return _crash = $"{node} does not start again: its id is empty";
         try
         {
             Step(_nodes[node].Start);

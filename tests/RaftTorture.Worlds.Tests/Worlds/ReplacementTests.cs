@@ -1,6 +1,7 @@
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Nodes;
@@ -33,6 +34,7 @@ public sealed class ReplacementTests
 
     [TestCase(FakeOperator.IsIdle, ": ok")]
     [TestCase(FakeOperator.Refuses, "refused, not today")]
+    [Slow]
     public async Task Who_is_a_member_still_keeps_its_life_and_its_disk(string manner, string told)
     {
         await using var story = await StartAsync(manner);
@@ -44,7 +46,7 @@ public sealed class ReplacementTests
         Assert.That((File.Exists(data), story.Cluster.Node("n3").Process!.Pid), Is.EqualTo((true, before)));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Who_does_not_catch_up_is_not_back()
     {
         await using var story = await StartAsync(FakeState.Lags, "n3");
