@@ -12,6 +12,9 @@ internal readonly record struct FileEvent(HistoryEvent Event, bool HasIndex, boo
     /// <summary>Whether the file has a time that is not a whole number, and therefore has an unknown unit.</summary>
     public bool HasOtherTime { get; init; }
 
+    /// <summary>That time as a number, which is good only for ordering; 0 if it is not one.</summary>
+    public double OtherTime { get; init; }
+
     /// <summary>Whether an event without a function is a transaction, as for Elle. One that did not succeed needs no value.</summary>
     public static bool IsTransaction(Value value, EventType type) =>
         value is Value.Items { IsUnordered: false, Span: [] or [Value.Items, ..] }
@@ -32,7 +35,10 @@ internal sealed class HistoryBuilder(string valueField)
     private long _lastGivenIndex = long.MinValue;
     private bool _isCounted;
     private long _latestNs;
-    private int? _backwardsAt;
+
+    /// <summary>By position. Null until an event has a time that is not a whole number.</summary>
+    private Dictionary<int, double>? _otherTimes;
+    private bool _isUnordered, _isNumbered;
     private bool _namesKeys, _hasOtherTimes, _hasClients;
 
     /// <summary>The line of the first event of a client, if that completes a transaction. Elle takes histories of completions.</summary>
@@ -48,11 +54,15 @@ internal sealed class HistoryBuilder(string valueField)
     /// <exception cref="HistoryFormatException">The event does not fit the earlier ones, or lacks a value that decides the verdict.</exception>
     public void Add(FileEvent read, int lineNumber)
     {
-        var e = InOrder(Numbered(read, lineNumber), lineNumber);
+        var e = Numbered(read, lineNumber);
+        (_isUnordered, _latestNs) = (_isUnordered || e.TimeNs < _latestNs, Math.Max(_latestNs, e.TimeNs));
+        if (read.OtherTime > 0)
+            (_otherTimes ??= [])[_events.Count] = read.OtherTime;
         if (!e.Process.IsNemesis)
         {
             Pair(e, lineNumber);
             _hasOtherTimes |= read.HasOtherTime;
+            _isNumbered |= read.HasIndex;
             if (!read.HasValue && IsDecidedByValue(e))
                 throw new HistoryFormatException(lineNumber, $"it has no {valueField}{(UnknownFields.Count == 0 ? "" : $" ({UnknownNames} is unknown)")}: write null if there is none");
             _namesKeys |= read.NamesKey && e.Type == EventType.Invoke;
@@ -64,16 +74,22 @@ internal sealed class HistoryBuilder(string valueField)
         _events.Add(e);
     }
 
+    /// <exception cref="HistoryFormatException">The lines contradict their times, and these give no order either.</exception>
     public HistoryFile Build(HistoryFormat format, bool isTruncated)
     {
+        var reorderedAt = OrderByTime();
+        var backwardsAt = _isUnordered ? RaiseTimes() : null;
         if (_firstCompletion is not null)
             AddInvocations();
         string?[] assumptions =
         [
             UnknownFields.Count == 0 ? null : $"unknown fields were ignored: {UnknownNames}",
-            _hasOtherTimes ? "times were ignored, because some are not whole numbers of nanoseconds"
-                : _backwardsAt is null ? null
-                : $"times go backwards, first in line {_backwardsAt}: the order of the lines counts, and durations may be wrong",
+            reorderedAt is null ? null
+                : $"times go backwards, first in line {reorderedAt}: the events were ordered by time, which assumes one clock for all",
+            _hasOtherTimes
+                ? $"times were {(reorderedAt is null ? "" : "otherwise ")}ignored, because some are not whole numbers of nanoseconds"
+                : backwardsAt is null || reorderedAt is not null ? null
+                : $"times go backwards, first in line {backwardsAt}: the order of the lines counts, and durations may be wrong",
             _firstCompletion is null ? null
                 : "there are no invocations: a transaction may have begun at any time after the last of its process",
         ];
@@ -156,17 +172,47 @@ internal sealed class HistoryBuilder(string valueField)
 
     private void CopyLines() => _lines ??= [.. _events.Select(each => (int)each.Index + 1)];
 
-    /// <summary>An event without a time, or with one before those of earlier lines, gets the latest time so far: durations are never negative.</summary>
-    private HistoryEvent InOrder(HistoryEvent e, int lineNumber)
+    private int LineOf(int position) => _lines?[position] ?? (int)_events[position].Index + 1;
+
+    /// <summary>Sorts the events if their times contradict their order. The indexes stay in their places.</summary>
+    /// <returns>The line of the first contradiction; null if there is none.</returns>
+    private int? OrderByTime()
     {
-        if (e.TimeNs >= _latestNs)
+        if (!(_hasOtherTimes ? _otherTimes is not null : _isUnordered))
+            return null;
+
+        // The bits of positive doubles have the order of their values.
+        long[] times =
+        [
+            .. _events.Select((e, at) =>
+                _hasOtherTimes ? BitConverter.DoubleToInt64Bits(_otherTimes!.GetValueOrDefault(at, Math.Max(0, e.TimeNs))) : e.TimeNs),
+        ];
+        var order = new TimeOrder(_events, times, LineOf);
+        if (order.FindContradiction() is not { } first)
+            return null;
+        var (line, sorted) = (LineOf(first), order.Sort(first, _isNumbered));
+        HistoryEvent[] events = [.. sorted.Select((from, to) => _events[from] with { Index = _events[to].Index })];
+        _lines = [.. sorted.Select(LineOf)];
+        _events.Clear();
+        _events.AddRange(events);
+        return line;
+    }
+
+    /// <summary>Gives an event without a time, or with one that goes backwards, the latest time so far: no duration is negative.</summary>
+    /// <returns>The line of the first time that goes backwards; null if none does.</returns>
+    private int? RaiseTimes()
+    {
+        var (latestNs, backwardsAt) = (0L, (int?)null);
+        for (var at = 0; at < _events.Count; at++)
         {
-            _latestNs = e.TimeNs;
-            return e;
+            var e = _events[at];
+            latestNs = Math.Max(latestNs, e.TimeNs);
+            if (e.TimeNs == latestNs)
+                continue;
+            backwardsAt ??= e.TimeNs == 0 ? null : LineOf(at);
+            _events[at] = e with { TimeNs = latestNs };
         }
 
-        if (e.TimeNs != 0)
-            _backwardsAt ??= lineNumber;
-        return e with { TimeNs = _latestNs };
+        return backwardsAt;
     }
 }

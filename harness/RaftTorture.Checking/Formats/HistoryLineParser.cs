@@ -34,6 +34,7 @@ internal ref struct HistoryLineParser
     private Value? _observed;
     private bool _isFinal;
     private bool _hasOtherTime;
+    private double _otherTime;
     private bool _isInexact;
     private bool _isInexactValue;
 
@@ -58,6 +59,7 @@ internal ref struct HistoryLineParser
             return new FileEvent(parser.Build(), parser._index is not null, parser._value is not null, parser._namesKey)
             {
                 HasOtherTime = parser._hasOtherTime,
+                OtherTime = parser._otherTime,
             };
         }
         catch (JsonException) when (parser._json.CurrentDepth >= InputLimits.MaxDepth - 1)
@@ -102,6 +104,7 @@ internal ref struct HistoryLineParser
             case (4, (byte)'t') when IsField("time"u8):
                 var isWhole = _json.TokenType == JsonTokenType.Number && _json.TryGetInt64(out _timeNs);
                 _hasOtherTime = !isWhole && _json.TokenType != JsonTokenType.Null;
+                _otherTime = _hasOtherTime ? ReadOtherTime() : 0;
                 _json.Skip();
                 break;
             case (7, (byte)'p') when IsField("process"u8):
@@ -298,4 +301,11 @@ internal ref struct HistoryLineParser
     private readonly HistoryFormatException Inexact(string field) => Bad($"\"{field}\" must be a whole number of at most 64 bits");
 
     private readonly HistoryFormatException Bad(string reason) => new(_lineNumber, reason);
+
+    private double ReadOtherTime() => _json.TokenType switch
+    {
+        JsonTokenType.Number when _json.TryGetDouble(out var time) => time,
+        JsonTokenType.String => TimeOrder.ParseTime(_json.GetString()!),
+        _ => 0,
+    };
 }
