@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
@@ -16,6 +17,9 @@ public static class ReadsWorkload
 
     /// <summary>The number of reads of a key after the first success that follows a failure.</summary>
     private const int Burst = 15;
+
+    /// <summary>How many reads of bursts may be ahead of the other operations. Beyond that they take turns, so writes never stop.</summary>
+    private const int MaxAhead = 4 * Burst;
 
     /// <remarks>
     /// Without a compare-and-set, registers need no search, so unknown operations retire no key. Otherwise an outage would retire those whose values a new
@@ -36,17 +40,30 @@ public static class ReadsWorkload
     }
 
     /// <summary>Detects an election as clients see it: operations fail, and then one succeeds.</summary>
-    private sealed record ReadsAfterTrouble(IGenerator<Operation> Reads, IGenerator<Operation> Usual, bool IsInTrouble, int Left) : IGenerator<Operation>
+    /// <remarks>Where only the leader serves, followers refuse all the time. So only a change in what a node does counts.</remarks>
+    private sealed record ReadsAfterTrouble(IGenerator<Operation> Reads, IGenerator<Operation> Usual, bool IsInTrouble, int Left)
+        : IGenerator<Operation>
     {
-        public Step<Operation> Next(Context context) => Left > 0
-            ? Reads.Next(context).Wrap(reads => this with { Reads = reads, Left = Left - 1 })
-            : Usual.Next(context).Wrap(usual => this with { Usual = usual });
+        /// <summary>Whether a node has served its last read, or its last write.</summary>
+        private ImmutableDictionary<(string Node, string F), bool> Served { get; init; } =
+            ImmutableDictionary<(string, string), bool>.Empty;
 
-        public IGenerator<Operation> Observe(Outcome<Operation> outcome) => outcome.Completion switch
+        private int Ahead { get; init; }
+
+        public Step<Operation> Next(Context context) => Left > 0 && Ahead < MaxAhead
+            ? Reads.Next(context).Wrap(reads => this with { Reads = reads, Left = Left - 1, Ahead = Ahead + 1 })
+            : Usual.Next(context).Wrap(usual => this with { Usual = usual, Ahead = Math.Max(0, Ahead - 1) });
+
+        public IGenerator<Operation> Observe(Outcome<Operation> outcome)
         {
-            Completion.Ok when IsInTrouble => this with { IsInTrouble = false, Left = Burst },
-            Completion.Ok => this,
-            _ => this with { IsInTrouble = true },
-        };
+            var isOk = outcome.Completion is Completion.Ok;
+            if (outcome.SentTo is not { } node)
+                return isOk && !IsInTrouble ? this : Changed(isOk);
+            var hasChanged = Served.GetValueOrDefault((node, outcome.Item.F), isOk) != isOk;
+            var next = hasChanged || (isOk && IsInTrouble) ? Changed(isOk) : this;
+            return next with { Served = Served.SetItem((node, outcome.Item.F), isOk) };
+        }
+
+        private ReadsAfterTrouble Changed(bool isOk) => this with { IsInTrouble = !isOk, Left = isOk ? Burst : Left };
     }
 }
