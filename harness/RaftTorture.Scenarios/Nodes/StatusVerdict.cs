@@ -14,6 +14,7 @@ namespace RaftTorture.Scenarios.Nodes;
 /// etcd 3.4 reports the term of its last applied entry, and a deposed leader may store the new term before it changes its role. A write
 /// that the node acknowledged between the two polls excludes both. Without one, the run must have shown that terms are current, and the
 /// node must not have led just before. Terms that a node has not led are not checked, because they may have been only in memory.
+/// Role and term may also lag behind each other for seconds, as two gauges do; <see cref="StatusLag"/> has what shows that.
 /// </remarks>
 public static class StatusVerdict
 {
@@ -22,12 +23,15 @@ public static class StatusVerdict
     /// <summary>The names of the checks in a target file.</summary>
     public const string OneLeader = "one-leader", RisingTerms = "rising-terms", SameLog = "same-log";
 
+    private const string LagRemedy = "if a status may report its role or its term late, set 'status-checks: {one-leader: false}'";
+
     /// <returns>Null if no leader was proven, or if both checks are off.</returns>
     public static Verdict? Check(
         NodeChecks checks, IReadOnlyList<StatusSpan> spans, IReadOnlyList<HistoryEvent> history, IReadOnlyList<Receipt> receipts)
     {
         var loss = FirstLossOfData(receipts);
-        var leaders = ProvenLeaders(spans, history).FindAll(leader => !(leader.FirstNs >= loss?.StartNs));
+        var lag = new StatusLag(spans);
+        var leaders = lag.WithoutLateClaims(ProvenLeaders(spans, history)).FindAll(leader => !(leader.FirstNs >= loss?.StartNs));
         string?[] held =
         [
             checks.Skipped.Contains(OneLeader) ? null : "no term had two leaders",
@@ -38,9 +42,19 @@ public static class StatusVerdict
         var conflicts = Conflicts(checks, spans, leaders, receipts).ToList();
         var scope = $"{leaders.DistinctBy(leader => leader.Term).Count()} seen with a leader"
             + (loss is null ? "" : $"; not checked after {Describe(loss)}");
-        return conflicts is [var first, ..]
-            ? new Verdict(Name, Validity.Invalid, first.Sentence) { Facts = [.. conflicts.Select(conflict => conflict.ToFact())] }
-            : new Verdict(Name, Validity.Valid, $"{string.Join(", and ", held.OfType<string>())} ({scope})");
+        if (conflicts.Count == 0)
+            return new Verdict(Name, Validity.Valid, $"{string.Join(", and ", held.OfType<string>())} ({scope})");
+        var certain = conflicts.FindAll(conflict => conflict.Check != OneLeader || lag.WhyDoubtful(conflict) is null);
+        if (certain is not [var first, ..])
+        {
+            var claims = $"{conflicts[0].Earlier.Node} and {conflicts[0].Later.Node} both claimed to lead term {conflicts[0].Later.Term}";
+            return new Verdict(Name, Validity.Unknown, $"{claims}, but {lag.WhyDoubtful(conflicts[0])}; {LagRemedy}");
+        }
+
+        return new Verdict(Name, Validity.Invalid, first.Check == OneLeader ? $"{first.Sentence}; {LagRemedy}" : first.Sentence)
+        {
+            Facts = [.. certain.Select(conflict => conflict.ToFact())],
+        };
     }
 
     /// <summary>Why <see cref="Check"/> has returned null.</summary>
@@ -54,7 +68,8 @@ public static class StatusVerdict
     {
         if (run.Verdict.Parts.FirstOrDefault(part => part is { Checker: Name, Validity: Validity.Invalid }) is not { } status)
             return [];
-        return Conflicts(new NodeChecks(), run.Statuses, ProvenLeaders(run.Statuses, run.History), run.Receipts)
+        var leaders = new StatusLag(run.Statuses).WithoutLateClaims(ProvenLeaders(run.Statuses, run.History));
+        return Conflicts(new NodeChecks(), run.Statuses, leaders, run.Receipts)
             .Where(conflict => status.Facts.Any(fact => fact.Key == conflict.Check));
     }
 
@@ -149,6 +164,58 @@ public static class StatusVerdict
     }
 
     private readonly record struct Write(string Node, long StartNs, long EndNs);
+}
+
+/// <summary>Finds the signs that role and term of a status lag behind each other.</summary>
+/// <remarks>
+/// A leader of Raft steps down before it enters another term (figure 2). A node that seems to lead one term after the other has therefore
+/// reported the first term late, or its role in the second, unless it stepped down and won again between two polls.
+/// </remarks>
+file sealed class StatusLag
+{
+    /// <summary>After a longer silence the node may well have stepped down and won again.</summary>
+    private const long MaxGapNs = 2_000_000_000;
+
+    private readonly List<(StatusSpan Before, StatusSpan After)> _changes;
+
+    /// <summary>A change that no new election explains; null if the run has none.</summary>
+    private readonly (StatusSpan Before, StatusSpan After)? _proof;
+
+    public StatusLag(IReadOnlyList<StatusSpan> spans)
+    {
+        _changes =
+        [
+            .. spans.OrderBy(span => span.FirstNs).GroupBy(span => span.Node).SelectMany(own => own.Zip(own.Skip(1)))
+                .Where(pair => pair.First.IsLeader && pair.Second.IsLeader && pair.First.Term < pair.Second.Term),
+        ];
+        var claims = spans.Where(span => span.IsLeader && span.IsStable()).ToLookup(span => span.Term);
+        var firstClaim = claims.SelectMany(term => term).MinBy(span => span.FirstNs);
+        var proofs = _changes.Where(IsDirect).Where(each => each.Before == firstClaim || HasRival(each.Before) || HasRival(each.After));
+        _proof = proofs.Any() ? proofs.First() : null;
+
+        bool HasRival(StatusSpan claim) => claims[claim.Term].Any(other => other.Node != claim.Node);
+    }
+
+    /// <summary>Removes the claims to another node's term that a lag explains.</summary>
+    public List<StatusSpan> WithoutLateClaims(List<StatusSpan> leaders)
+    {
+        var suspect = _changes.Where(IsDirect).SelectMany(change => new[] { change.Before, change.After }).ToHashSet();
+        return leaders.FindAll(
+            leader => !suspect.Contains(leader) || leaders.TrueForAll(other => other.Term != leader.Term || other.Node == leader.Node));
+    }
+
+    /// <summary>Why two leaders of a term may be due to a lag; null if nothing suggests that.</summary>
+    public string? WhyDoubtful(StatusConflict conflict)
+    {
+        StatusSpan[] claims = [conflict.Earlier, conflict.Later];
+        var own = _changes.FindIndex(change => claims.Contains(change.Before) || claims.Contains(change.After));
+        return (own >= 0 ? _changes[own] : _proof) is var (before, after)
+            ? $"{before.Node} went from term {before.Term} to term {after.Term} as the leader, so role and term may lag behind each other"
+            : null;
+    }
+
+    private static bool IsDirect((StatusSpan Before, StatusSpan After) change) =>
+        change.Before.IsStable() && change.After.IsStable() && change.After.FirstNs - change.Before.LastNs <= MaxGapNs;
 }
 
 /// <summary>Two reports of nodes that cannot both be right.</summary>

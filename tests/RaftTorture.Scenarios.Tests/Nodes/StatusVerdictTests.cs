@@ -24,7 +24,8 @@ public class StatusVerdictTests
         var verdict = Check(["F1@5 F1@5 L2@5 L2@5 F2@5 F2@5", "F1@5 F1@5 - - L2@5 L2@5"])!;
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(verdict.Summary, Is.EqualTo("term 2 had two leaders: n1 from 2.100 s and n2 from 4.100 s"));
+        Assert.That(verdict.Summary, Does.StartWith("term 2 had two leaders: n1 from 2.100 s and n2 from 4.100 s; "));
+        Assert.That(verdict.Summary, Does.Contain("status-checks"));
     }
 
     [Test]
@@ -80,6 +81,17 @@ public class StatusVerdictTests
     [TestCase("-")]
     public void Without_a_proven_leader_there_is_no_verdict(string polls) =>
         Assert.That(Check([polls, polls], writes: [("n1", 0.5)]), Is.Null);
+
+    [TestCase("L1@1 L1@2 - - - -", "F1@1 F1@2 L1@3 L1@4 L2@5 L2@6", Validity.Valid, TestName = "A_late_term_is_no_second_leader")]
+    [TestCase("L1@1 L1@2 L2@3 L2@4 F2@5", "F1@1 F1@2 L2@3 L2@4 L2@5", Validity.Valid, TestName = "A_late_role_is_no_second_leader")]
+    [TestCase("L1@1 L1@2", "F1@1 F1@2 L1@3 L1@4 - - - L2@5 L2@6", Validity.Unknown, TestName = "After_a_silence_a_lag_is_unsure")]
+    public void Role_and_term_may_lag(string n1, string n2, Validity expected) =>
+        Assert.That(Check([n1, n2], writes: [("n1", 0.5), ("n1", 2.5), ("n2", 2.5)])!.Validity, Is.EqualTo(expected));
+
+    [Test]
+    public void Two_leaders_are_unknown_in_a_run_that_has_shown_a_lag() => Assert.That(
+        Check(["L0@1 L0@2 L1@3 L1@4", "F0@1 F0@2 F1@3 F1@4 L1@5 L1@6"], writes: [("n1", 2.5), ("n2", 4.5)]),
+        Has.Property("Validity").EqualTo(Validity.Unknown).And.Property("Summary").Contains("n1 went from term 0 to term 1"));
 
     private static string[] Forgetful => ["F3@5 F3@5 L4@5 L4@5 - F1@0 F1@0", "F3@5 F3@5 F4@5 F4@5 - L1@0 L1@0"];
 
