@@ -1,6 +1,7 @@
 using System.Text;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Cli;
@@ -61,5 +62,7 @@ internal static class CiJobOutput
 
     private static int LastLineEnd(byte[] text, int room) => text.AsSpan(0, room).LastIndexOf((byte)'\n') + 1;
 
-    private static string Escaped(string text) => text.Replace("%", "%25").Replace("\r", "%0D").Replace("\n", "%0A");
+    /// <summary>Line breaks stay. Other control characters and direction marks become codes, because GitHub's log obeys them.</summary>
+    private static string Escaped(string text) =>
+        string.Join("%0A", text.Replace("\r\n", "\n").Split('\n').Select(line => VisibleText.Of(line).Replace("%", "%25")));
 }

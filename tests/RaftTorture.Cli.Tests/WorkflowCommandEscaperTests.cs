@@ -28,6 +28,8 @@ public class WorkflowCommandEscaperTests
         {
             var trial = new Trial("nightly", "register: x", Validity.Invalid, "stale-read", "stale\n::add-mask::x");
             Assert.That(Written(output => CiJobOutput.Annotate([trial], output)), Is.EqualTo($"::error title=nightly%2C register%3A x::stale%0A::add-mask::x{Environment.NewLine}"));
+            var coloured = trial with { Message = "\u001b[8m\a\u202e" };
+            Assert.That(Written(output => CiJobOutput.Annotate([coloured], output)), Does.Contain(@"::\u001b[8m\u0007\u202e"));
         }
         finally
         {
