@@ -50,12 +50,14 @@ public static class TargetCommand
         {
             var (file, system) = (parsed.GetRequiredValue(path), parsed.GetValue(from));
             var text = system is null ? TargetSkeleton.Text : TargetSkeleton.TextOf(system);
+            string[] guess = [];
             if (parsed.GetValue(compose) is { } named)
-                text = await ComposeTarget.WriteAsync(named, file, system, cancellation);
+                (text, guess) = await ComposeTarget.WriteAsync(named, file, system, cancellation);
             var written = string.Join(", ", WriteNew(file, system, text));
             var check = $"{OwnProgram.Name} target check {RepeatCommand.Quoted(file)}";
             var next = system is null ? $"Fill it in, then run `{check}`." : $"Test it with `{check}`.";
-            parsed.InvocationConfiguration.Output.WriteLine(VisibleText.Of($"Wrote {written}. {next}"));
+            foreach (var line in guess.Append($"Wrote {written}. {next}"))
+                parsed.InvocationConfiguration.Output.WriteLine(VisibleText.Of(line));
             return ExitCode.Valid;
         });
         return command;
@@ -224,6 +226,8 @@ public static class TargetCommand
             output.WriteLine($"ok     {plan.Nodes.Length} nodes run in the {plan.World} world, and answer");
             await foreach (var step in new SmokeTest(cluster, Patience).PlayAsync(interrupt))
                 Print(step);
+            foreach (var notice in cluster.Notices)
+                output.WriteLine($"note   {VisibleText.Sentence(notice)}");
         }
 
         void Print(SmokeTestStep step)

@@ -7,15 +7,19 @@ namespace RaftTorture.Docker.Compose;
 internal static partial class ComposeGuess
 {
     /// <summary>
-    /// Nodes have the same image and entry point, and name each other. Clients may have that image too, and name the nodes, but nobody
-    /// names a client.
+    /// Nodes have the same image, entry point and role, and name each other or one seed. Clients may have that image too, and name the
+    /// nodes, but nobody names a client. Of several such groups, the one that looks like Raft wins, and then one that others depend on.
     /// </summary>
     /// <returns>Empty if there are no services.</returns>
     public static ComposeService[] FindNodes(IReadOnlyList<ComposeService> services) => services
         .GroupBy(service => $"{service.Fields.Find("image") ?? service.Fields.Find("build")} {service.Fields.Find("entrypoint")}")
-        .Select(group => WithoutClients([.. group]))
+        .SelectMany(group => SplitByRole([.. group]))
+        .Select(WithoutClients)
         .OrderByDescending(group => Named(group).Length > 0)
         .ThenByDescending(group => !group.All(HasClientName))
+        .ThenByDescending(group => group.Length > 1)
+        .ThenByDescending(group => group.Any(LooksLikeVoter))
+        .ThenByDescending(group => group.Length > 2 && services.Except(group).Any(other => group.Any(node => Names(other, node))))
         .ThenByDescending(group => group.Length)
         .FirstOrDefault() ?? [];
 
@@ -41,7 +45,47 @@ internal static partial class ComposeGuess
         static int? First(IEnumerable<int> numbers) => numbers.Cast<int?>().FirstOrDefault();
     }
 
-    /// <summary>A node that only joins is named by nobody either. It runs the same program as the others, with ports or data.</summary>
+    /// <summary>
+    /// Splits the services of one image. A seed may be started otherwise than those that join it, and stays with them. If no two services
+    /// have the same role, the words that seemed to be roles are names.
+    /// </summary>
+    private static IEnumerable<ComposeService[]> SplitByRole(ComposeService[] services)
+    {
+        var roles = services.GroupBy(service => string.Join(' ', RoleOf(service).Where(word => !StartMode().IsMatch(word)))).ToList();
+        ComposeService[] single = [.. roles.Where(role => role.Count() == 1).Select(role => role.First())];
+        return single.Length == services.Length
+            ? [services]
+            : roles.Select(role => Array.FindAll(services, service => role.Contains(service) || IsSeedOf([.. role], service)));
+
+        bool IsSeedOf(ComposeService[] role, ComposeService seed) => role.Length > 1 && single.Contains(seed)
+            && role.All(node => Names(node, seed)) && Named(role).Length == 0
+            && role.Append(seed).SelectMany(RoleOf).Any(StartMode().IsMatch);
+    }
+
+    /// <summary>The words that say what a service is: its program and subcommands, and settings such as <c>-server</c> or ROLE.</summary>
+    private static IEnumerable<string> RoleOf(ComposeService service)
+    {
+        var command = CommandOf(service).TakeWhile(word => !word.StartsWith('-'))
+            .Where((word, index) => index == 0 ? !word.Contains(':') : Script().IsMatch(word) || word.All(char.IsAsciiLetter))
+            .Where((word, index) => index == 0 || word != service.Name || StartMode().IsMatch(word))
+            .Select(word => word.Split('/')[^1]);
+        var settings = SettingsOf(service).ToArray();
+        var text = string.Join(' ', WordsOf(service, "command").Concat(settings.Select(setting => $"{setting.Name}={setting.Value}")));
+        var files = service.Mounts.Select(mount => mount.Source ?? "").Concat(settings.Select(setting => setting.Value));
+        var marks = settings.Where(setting => RoleSetting().IsMatch(setting.Name)).Select(setting => setting.Value)
+            .Concat(RoleSwitch().Matches(text).Concat(files.SelectMany(file => RoleFile().Matches(file))).Select(RoleIn));
+        return command.Concat(marks.Distinct().Order(StringComparer.Ordinal));
+
+        static string RoleIn(Match match) => match.Groups["role"].Value.ToLowerInvariant();
+    }
+
+    private static bool LooksLikeVoter(ComposeService service) =>
+        RoleOf(service).Any(VoterRole().IsMatch) || SettingsOf(service).Any(setting => VoterSetting().IsMatch(setting.Name));
+
+    /// <summary>
+    /// A node that only joins is named by nobody either. It runs the same program as the others, with ports or data if they have some. A
+    /// single seed is often the only one that publishes a port.
+    /// </summary>
     private static ComposeService[] WithoutClients(ComposeService[] group)
     {
         var named = Named(group);
@@ -49,16 +93,24 @@ internal static partial class ComposeGuess
         return nodes.Length > 0 ? nodes : group;
 
         bool DiffersFromAll(ComposeService service) => named.Length > 0
-            && named.All(node => ProgramOf(node) != ProgramOf(service) || (HasPortsOrData(node) && !HasPortsOrData(service)));
+            && named.All(node => RunsOther(node, service) || (named.Length > 1 && HasPortsOrData(node) && !HasPortsOrData(service)));
+
+        static bool RunsOther(ComposeService node, ComposeService service) =>
+            ProgramOf(node) != ProgramOf(service) && !RoleOf(node).Concat(RoleOf(service)).Any(StartMode().IsMatch);
 
         static bool HasPortsOrData(ComposeService service) => service.Ports.Count + service.Mounts.Count > 0;
     }
 
     /// <summary>The services whose host name is in the settings of another one of them.</summary>
-    private static ComposeService[] Named(ComposeService[] group) => Array.FindAll(group, service => group
-        .Where(other => other != service)
-        .SelectMany(SettingsOf)
-        .Any(setting => Word().Matches(setting.Value).Any(word => HostsOf(service).Contains(word.Value))));
+    private static ComposeService[] Named(ComposeService[] group) =>
+        Array.FindAll(group, service => group.Any(other => other != service && Names(other, service)));
+
+    /// <summary>Whether the settings of a service have a host name of another one, perhaps with a domain.</summary>
+    private static bool Names(ComposeService service, ComposeService other) => SettingsOf(service)
+        .SelectMany(setting => Word().Matches(setting.Value))
+        .SelectMany(word => new[] { word.Value, word.Value.Split('.')[0] })
+        .Intersect(HostsOf(other))
+        .Any();
 
     private static bool HasClientName(ComposeService service) => ClientName().IsMatch(service.Name);
 
@@ -68,8 +120,16 @@ internal static partial class ComposeGuess
         .OfType<string>();
 
     /// <summary>The first word of its command, and the script that follows, if any.</summary>
-    private static string ProgramOf(ComposeService service) => string.Join(' ', WordsOf(service, "command")
+    private static string ProgramOf(ComposeService service) => string.Join(' ', CommandOf(service)
         .TakeWhile((word, index) => !word.StartsWith('-') && (index == 0 || (index == 1 && Script().IsMatch(word)))));
+
+    /// <summary>The words of its command. Of a shell's script only the last command counts: those before it wait or prepare.</summary>
+    private static IEnumerable<string> CommandOf(ComposeService service)
+    {
+        string[] words = [.. WordsOf(service, "command")];
+        var last = Array.FindLastIndex(words, Math.Max(-1, words.Length - 2), word => word is "&&" or "exec" || word.EndsWith(';'));
+        return words.Skip(last >= 0 ? last + 1 : words is [[.., 's', 'h'], ['-', .., 'c'], ..] ? 2 : 0);
+    }
 
     private static IEnumerable<string> WordsOf(ComposeService service, string field) =>
         (service.Fields.Text(field) is { } line ? [line] : service.Fields.Items(field).Select(word => $"{word}"))
@@ -105,6 +165,30 @@ internal static partial class ComposeGuess
 
     [GeneratedRegex(@"\.(py|js|ts|rb|sh|jar|dll)$")]
     private static partial Regex Script();
+
+    /// <summary>Matches the words that say how a member enters its group, and not which group that is.</summary>
+    [GeneratedRegex(
+        "^(bootstrap|join|init|seed|first|new|existing|leader|follower|primary|secondary|replica|voter)$", RegexOptions.IgnoreCase)]
+    private static partial Regex StartMode();
+
+    [GeneratedRegex("(^|[-_.])(roles?|mode|target|component|(node|server|service)[-_.]?type)$", RegexOptions.IgnoreCase)]
+    private static partial Regex RoleSetting();
+
+    /// <summary>Matches a flag without a value, and a setting that is true.</summary>
+    [GeneratedRegex(
+        @"(?<=(^| )--?|[-_""{ ])(?<role>server|client|agent|worker|proxy|learner|observer|standby|non-?voter)"
+        + @"(""? ?[=:] ?""?true\b|(?<= --?[a-z-]+|^--?[a-z-]+)(?=$| -| \S*=))",
+        RegexOptions.IgnoreCase)]
+    private static partial Regex RoleSwitch();
+
+    [GeneratedRegex(@"(?<role>client|worker)[^/]*\.(json|hcl|ya?ml|toml|conf|properties)$", RegexOptions.IgnoreCase)]
+    private static partial Regex RoleFile();
+
+    [GeneratedRegex("^server$|master|controller|coordinator|manager|meta|raft", RegexOptions.IgnoreCase)]
+    private static partial Regex VoterRole();
+
+    [GeneratedRegex("raft|expect|initial[-_]cluster", RegexOptions.IgnoreCase)]
+    private static partial Regex VoterSetting();
 
     [GeneratedRegex("port$", RegexOptions.IgnoreCase)]
     private static partial Regex PortSetting();

@@ -16,12 +16,33 @@ internal static class ComposeTarget
     /// <param name="targetFile">The path that the target file will have.</param>
     /// <param name="system">A shipped system that the services run; null if they run another one.</param>
     /// <exception cref="ClusterException">Compose is missing, or refuses the file.</exception>
-    public static async Task<string> WriteAsync(string composeFile, string targetFile, string? system, CancellationToken cancellation)
+    /// <returns>The file, and lines for the user that say what was guessed.</returns>
+    public static async Task<(string Text, string[] Guess)> WriteAsync(
+        string composeFile, string targetFile, string? system, CancellationToken cancellation)
     {
         var program = await ComposeProgram.FindAsync(cancellation);
         var (first, here) = (Path.GetFullPath(composeFile), Path.GetDirectoryName(Path.GetFullPath(targetFile))!);
         string[] files = ComposeCluster.FindOverride(first) is { } second ? [first, second] : [first];
-        return Write(await program.ReadAsync(files, cancellation), [.. files.Select(file => Path.GetRelativePath(here, file))], system);
+        var model = await program.ReadAsync(files, cancellation);
+        return (Write(model, [.. files.Select(file => Path.GetRelativePath(here, file))], system), DescribeGuess(model, system));
+    }
+
+    /// <summary>Says which nodes and ports <see cref="Write"/> takes, and where to correct them.</summary>
+    public static string[] DescribeGuess(ComposeModel model, string? system = null)
+    {
+        var nodes = ComposeGuess.FindNodes(model.Services);
+        var others = model.Services.Select(service => service.Name).Except(nodes.Select(node => node.Name)).ToArray();
+        var (ports, own, isShown) = PortsOf(nodes, system is null ? [] : PortsIn(TargetSkeleton.TextOf(system)));
+        return
+        [
+            $"Guessed nodes: {string.Join(", ", nodes.Select(node => node.Name))}"
+                + (others.Length == 0 ? "" : $" (not nodes: {string.Join(", ", others)})")
+                + (nodes.Length < 3 ? "; a Raft group needs three to survive a fault" : ""),
+            $"Guessed ports: {Mapping(ports)}"
+                + (own.Length == 0 ? "" : $", except {string.Join(", ", own)}")
+                + (isShown ? "" : "; the Compose file does not show them all"),
+            "If that is wrong, change 'nodes' under 'compose' to the members of the Raft group, and 'ports' to their container ports.",
+        ];
     }
 
     /// <exception cref="ClusterException">The file has no services.</exception>
@@ -65,6 +86,11 @@ internal static class ComposeTarget
             ? (client, defaults.GetValueOrDefault(TargetFile.PeerPort, client))
             : ((int?)null, (int?)null);
         var guesses = Array.ConvertAll(nodes, node => ComposeGuess.FindPorts(node, nodes, known));
+
+        // Often only one node publishes its port for clients. The others, which show none of their own, have the same.
+        var shown = guesses.OrderByDescending(HasClientPort).First();
+        foreach (var (index, node) in nodes.Index().Where(each => HasClientPort(shown) && !HasClientPort(guesses[each.Index])))
+            guesses[index] = node.Ports.Count > 0 ? guesses[index] : (shown.Client, guesses[index].Peer ?? shown.Peer);
         var ports = new Dictionary<string, int>(defaults) { [TargetFile.ClientPort] = guesses[0].Client ?? PlaceholderPort };
         if (guesses[0].Peer is { } peer)
             ports[TargetFile.PeerPort] = peer;
@@ -72,6 +98,8 @@ internal static class ComposeTarget
             .Where(node => node.Ports.Count > 0)
             .Select(node => $"{Quote(node.Name)}: {Mapping(node.Ports)}");
         return (ports, [.. own], guesses[0] is (not null, not null));
+
+        static bool HasClientPort((int? Client, int? Peer) guess) => guess.Client is not null && guess.Client != guess.Peer;
 
         IEnumerable<(string, int)> Differences((int? Client, int? Peer) guess) =>
             from port in new[] { (Name: TargetFile.ClientPort, Number: guess.Client), (Name: TargetFile.PeerPort, Number: guess.Peer) }
