@@ -96,6 +96,7 @@ internal sealed class Runner : IDisposable
             liveness,
             runner._replicas?.Verdict is { } replicas && (liveness is not null || replicas.Validity == Validity.Invalid) ? replicas : null,
             watch?.Violation,
+            cluster.UnreadableFields is [_, ..] fields ? new(RunEvidence.Description, Validity.Unknown, string.Join("; ", fields)) : null,
             cluster.SummarizeNetwork(recorder.Snapshot().Count(e => e.Type == EventType.Invoke)),
         ];
         await recorder.DisposeAsync(); // The verdict must not rest on a history that is not on the disk.
@@ -167,7 +168,7 @@ internal sealed class Runner : IDisposable
         if (_clock.NowNs < _statusDueNs || _journal.Directory.ReadChecks() is not { } checks)
             return null;
         _statusDueNs = _clock.NowNs + Math.Max(StatusIntervalNs, _clock.NowNs / 20);
-        return StatusVerdict.Check(checks, [.. _journal.Statuses.OrderBy(span => span.FirstNs)], _recorder.Snapshot(), _nemesis.Receipts);
+        return StatusVerdict.Check(checks, _leaders.SettledStatuses, _recorder.Snapshot(), _nemesis.Receipts);
     }
 
     private bool MustStart(string node) => NodeTargets.Members(_plan.Nodes, _nemesis.View).Contains(node);
@@ -211,7 +212,7 @@ internal sealed class Runner : IDisposable
         verdict = _catchUpCheck.Explain(verdict);
         if (unserved.Count > 0 || _clientsServedCheck.Writes == Validity.Invalid)
             verdict = LivenessVerdict.WithError(verdict, _clientsServedCheck.LastError);
-        verdict = _catchUpCheck.HasSeenStatus ? verdict : LivenessVerdict.ByClientsAlone(verdict);
+        verdict = _catchUpCheck.HasSeenProgress ? verdict : LivenessVerdict.ByClientsAlone(verdict);
         verdict = _finalReads.IsStream ? LivenessVerdict.WithoutKeys(verdict) : verdict;
         return LivenessVerdict.Excepting(verdict, _cluster.DamagedNodes);
     }
@@ -369,6 +370,9 @@ public sealed record RunEvidence(
 
     /// <summary>The name of the witnessed verdict that says why the history could not be written. It is missing if it could.</summary>
     internal const string Store = "store";
+
+    /// <summary>The name of the witnessed verdict that says which fields of a target file cannot be read. Missing if all can.</summary>
+    internal const string Description = "description";
 
     /// <inheritdoc cref="RunRecord.Coverage"/>
     public ImmutableArray<SituationCoverage> Coverage { get; init; } = [];

@@ -29,6 +29,9 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     private RawAnswer? _absent;
     private bool _hasWritten;
 
+    /// <summary>The node that has served a write whose outcome another node had left open; null if that never happened.</summary>
+    private string? _writer;
+
     private string First => cluster.Nodes[0];
 
     /// <summary>
@@ -58,6 +61,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         yield return await ExpectAsync("write", First, new Operation(Functions.Write, Key, written), new Completion.Ok(written), cancellation);
         foreach (var node in cluster.Nodes)
             yield return await ExpectAsync("read of what was written", node, Read(Key), new Completion.Ok(written), cancellation);
+        if (await LocalReadAsync(written, cancellation) is { } local)
+            yield return local;
         if (await LogAsync(written, cancellation) is { } log)
             yield return log;
         if (cluster.Operations.Contains(Functions.Cas))
@@ -71,6 +76,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         if (await LargeValueAsync(cancellation) is { } large)
             yield return large;
         yield return await LeaderAsync(cancellation);
+        await foreach (var finding in FieldsAsync(cancellation))
+            yield return finding;
         if (cluster.WhyUnsupported(FaultKind.Kill) is null)
         {
             await foreach (var finding in KillAllAsync(cancellation))
@@ -159,28 +166,38 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     }
 
     /// <summary>
-    /// Repeats the operation until the result is as expected, because the cluster may be electing a leader. An operation that may have taken effect is not
-    /// repeated. One that the node refuses goes to the others, because only the leader may serve.
+    /// Repeats the operation until the result is as expected, because the cluster may be electing a leader. One that the node refuses, or
+    /// whose outcome its answer leaves open, goes to the others, because only the leader may serve. One without an answer is not repeated.
     /// </summary>
     private async Task<SmokeTestStep> ExpectAsync(
         string what, string node, Operation operation, Completion expected, CancellationToken cancellation, TimeSpan? limit = null)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(limit ?? timeLimit);
-        await using var client = new FailoverClient(cluster, new ProcessId(0), node);
+        var first = operation.F != Functions.Read && node == First ? _writer ?? node : node;
+        await using var client = new FailoverClient(cluster, new ProcessId(0), first);
         Completion actual;
         Completion? answer = null; // The last one. An attempt that the time limit ended has none, and says nothing about the mistake.
         string? remedy = null;
+        var (isOpen, wasOpen) = (false, false);
         do
         {
+            if (isOpen)
+                client.MoveOn();
             actual = await InvokeAsync(client, operation, timeout.Token);
+            isOpen = !timeout.IsCancellationRequested && SmokeTestComparison.LeavesOpen(actual, client.LastAnswer);
+            wasOpen |= isOpen;
             if (SmokeTestComparison.IsRight(actual, expected))
             {
                 _absent = expected is Completion.Ok { Value: Value.Nil } ? client.LastAnswer : _absent;
                 _hasWritten |= operation.F == Functions.Write;
+                _writer = wasOpen ? client.Node : _writer;
                 return new SmokeTestStep(true, $"{what}, through {Route()}", SmokeTestComparison.Words(actual));
             }
 
+            // A system need not tell a miss from other errors. The next read shows whether it wrote.
+            if (isOpen && expected is Completion.Fail)
+                return new SmokeTestStep(true, $"{what}, through {Route()}", SmokeTestComparison.Words(actual));
             if (actual is Completion.Fail { Error: Completion.Unsupported } unsupported)
                 return new SmokeTestStep(true, $"{what}, through {node}", unsupported.Error);
             if (answer is null || !timeout.IsCancellationRequested)
@@ -193,12 +210,14 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
             await Task.Delay(RetryInterval, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        while (SmokeTestComparison.MayRepeat(operation, actual) && !timeout.IsCancellationRequested && cluster.UnexpectedExits.Count == 0);
+        while ((isOpen || SmokeTestComparison.MayRepeat(operation, actual))
+            && !timeout.IsCancellationRequested && cluster.UnexpectedExits.Count == 0);
         cancellation.ThrowIfCancellationRequested();
         var words = $"{SmokeTestComparison.Words(answer)}; it must be {SmokeTestComparison.Words(expected)}";
         return new SmokeTestStep(false, $"{what}, through {Route()}", words) { Remedy = remedy };
 
-        string Route() => client.Node == node ? node : $"{client.Node}, because {node} refuses";
+        string Route() => client.Node == node ? node
+            : $"{client.Node}, because {node} {(wasOpen || first != node ? "leaves the outcome open" : "refuses")}";
     }
 
     private static async Task<Completion> InvokeAsync(IClient client, Operation operation, CancellationToken deadline)
@@ -211,6 +230,49 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         {
             return new Completion.Unknown("no answer in time");
         }
+    }
+
+    /// <summary>One node with the value shows that the description is right. The others may lag.</summary>
+    /// <returns>Null if nodes cannot be read locally.</returns>
+    private async Task<SmokeTestStep?> LocalReadAsync(Value written, CancellationToken cancellation)
+    {
+        if (!cluster.HasLocalReads || !_hasWritten)
+            return null;
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(timeLimit / 4);
+        var (expected, words) = (new Completion.Ok(written), (string?)null);
+        for (var attempt = 0; words is null || !timeout.IsCancellationRequested; attempt++)
+        {
+            var node = cluster.Nodes[attempt % cluster.Nodes.Count];
+            await using var client = cluster.OpenLocalClient(node);
+            var actual = await InvokeAsync(client, Read(Key), timeout.Token);
+            if (SmokeTestComparison.IsRight(actual, expected))
+                return new SmokeTestStep(true, $"local read, through {node}", SmokeTestComparison.Words(actual));
+            words = words is null || !timeout.IsCancellationRequested ? SmokeTestComparison.Words(actual) : words;
+            await Task.Delay(RetryInterval, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        cancellation.ThrowIfCancellationRequested();
+        return new SmokeTestStep(false, "local read", $"{words}; it must be {SmokeTestComparison.Words(expected)}");
+    }
+
+    /// <summary>A step for each described field that cannot be read, and for each node whose status takes too long.</summary>
+    private async IAsyncEnumerable<SmokeTestStep> FieldsAsync([EnumeratorCancellation] CancellationToken cancellation)
+    {
+        for (var start = Stopwatch.GetTimestamp(); ; await Task.Delay(RetryInterval, cancellation))
+        {
+            await cluster.TryFieldsAsync(cancellation);
+            if ((cluster.UnreadableFields.Count == 0 && LateNodes() is []) || Stopwatch.GetElapsedTime(start) > timeLimit / 10)
+                break;
+            await cluster.ObserveAsync(cancellation);
+        }
+
+        foreach (var why in cluster.UnreadableFields)
+            yield return new SmokeTestStep(false, "described field", why) { Remedy = "correct the location of the field, or remove it" };
+        foreach (var node in LateNodes())
+            yield return new SmokeTestStep(false, $"status of {node}", cluster.WhyStatusIsLate(node)!);
+
+        string[] LateNodes() => [.. cluster.Nodes.Where(node => cluster.WhyStatusIsLate(node) is not null)];
     }
 
     /// <returns>Null if nodes do not report what is committed.</returns>
@@ -269,10 +331,30 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         var started = await cluster.ApplyAsync(new Fault.Start([.. cluster.Nodes]), cancellation);
         yield return new SmokeTestStep(started.Confirmed, "start with the existing data", started.Evidence);
         var read = await ExpectAsync("read of the last write", First, Read(Key), new Completion.Ok(last), cancellation);
+        yield return read.IsRight ? read : await ReadAfterWriteAsync(read, last, cancellation);
+    }
+
+    /// <summary>
+    /// Tells lost data from data that are not applied yet. A leader without a no-op entry commits those of earlier terms only with the
+    /// next write (Raft, section 5.4.2).
+    /// </summary>
+    /// <param name="before">The read that did not return the value.</param>
+    private async Task<SmokeTestStep> ReadAfterWriteAsync(SmokeTestStep before, Value last, CancellationToken cancellation)
+    {
         const string gone = "the data is gone after a restart: if the system keeps it only in memory, add 'durable: false'; "
             + "otherwise give it {data} as its data directory";
-        var isGone = read is { IsRight: false, Remedy: null } && read.Words.StartsWith("absent", StringComparison.Ordinal);
-        yield return isGone ? read with { Remedy = gone } : read;
+        const string late = "the data survived the restart, but is applied only after the next write, and reads are stale until then: "
+            + "a new leader must commit an entry of its term before it serves reads (Raft, section 8)";
+        var write = new Operation(Functions.Write, $"{Key}-restart", Value.Of("6-ochre"));
+        if (!(await ExpectAsync("write", First, write, new Completion.Ok(write.Value), cancellation, timeLimit / 4)).IsRight)
+            return before;
+        var what = "read of the last write, after another write";
+        var after = await ExpectAsync(what, First, Read(Key), new Completion.Ok(last), cancellation, timeLimit / 4);
+        if (!after.IsRight)
+            return after.Remedy is null && Says(after, "absent") ? after with { Remedy = gone } : after;
+        return Says(before, "absent") || Says(before, "ok") ? before with { Remedy = before.Remedy ?? late } : after;
+
+        static bool Says(SmokeTestStep step, string word) => step.Words.StartsWith(word, StringComparison.Ordinal);
     }
 
     private static Operation Read(string key) => new(Functions.Read, key, Value.Absent);
@@ -306,6 +388,15 @@ internal static partial class SmokeTestComparison
     /// <summary>Only reads, and operations that certainly did not happen, may be repeated. A read may have come too early.</summary>
     public static bool MayRepeat(Operation operation, Completion actual) =>
         operation.F == Functions.Read || actual is Completion.Fail { Error: not HistoryEvent.CasMiss };
+
+    /// <summary>
+    /// Whether the system has left the outcome open, so that no rule could say more: by a server error, an answer that a rule calls
+    /// unknown, a closed connection, or <c>INFO</c>. An answer that cannot be read, and a client program that fails, are mistakes.
+    /// </summary>
+    public static bool LeavesOpen(Completion actual, RawAnswer? answer) => actual is Completion.Unknown { IsUnreadable: false } unknown
+        && (answer is null
+            ? !unknown.Error.StartsWith("the client program", StringComparison.Ordinal)
+            : answer is { RuleLine: not null } or { Status: 408 or >= 500 });
 
     /// <summary>Whether two answers differ only in numbers, such as a revision or a time, and in identifiers made of them.</summary>
     public static bool IsAlike(RawAnswer one, RawAnswer other) =>

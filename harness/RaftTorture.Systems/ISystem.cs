@@ -144,6 +144,15 @@ public interface ISystem
     /// <summary>What was wrong with the last answer to <see cref="ObserveAsync"/>. Null if there was none, or nothing is known.</summary>
     string? WhyNoStatus(NodeEndpoint endpoint) => null;
 
+    /// <summary>Names the time limit if the last request for the node's status has reached it; otherwise null.</summary>
+    internal string? WhyStatusIsLate(NodeEndpoint endpoint) => null;
+
+    /// <inheritdoc cref="ICluster.UnreadableFields"/>
+    internal IReadOnlyList<string> UnreadableFields => [];
+
+    /// <summary>What the user should know about the system's description so far, one line each.</summary>
+    internal IReadOnlyList<string> Notices => [];
+
     /// <summary>The committed log that the node reports, or the reason why it is unavailable. Null if the system does not expose its log.</summary>
     Task<CommittedLog?> ReadLogAsync(NodeEndpoint endpoint, CancellationToken cancellation) => Task.FromResult<CommittedLog?>(null);
 

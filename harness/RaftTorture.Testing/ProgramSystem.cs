@@ -106,6 +106,12 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
     Task<NodeStatus?> ISystem.ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
         Nodes.ObserveAsync(endpoint, cancellation);
 
+    string? ISystem.WhyStatusIsLate(NodeEndpoint endpoint) => Nodes.WhyStatusIsLate(endpoint);
+
+    IReadOnlyList<string> ISystem.UnreadableFields => Nodes.UnreadableFields;
+
+    IReadOnlyList<string> ISystem.Notices => Nodes.Notices;
+
     IClient ISystem.OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all) => Nodes.OpenClient(process, node, all);
 
     public void Dispose() => _nodes?.Dispose();

@@ -174,7 +174,9 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
                 + $"{first.Id} with code {await first.Process!.Ended}; {first.Log.Tail}"
             : null;
 
-    private string WhyNoStatus() => nodes.FirstOrDefault(node => system.WhyNoStatus(node.Endpoint) is not null) is { } first
+    /// <summary>A node whose status is too slow comes first, because it may be the leader.</summary>
+    private string WhyNoStatus() => nodes.OrderBy(node => system.WhyStatusIsLate(node.Endpoint) is null)
+        .FirstOrDefault(node => system.WhyNoStatus(node.Endpoint) is not null) is { } first
         ? $", and the role of {first.Id} is unknown because {system.WhyNoStatus(first.Endpoint)}"
         : "";
 }

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers.Logs;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Tests.Fakes;
@@ -156,6 +157,44 @@ public sealed class RehearsalTests
 
         Assert.That((await PlayAsync(cluster))[0].Remedy, Does.EndWith("add {status: 404, then: absent} to the answers of 'read'"));
     }
+
+    [TestCase(500, null, true)]
+    [TestCase(409, 7, true)]
+    [TestCase(307, null, false)]
+    public async Task An_answer_that_leaves_the_outcome_open_needs_no_rule(int status, int? ruleLine, bool isRight)
+    {
+        var cluster = new MemoryCluster
+        {
+            Nodes = Three,
+            Intercept = (node, operation) => node != "n2" && operation.F != Functions.Read ? new Completion.Unknown($"{status}") : null,
+            AnswerOf = completion => completion is Completion.Unknown ? new RawAnswer(status, "", ruleLine) : null,
+        };
+
+        var write = (await PlayAsync(cluster, isRight ? 60_000 : 300)).Where(step => step.What.Contains("write"));
+
+        Assert.That(write.All(step => step.IsRight), Is.EqualTo(isRight));
+    }
+
+    [Test]
+    public async Task Data_that_is_applied_after_the_next_write_is_not_called_gone()
+    {
+        MemoryCluster cluster = null!;
+        var isApplied = false;
+        cluster = new MemoryCluster
+        {
+            Nodes = Three,
+            Intercept = (_, operation) => cluster.Applied.Count == 0 || (isApplied |= operation.F == Functions.Write)
+                ? null
+                : new Completion.Ok(Value.Absent),
+        };
+
+        Assert.That((await PlayAsync(cluster)).Single(step => !step.IsRight).Remedy, Does.StartWith("the data survived the restart"));
+    }
+
+    [Test]
+    public async Task A_described_field_that_cannot_be_read_is_wrong() => Assert.That(
+        (await PlayAsync(new MemoryCluster { Nodes = Three, UnreadableFields = ["no 'term'"] })).Single(step => !step.IsRight).Words,
+        Is.EqualTo("no 'term'"));
 
     private static async Task<List<SmokeTestStep>> PlayAsync(MemoryCluster cluster, int limitMs = 300)
     {

@@ -138,6 +138,7 @@ internal static class RunVerdict
             (ReplicaCheck.Name, common ?? replicas),
             (StatusVerdict.Name, plan.Traits().SpeaksMaelstrom || !File.Exists(TextFile.Find(directory.Statuses))
                 ? null
+                : run.Parts.Any(part => part.Checker == RunEvidence.Description) ? "a field of the target file cannot be read"
                 : StatusVerdict.WhyNone(directory.ReadChecks() ?? new NodeChecks(), directory.ReadStatuses(), evidence.Receipts)),
             (LogsVerdict.Name, directory.ReadChecks() is { DefaultPatterns: true } ? "no node logged anything" : null),
             (TraceVerdictBuilder.Checker, traceFile is not null || TraceVerdictBuilder.IsAskedFor(plan)
@@ -172,7 +173,7 @@ internal static class RunVerdict
     [
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or LivenessVerdict.ProgressName or LivenessVerdict.Name
             or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts or RunEvidence.Store
-            or RuleOutcome.Situation or RuleOutcome.Elections
+            or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections
             || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),
     ];
 

@@ -17,6 +17,9 @@ internal sealed class FailoverClient(ICluster cluster, ProcessId process, string
 
     public RawAnswer? LastAnswer { get; private set; }
 
+    /// <summary>Lets the next node be asked first.</summary>
+    public void MoveOn() => Node = cluster.Nodes.SkipWhile(node => node != Node).Skip(1).FirstOrDefault(cluster.Nodes[0]);
+
     /// <returns>If all nodes refuse, a failure with each of their different errors.</returns>
     public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline)
     {

@@ -11,10 +11,12 @@ namespace RaftTorture.Running.Execution;
 internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock clock, Func<TimeSpan> interval)
 {
     private readonly SortedDictionary<string, StatusSpanBuilder> _statuses = new(StringComparer.Ordinal);
+    private readonly List<StatusSpan> _unsettled = [];
     private volatile LeaderSeen? _last;
     private volatile bool _isLeaderless;
     private volatile string[] _primaries = [];
     private volatile ClusterObservations _observations = ClusterObservations.Nothing;
+    private volatile StatusSpan[] _settled = [];
     private string? _problem;
 
     /// <summary>The last known leader; null before the first.</summary>
@@ -28,6 +30,12 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
 
     /// <summary>Elections, lagging followers and snapshots at the last poll.</summary>
     public ClusterObservations Observations => _observations;
+
+    /// <summary>
+    /// The spans that have ended, in the order of time. That of a leader which has gone on to lead another term is left out until that
+    /// span has ended too, because only both together show that the first term may have been reported late.
+    /// </summary>
+    public IReadOnlyList<StatusSpan> SettledStatuses => _settled;
 
     /// <summary>The node itself if it claims to lead, or else the leader; null if there is none.</summary>
     public string? LeaderFor(string node) => _primaries.Contains(node) ? node : _isLeaderless ? null : Leader;
@@ -85,8 +93,14 @@ internal sealed class LeaderWatch(ICluster cluster, RunJournal journal, RunClock
             if (!_statuses.TryGetValue(node.Node, out var spans))
                 _statuses[node.Node] = spans = new StatusSpanBuilder(node.Node);
             long? applied = node.AppliedIndex == long.MaxValue ? null : node.AppliedIndex;
-            if (spans.Add(node.Term, node.IsLeader, applied, askedNs, answeredNs) is { } ended)
-                journal.Reported(ended);
+            if (spans.Add(node.Term, node.IsLeader, applied, askedNs, answeredNs) is not { } ended)
+                continue;
+            journal.Reported(ended);
+            _unsettled.Add(ended);
+            if (ended.IsLeader && node.IsLeader)
+                continue;
+            _settled = [.. _settled.Concat(_unsettled.Where(span => span.Node == node.Node)).OrderBy(span => span.FirstNs)];
+            _unsettled.RemoveAll(span => span.Node == node.Node);
         }
     }
 

@@ -20,17 +20,23 @@ internal sealed class CatchUpCheck(ICluster cluster, Func<IReadOnlyList<string>>
 
     /// <summary>The last answer of each node. On a busy machine, not all nodes answer the same poll in time.</summary>
     private readonly Dictionary<string, long> _applied = [];
+
+    /// <summary>Why the last answer of a node had no applied index, although it should.</summary>
+    private readonly Dictionary<string, string> _unreadable = [];
+
+    /// <summary>Why it is not known whether a node has caught up, when the wait has ended.</summary>
+    private readonly SortedDictionary<string, string> _undecided = new(StringComparer.Ordinal);
     private long? _target;
 
     /// <summary>Members that do not answer or have not caught up, sorted by name.</summary>
-    public IReadOnlyList<string> Behind => _target is null ? [] :
-    [
-        .. members().Except(cluster.DamagedNodes).Where(node => _applied.GetValueOrDefault(node, -1) < _target)
-            .Order(StringComparer.Ordinal),
-    ];
+    public IReadOnlyList<string> Behind => [.. Awaited.Except(_undecided.Keys)];
 
-    /// <summary>Whether any node has reported its status. If none has, nothing is known about catching up.</summary>
-    public bool HasSeenStatus => _target is not null;
+    /// <summary>Whether nodes have reported their applied index. If not, nothing is known about catching up.</summary>
+    public bool HasSeenProgress => _target is not null && !_applied.ContainsValue(long.MaxValue);
+
+    private IEnumerable<string> Awaited => _target is null ? [] : members().Except(cluster.DamagedNodes)
+        .Where(node => !_applied.TryGetValue(node, out var applied) || applied < _target)
+        .Order(StringComparer.Ordinal);
 
     /// <summary>Completes when every member has caught up, or at the limit.</summary>
     public async Task WaitAsync(CancellationToken limit)
@@ -40,14 +46,30 @@ internal sealed class CatchUpCheck(ICluster cluster, Func<IReadOnlyList<string>>
         while (!limit.IsCancellationRequested)
         {
             Update(await StatusesAsync(limit));
-            if (_target is not null && Behind.Count == 0)
+            if (_target is not null && !Awaited.Any())
                 return;
             await Task.Delay(Interval, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        foreach (var node in Awaited)
+        {
+            var late = cluster.WhyStatusIsLate(node) is { } why && !_applied.ContainsKey(node) ? $"{node}: {why}" : null;
+            if ((_unreadable.GetValueOrDefault(node) ?? late) is { } reason)
+                _undecided[node] = reason;
+        }
     }
 
-    /// <summary>Adds to a verdict how far each node got that is behind.</summary>
-    public Verdict Explain(Verdict verdict) => LivenessVerdict.WithLags(verdict, Behind, _applied, _target ?? 0);
+    /// <summary>Adds to a verdict how far each node got that is behind. It is not valid if that is not known of a node.</summary>
+    public Verdict Explain(Verdict verdict)
+    {
+        verdict = LivenessVerdict.WithLags(verdict, Behind, _applied, _target ?? 0);
+        if (_undecided.Count == 0)
+            return verdict;
+        var doubt = $"it is not known whether {string.Join(", ", _undecided.Keys)} caught up; {_undecided.Values.First()}";
+        return verdict.Validity == Validity.Valid
+            ? verdict with { Validity = Validity.Unknown, Summary = doubt }
+            : verdict with { Summary = $"{verdict.Summary}; {doubt}" };
+    }
 
     private void Update(IReadOnlyList<NodeStatus> statuses)
     {
@@ -55,7 +77,13 @@ internal sealed class CatchUpCheck(ICluster cluster, Func<IReadOnlyList<string>>
             return;
         _target ??= statuses.Max(status => status.CommitIndex);
         foreach (var status in statuses)
-            _applied[status.Node] = status.AppliedIndex;
+        {
+            _unreadable.Remove(status.Node);
+            if (status.WhyNoApplied is { } why)
+                _unreadable[status.Node] = why;
+            else
+                _applied[status.Node] = status.AppliedIndex;
+        }
     }
 
     private async Task<IReadOnlyList<NodeStatus>> StatusesAsync(CancellationToken limit)

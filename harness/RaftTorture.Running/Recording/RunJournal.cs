@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
@@ -31,9 +30,6 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     public List<PhaseStarted> Phases { get; } = [];
 
     public List<Receipt> Receipts { get; } = [];
-
-    /// <summary>The spans of the nodes' status that have ended. Any thread may read them.</summary>
-    public ConcurrentQueue<StatusSpan> Statuses { get; } = new();
 
     public List<LeaderSeen> Leaders { get; } = [];
 
@@ -89,11 +85,7 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
         _claims.Append(claims);
     }
 
-    public void Reported(StatusSpan span)
-    {
-        Statuses.Enqueue(span);
-        _statuses.Append(span);
-    }
+    public void Reported(StatusSpan span) => _statuses.Append(span);
 
     public void ReadAsAbsent(HistoryEvent completion, RawAnswer answer)
     {

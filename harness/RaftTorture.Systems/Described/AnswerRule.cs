@@ -50,10 +50,38 @@ internal sealed record AnswerRule(Condition When, Meaning Then, Extraction? Valu
 /// <param name="Matches">Must match somewhere in the body.</param>
 internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json, string? Is, Regex? Matches)
 {
+    private const string Expected = "expected";
+
+    /// <summary>Whether <c>{expected}</c> stands for an absent key, which JSON has as null, as an empty text or not at all.</summary>
+    private bool ExpectsAbsent { get; init; }
+
     public bool Fits(HttpOutcome.Answered answer) =>
-        (Statuses.IsEmpty || Statuses.Contains(answer.Status))
-        && (Json is null || (Json.In(answer.Body) is { } found && (Is is null ? found is not "false" : IsExpected(found))))
-        && (Matches is null || Matches.IsMatch(answer.Body));
+        FitsStatus(answer) && (Json is null || FitsJson(Json, answer.Body)) && (Matches is null || Matches.IsMatch(answer.Body));
+
+    /// <summary>Whether it depends on a body that could not be decoded.</summary>
+    public bool IsUndecidedBy(HttpOutcome.Answered answer) =>
+        answer.UndecodedCoding is not null && FitsStatus(answer) && (Json is not null || Matches is not null);
+
+    /// <summary>The condition for one operation: in that of a compare-and-set, <c>{expected}</c> is replaced.</summary>
+    public Condition For(Operation operation)
+    {
+        if (operation is not { F: Functions.Cas, Value: Value.Items { Content: [var expected, _] } })
+            return this;
+        var (isAbsent, pattern) = (expected is Value.Nil, $"{Matches}");
+        var fillsIs = new TextTemplate(Is ?? "").Uses(Expected);
+        return this with
+        {
+            Is = fillsIs ? Fill(Is!, text => text) : Is,
+            ExpectsAbsent = fillsIs && isAbsent,
+            Matches = new TextTemplate(pattern).Uses(Expected)
+                ? new Regex(Fill(pattern, Regex.Escape), Matches!.Options, Matches.MatchTimeout)
+                : Matches,
+        };
+
+        string Fill(string template, Func<string, string> escape) => new TextTemplate(template).FillKnown(
+            isAbsent ? new() { [Expected] = "", [$"{Expected}.json"] = "null" } : new() { [Expected] = ValueText.Scalar(expected) },
+            escape);
+    }
 
     /// <summary>Whether it matches every answer that another one matches, as far as their texts show.</summary>
     public bool Covers(Condition other) =>
@@ -61,9 +89,16 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
         && (Json is null || (other.Json is not null && Json.Steps.SequenceEqual(other.Json.Steps) && Is == other.Is))
         && (Matches is null || $"{Matches}" == $"{other.Matches}");
 
-    /// <summary>JSON has one spelling of true and of false, and YAML has three.</summary>
-    private bool IsExpected(string found) =>
-        found == Is || (found is "true" or "false" && ScalarTexts.ParseBoolean(Is!) == (found == "true"));
+    private bool FitsStatus(HttpOutcome.Answered answer) => Statuses.IsEmpty || Statuses.Contains(answer.Status);
+
+    private bool FitsJson(JsonPointer place, string body) => place.In(body) is { } found
+        ? (Is is null ? found is not "false" : IsExpected(found))
+        : ExpectsAbsent && (JsonPointer.Root.In(body) is not null || JsonPointer.Root.IsNullIn(body));
+
+    /// <summary>JSON has one spelling of true and of false, and YAML has three. A whole number may come as a float.</summary>
+    private bool IsExpected(string found) => found == Is
+        || (found is "true" or "false" && ScalarTexts.ParseBoolean(Is!) == (found == "true"))
+        || (found.Contains('.') && ReportedNumber.Parse(found) is { } number && $"{number}" == Is);
 }
 
 /// <summary>The meaning of an HTTP answer for an operation.</summary>
@@ -72,8 +107,6 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
 /// <param name="Rule">The number of the matching rule, counted from 1; null if none matched.</param>
 internal sealed record InterpretedAnswer(Completion? Completion, string? ElsewhereAt = null, int? Rule = null)
 {
-    private const int MostWords = 200;
-
     /// <summary>The revision or tag that the matching rule has found; null if there is none.</summary>
     public string? Reference { get; private init; }
 
@@ -84,15 +117,20 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
             return new InterpretedAnswer(new Completion.Fail(notSent.Why));
         if (outcome is not HttpOutcome.Answered answer)
             return new InterpretedAnswer(Unclear(operation, ((HttpOutcome.NoAnswer)outcome).Why));
-        var words = Shortened($"{answer.Status} {answer.Body}");
-        if (form.Answers.Index().FirstOrDefault(rule => rule.Item.When.Fits(answer)) is not (var index, { } rule))
+        var words = answer.Quote();
+        var first = form.Answers.Index().FirstOrDefault(rule => rule.Item.When.IsUndecidedBy(answer) || Fits(rule.Item));
+        if (first is not (var index, { } rule))
             return new InterpretedAnswer(Unclear(operation, $"no rule for the answer {words}"));
+        if (rule.When.IsUndecidedBy(answer))
+            return new InterpretedAnswer(Unreadable(operation, $"the answer {words}"), null, index + 1);
         return rule.Then == Meaning.Redirect
             ? new InterpretedAnswer(null, rule.Value?.From(answer) ?? answer.Location?.OriginalString, index + 1)
             : new InterpretedAnswer(ResultOf(form.Syntax, rule, operation, answer, words), null, index + 1)
             {
                 Reference = rule.Reference?.From(answer),
             };
+
+        bool Fits(AnswerRule candidate) => candidate.When.For(operation).Fits(answer);
     }
 
     /// <param name="syntax">Null for the operations of registers and transactions.</param>
@@ -121,15 +159,9 @@ internal sealed record InterpretedAnswer(Completion? Completion, string? Elsewhe
             : Unclear(operation, $"no value in the answer {words}"),
         Meaning.Absent => new Completion.Ok(Value.Absent),
         Meaning.Miss => new Completion.Fail(
-            HistoryEvent.CasMiss, rule.Value?.From(answer) is { } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
+            HistoryEvent.CasMiss, rule.Value?.From(answer) is { Length: > 0 } seen ? ValueText.Read(seen, ValueShape.Scalar) : null),
         Meaning.Fail => new Completion.Fail(words),
         Meaning.Info => Unclear(operation, words),
         _ => throw new UnreachableException($"{rule.Then}"),
     };
-
-    private static string Shortened(string words)
-    {
-        var line = words.ReplaceLineEndings(" ").Trim();
-        return line.Length <= MostWords ? line : line[..MostWords] + "...";
-    }
 }

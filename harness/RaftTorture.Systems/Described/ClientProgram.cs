@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
-using System.Globalization;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Workloads;
@@ -195,13 +194,25 @@ internal static class ClientProgramProtocol
             .Where(word => word != ""));
 
     /// <summary>Parses the answer to <see cref="Role"/>. Null if it is invalid.</summary>
-    public static NodeStatus? Status(string node, string line)
+    /// <param name="monitor">Learns whether the numbers that the answer has can be read.</param>
+    public static NodeStatus? Status(string node, string line, DescriptionMonitor? monitor = null)
     {
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        var applied = Number(2);
-        return words is ["LEADER" or "FOLLOWER", ..] ? new NodeStatus(node, Number(1) ?? 0, words[0] == "LEADER", applied ?? 1, applied ?? long.MaxValue) : null;
+        if (words is not ["LEADER" or "FOLLOWER", ..])
+            return null;
+        var isLeader = words[0] == "LEADER";
+        var (term, _) = Number(1, $"the term of {Role}");
+        var (applied, whyNoApplied) = Number(2, $"the applied index of {Role}");
+        return new NodeStatus(node, Math.Max(0, term ?? 0), isLeader, applied ?? 1, applied ?? long.MaxValue)
+        {
+            WhyNoApplied = whyNoApplied,
+        };
 
-        long? Number(int index) => long.TryParse(words.ElementAtOrDefault(index), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        (long? Value, string? WhyNone) Number(int index, string field)
+        {
+            var number = ReportedNumber.Parse(words.ElementAtOrDefault(index));
+            return (number, monitor?.Record(field, node, number is not null, isLeader && index < words.Length, () => line));
+        }
     }
 
     /// <summary>Parses an answer. An invalid answer leaves the outcome unknown.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Systems.Http;
@@ -19,6 +18,7 @@ internal sealed record CommittedLogForm(int Port, TextTemplate Path, JsonPointer
     /// <param name="answer">Null if none arrived in time.</param>
     public CommittedLog Read(string node, HttpOutcome.Answered? answer) =>
         answer is null ? new CommittedLog(node, [], $"no answer at {Path.Text}")
+        : answer.UndecodedCoding is not null ? new CommittedLog(node, [], $"{Path.Text} was answered with {answer.Quote()}")
         : answer.Status != 200 ? new CommittedLog(node, [], $"{Path.Text} was answered with {answer.Status}")
         : List(answer.Body) is not { } texts ? new CommittedLog(node, [], $"there is no list {(Entries is null ? "" : "at its place ")}in the answer at {Path.Text}")
         : Read(node, texts);
@@ -36,10 +36,7 @@ internal sealed record CommittedLogForm(int Port, TextTemplate Path, JsonPointer
         return new CommittedLog(node, entries);
     }
 
-    private long? NumberOf(string entry, long counted) =>
-        Index is null ? counted
-        : long.TryParse(Index.From(entry), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-        : null;
+    private long? NumberOf(string entry, long counted) => Index is null ? counted : ReportedNumber.Parse(Index.From(entry));
 
     /// <summary>Each entry as a text: its JSON, or the content of a string without quotes.</summary>
     private string[]? List(string body)

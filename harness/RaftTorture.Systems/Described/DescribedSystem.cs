@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Checkers.Logs;
@@ -22,14 +21,22 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 {
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(200), LogDelay = TimeSpan.FromMilliseconds(2);
 
+    /// <summary>The longest time that a node may need for a page about itself.</summary>
+    private static readonly TimeSpan PageLimit = TimeSpan.FromSeconds(3);
+
     private readonly ConcurrentDictionary<string, RoleQuery> _roles = new();
     private readonly ClientErrorOutput _clientErrorOutput = new();
+    private readonly DescriptionMonitor _monitor = new();
     private readonly LoggedLeader? _loggedLeader = target.LeaderLines is { } lines ? new(lines) : null;
 
     /// <summary>All nodes, known from the first start.</summary>
     private volatile IReadOnlyList<NodeEndpoint>? _all;
     private readonly NodeQuestions _questions = new();
-    private readonly NodeQuestions _longQuestions = new(TimeSpan.FromSeconds(3));
+    private readonly NodeQuestions _longQuestions = new(PageLimit);
+    private readonly PagePoller _statusPages = new(PageLimit), _readyPages = new(PageLimit);
+
+    /// <summary>The last answer of each node to the request for its status.</summary>
+    private readonly ConcurrentDictionary<string, HttpOutcome.Answered> _statusAnswers = new();
 
     /// <param name="name">As the user has named the system.</param>
     /// <exception cref="PlanException">The file cannot be read, or is not a valid target file.</exception>
@@ -125,6 +132,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public bool MayLeaveFiles => target.Directory is null;
 
+    public IReadOnlyList<string> UnreadableFields => _monitor.UnreadableFields;
+
+    public IReadOnlyList<string> Notices => _monitor.RedirectNotice is { } notice ? [notice] : [];
+
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false)
     {
         _all = all;
@@ -162,8 +173,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         };
     }
 
-    public async Task<bool> IsReadyAsync(NodeEndpoint endpoint, CancellationToken cancellation) => target.Ready is { Path: { } path } ready
-        ? await _questions.GetAsync(endpoint, ready.Port, path.Fill(WordsOf(endpoint)), cancellation) is { Status: 200 }
+    public async Task<bool> IsReadyAsync(NodeEndpoint endpoint, CancellationToken cancellation) => target.Ready.Path is not null
+        ? await _readyPages.AskAsync(endpoint.Node, new(HttpMethod.Get, $"http://{ReadyAddressOf(endpoint)}"), cancellation)
+            is { Status: 200 }
         : await PortProbe.IsHeardAsync(endpoint.ReachOf(target.Ready.Port), cancellation);
 
     public string ReadyAddressOf(NodeEndpoint endpoint) =>
@@ -199,49 +211,72 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         RunStepAsync($"the step after the restart of {node.Node}", target.Restarted, node, all, cancellation);
 
     /// <remarks>Where only the leader reports an applied index, followers do not count as behind.</remarks>
-    public async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
-        Hooks?.ObserveAsync is { } observeAsync ? await observeAsync(endpoint, _all ?? [endpoint], cancellation)
-        : target.ClientTellsLeader ? await _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint)).AskAsync(cancellation)
-        : _loggedLeader?.StatusOf(endpoint.Node) ?? (await AskStatusAsync(endpoint, cancellation))?.Status;
+    public Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
+        ObserveAsync(endpoint, isAtRest: false, cancellation);
 
     /// <remarks>The last line of a node that has just come to rest may still be in its pipe.</remarks>
     public async Task<NodeStatus?> ObserveAtRestAsync(NodeEndpoint endpoint, CancellationToken cancellation)
     {
         await Task.Delay(LogsStatus ? LogDelay : TimeSpan.Zero, cancellation);
-        return await ObserveAsync(endpoint, cancellation);
+        return await ObserveAsync(endpoint, isAtRest: true, cancellation);
     }
 
     public void Starting(string node) => _loggedLeader?.Starting(node);
 
-    public void Logged(string node, string line) => _loggedLeader?.Logged(node, line);
+    public void Logged(string node, string line) => _loggedLeader?.Logged(node, line, _monitor);
 
     public string? WhyNoStatus(NodeEndpoint endpoint) => target.LeaderLines is { } lines
         ? $"it has logged no line that matches '{lines.Leads}': check 'log-line', and that the node flushes its output"
-        : _roles.GetValueOrDefault(endpoint.Node)?.WhyNone;
+        : WhyStatusIsLate(endpoint) ?? _roles.GetValueOrDefault(endpoint.Node)?.WhyNone ?? WhyNoRole(endpoint);
+
+    public string? WhyStatusIsLate(NodeEndpoint endpoint) =>
+        _statusPages.HasTimedOut(endpoint.Node) ? $"its status took longer than the limit of {PageLimit.TotalSeconds} s"
+        : _roles.GetValueOrDefault(endpoint.Node) is { HasTimedOut: true } role
+            ? $"its client program took longer than the limit of {role.Limit.TotalSeconds} s to answer {ClientProgramProtocol.Role}"
+        : null;
 
     /// <summary>The status of a node, with the answer that has it. Null if it does not answer in time, or the file does not say how to ask.</summary>
-    public async Task<(NodeStatus Status, LeaderForm Form, HttpOutcome.Answered Answer)?> AskStatusAsync(NodeEndpoint endpoint, CancellationToken cancellation)
+    /// <param name="isAtRest">Whether the node's clocks stand still. No request then outlives the call.</param>
+    public async Task<(NodeStatus Status, LeaderForm Form, HttpOutcome.Answered Answer)?> AskStatusAsync(
+        NodeEndpoint endpoint, CancellationToken cancellation, bool isAtRest = false)
     {
         if (target.Leader is not { } leader)
             return null;
         var words = WordsOf(endpoint);
-        if (await _questions.GetAsync(endpoint, leader.Port, leader.Path.Fill(words), cancellation) is not { } answer)
+        var request = leader.Request.RequestTo(endpoint.ReachOf(leader.Request.Port), words);
+        var asking = isAtRest ? _questions.SendAsync(request, cancellation) : _statusPages.AskAsync(endpoint.Node, request, cancellation);
+        if (await asking is not { } answer)
             return null;
-        var applied = NumberIn(leader.Applied, answer);
-        return (new NodeStatus(endpoint.Node, NumberIn(leader.Term, answer) ?? 0, leader.IsLeader(answer, words), applied ?? 1, applied ?? long.MaxValue), leader, answer);
+        _statusAnswers[endpoint.Node] = answer;
+        return (ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words)), leader, answer);
     }
 
-    public async Task<DateTimeOffset?> ReadClockAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
-        target.Clock is { } clock && await _questions.GetAsync(endpoint, clock.Port, clock.Path.Fill(WordsOf(endpoint)), cancellation) is { } answer
-            ? clock.Read(answer)
-            : null;
+    public async Task<DateTimeOffset?> ReadClockAsync(NodeEndpoint endpoint, CancellationToken cancellation)
+    {
+        if (target.Clock is not { } clock
+            || await _questions.GetAsync(endpoint, clock.Port, clock.Path.Fill(WordsOf(endpoint)), cancellation) is not { } answer)
+        {
+            return null;
+        }
 
-    public async Task<StateDigest?> ReadDigestAsync(NodeEndpoint endpoint, CancellationToken cancellation) =>
-        target.Digest is { } digest
-        && await _longQuestions.GetAsync(endpoint, digest.Port, digest.Path.Fill(WordsOf(endpoint)), cancellation) is { Status: 200 } answer
-        && digest.Applied.From(answer) is { } applied && digest.Value.From(answer) is { } value
-            ? new StateDigest(endpoint.Node, applied, value)
-            : null;
+        var time = clock.Read(answer);
+        _monitor.RecordUntilRead("'time' of 'clock'", endpoint.Node, time is not null, answer.Quote);
+        return time;
+    }
+
+    public async Task<StateDigest?> ReadDigestAsync(NodeEndpoint endpoint, CancellationToken cancellation)
+    {
+        if (target.Digest is not { } digest
+            || await _longQuestions.GetAsync(endpoint, digest.Port, digest.Path.Fill(WordsOf(endpoint)), cancellation) is not { } answer)
+        {
+            return null;
+        }
+
+        var (applied, value) = answer.Status == 200 ? (digest.Applied.From(answer), digest.Value.From(answer)) : (null, null);
+        _monitor.RecordUntilRead("'applied' of 'digest'", endpoint.Node, applied is not null, answer.Quote);
+        _monitor.RecordUntilRead("'value' of 'digest'", endpoint.Node, value is not null, answer.Quote);
+        return applied is null || value is null ? null : new StateDigest(endpoint.Node, applied, value);
+    }
 
     public IClient OpenLocalClient(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
         new HttpFormClient(target with { Operations = target.Operations.Clear().Add(Functions.Read, target.LocalRead!) }, endpoint, all);
@@ -258,7 +293,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         var home = all.Single(endpoint => endpoint.Node == node);
         return Hooks?.OpenClient is { } open ? open(home, all)
-            : target.Client.IsEmpty ? new HttpFormClient(target, home, all) { Process = process }
+            : target.Client.IsEmpty ? new HttpFormClient(target, home, all) { Process = process, Monitor = _monitor }
             : new ClientProgram([.. NodeWords.Fill(target.Client, target, home, all, ("process", $"{process}"))], _clientErrorOutput)
             {
                 Syntaxes = target.WorkloadOperations.Select(each => each.Syntax)
@@ -279,6 +314,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         _questions.Dispose();
         _longQuestions.Dispose();
+        _statusPages.Dispose();
+        _readyPages.Dispose();
         foreach (var client in _roles.Values)
             client.Dispose();
     }
@@ -290,6 +327,59 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         Saved = context.Saved,
         Requests = context.Requests,
     };
+
+    private async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, bool isAtRest, CancellationToken cancellation) =>
+        Hooks?.ObserveAsync is { } observeAsync ? await observeAsync(endpoint, _all ?? [endpoint], cancellation)
+        : target.ClientTellsLeader ? await _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint)).AskAsync(cancellation)
+        : _loggedLeader?.StatusOf(endpoint.Node) ?? (await AskStatusAsync(endpoint, cancellation, isAtRest))?.Status;
+
+    /// <summary>Reads the fields of a status, and records which of them the answer has.</summary>
+    private NodeStatus ReadStatus(NodeEndpoint endpoint, LeaderForm leader, HttpOutcome.Answered answer, bool isLeader)
+    {
+        var appliedText = leader.Applied?.From(answer);
+        var (term, applied) = (ReportedNumber.Parse(leader.Term?.From(answer)), ReportedNumber.Parse(appliedText));
+        Record("term", leader.Term, term is not null);
+        var whyNoApplied = Record("applied", leader.Applied, applied is not null)
+            ?? (appliedText is not null && applied is null
+                ? DescriptionMonitor.Describe("'applied' of 'leader'", endpoint.Node, answer.Quote())
+                : null);
+        if (isLeader)
+            RecordOperatorFields(endpoint, leader, answer);
+        return new NodeStatus(endpoint.Node, Math.Max(0, term ?? 0), isLeader, applied ?? 1, applied ?? long.MaxValue)
+        {
+            WhyNoApplied = whyNoApplied,
+        };
+
+        string? Record(string name, Extraction? place, bool isRead) =>
+            place is null ? null : _monitor.Record($"'{name}' of 'leader'", endpoint.Node, isRead, isLeader, answer.Quote);
+    }
+
+    /// <summary>
+    /// A status may leave out the snapshot and the learners while there are none. That passes if the file has the command that makes one,
+    /// because the receipt of that fault then depends on the field.
+    /// </summary>
+    private void RecordOperatorFields(NodeEndpoint endpoint, LeaderForm leader, HttpOutcome.Answered answer)
+    {
+        Record("voters", leader.Voters, text => DescribedNodeApi.Members(text, _all ?? [endpoint]).Length > 0, command: null);
+        Record("snapshot", leader.Snapshot, text => ReportedNumber.Parse(text) is not null, OperatorCommands.Snapshot);
+        Record("learners", leader.Learners, _ => true, OperatorCommands.Add);
+
+        void Record(string name, Extraction? place, Func<string, bool> isValid, string? command)
+        {
+            if (place is null)
+                return;
+            var isRead = place.From(answer) is { } text
+                ? isValid(text)
+                : command is not null && (target.Operator.ContainsKey(command) || place.Pointer?.IsNullIn(answer.Body) == true);
+            _monitor.RecordUntilRead($"'{name}' of 'leader'", endpoint.Node, isRead, answer.Quote);
+        }
+    }
+
+    /// <summary>An error, or an answer without the place that <c>when</c> names, does not say that the node is a follower.</summary>
+    private string? WhyNoRole(NodeEndpoint endpoint) => _statusAnswers.GetValueOrDefault(endpoint.Node) is { } answer
+        && (answer.Status >= 400 || answer.UndecodedCoding is not null || target.Leader!.When.Json is { } at && at.In(answer.Body) is null)
+            ? $"'when' of 'leader' does not match its answer: {answer.Quote()}"
+            : null;
 
     /// <summary>Repeats a command until it succeeds, and saves the values in its output that are still missing.</summary>
     /// <param name="what">For the message.</param>
@@ -332,12 +422,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             endpoint.Node, _clientErrorOutput)
         {
             ProgramTimeout = ReadyPatience,
+            Monitor = _monitor,
         };
 
     private IReadOnlyDictionary<string, string> WordsOf(NodeEndpoint endpoint) => NodeWords.Of(target, endpoint, _all ?? [endpoint]);
-
-    internal static long? NumberIn(Extraction? place, HttpOutcome.Answered answer) =>
-        long.TryParse(place?.From(answer), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }
 
 /// <summary>The parts of a system that a test has written in C#.</summary>
@@ -363,7 +451,6 @@ internal static class CasKeySupportExtensions
 /// <param name="patience">How long a caller waits for the answer; by default a second.</param>
 internal sealed class RoleQuery(ImmutableArray<string> command, string node, ClientErrorOutput errors, TimeSpan? patience = null) : IDisposable
 {
-    private readonly TimeSpan _patience = patience ?? TimeSpan.FromSeconds(1);
     private readonly ClientProgram _client = new(command, errors);
     private readonly SemaphoreSlim _turn = new(1);
     private Task<string?> _question = Task.FromResult<string?>(null);
@@ -372,6 +459,14 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
     /// After this time the program is started again. It may need seconds to start, so a caller that gives up does not end it.
     /// </summary>
     public TimeSpan ProgramTimeout { get; init; } = ReadyForm.UsualPatience;
+
+    public DescriptionMonitor? Monitor { get; init; }
+
+    /// <summary>How long a caller waits for the answer.</summary>
+    public TimeSpan Limit { get; } = patience ?? TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether the last caller has waited that long in vain.</summary>
+    public bool HasTimedOut { get; private set; }
 
     /// <summary>Why the last answer was no role.</summary>
     public string? WhyNone { get; private set; }
@@ -383,17 +478,20 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
         try
         {
             using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            soon.CancelAfter(_patience);
+            soon.CancelAfter(Limit);
             await _question.WaitAsync(soon.Token); // The answer for an earlier caller is outdated.
             _question = AskProgramAsync();
-            if (await _question.WaitAsync(soon.Token) is not { } answer)
+            var answer = await _question.WaitAsync(soon.Token);
+            HasTimedOut = false;
+            if (answer is null)
                 return null;
-            var status = ClientProgramProtocol.Status(node, answer);
+            var status = ClientProgramProtocol.Status(node, answer, Monitor);
             WhyNone = status is null ? $"the client program answered '{answer}' to {ClientProgramProtocol.Role}" : null;
             return status;
         }
         catch (OperationCanceledException)
         {
+            HasTimedOut |= !cancellation.IsCancellationRequested;
             return null;
         }
         finally

@@ -21,9 +21,13 @@ internal sealed record Extraction(JsonPointer? Pointer, Regex? Match, bool IsBas
     public string? Header { get; init; }
 
     /// <inheritdoc cref="From(string)"/>
-    public string? From(HttpOutcome.Answered answer) => Header is null ? From(answer.Body)
-        : answer.Headers?.TryGetValues(Header, out var values) == true ? From(values.First())
-        : null;
+    /// <remarks>A whole body that is one JSON string stands for its content. No value of a workload has quotes.</remarks>
+    public string? From(HttpOutcome.Answered answer) =>
+        Header is not null ? (answer.Headers?.TryGetValues(Header, out var values) == true ? From(values.First()) : null)
+        : answer.UndecodedCoding is not null ? null
+        : Pointer is null && Match is null && answer.Body.AsSpan().Trim() is ['"', .., '"'] && JsonPointer.Root.In(answer.Body) is { } text
+            ? From(text)
+        : From(answer.Body);
 
     /// <returns>Null if there is no such text, or it cannot be decoded.</returns>
     public string? From(string body) => Plain(body) is not { } text ? null : IsBase64 ? Decoded(text) : text;
@@ -32,7 +36,7 @@ internal sealed record Extraction(JsonPointer? Pointer, Regex? Match, bool IsBas
         Pointer is not null ? Pointer.In(body)
         : Match is null ? body.Trim()
         : Match.Match(body) is not { Success: true } found ? null
-        : Match.GetGroupNames().Contains(Group) ? found.Groups[Group].Value
+        : Match.GetGroupNames().Contains(Group) ? (found.Groups[Group] is { Success: true } group ? group.Value : null)
         : found.Value;
 
     private static string? Decoded(string text)
@@ -45,12 +49,24 @@ internal sealed record Extraction(JsonPointer? Pointer, Regex? Match, bool IsBas
 /// <summary>A JSON pointer such as <c>/kvs/0/value</c> (RFC 6901).</summary>
 internal sealed record JsonPointer(ImmutableArray<string> Steps)
 {
+    /// <summary>The empty pointer: the whole document.</summary>
+    public static readonly JsonPointer Root = new([]);
+
     /// <returns>Null if the text is not a JSON pointer.</returns>
-    public static JsonPointer? Parse(string text) =>
-        text.StartsWith('/') ? new JsonPointer([.. text[1..].Split('/').Select(step => step.Replace("~1", "/").Replace("~0", "~"))]) : null;
+    public static JsonPointer? Parse(string text) => text switch
+    {
+        "" => Root,
+        ['/', .. var steps] => new JsonPointer([.. steps.Split('/').Select(step => step.Replace("~1", "/").Replace("~0", "~"))]),
+        _ => null,
+    };
 
     /// <summary>The value at this place, strings without quotes. Null if it is missing or null, or if the text is not JSON.</summary>
-    public string? In(string json)
+    public string? In(string json) => Find(json, found => found.ValueKind == JsonValueKind.Null ? null : Text(found));
+
+    /// <summary>Whether the document has this place, and null at it.</summary>
+    public bool IsNullIn(string json) => Find(json, found => $"{found.ValueKind}") == nameof(JsonValueKind.Null);
+
+    private string? Find(string json, Func<JsonElement, string?> read)
     {
         try
         {
@@ -58,7 +74,7 @@ internal sealed record JsonPointer(ImmutableArray<string> Steps)
             JsonElement? at = document.RootElement;
             foreach (var step in Steps)
                 at = at is { } here ? Next(here, step) : null;
-            return at is { ValueKind: not JsonValueKind.Null } found ? Text(found) : null;
+            return at is { } found ? read(found) : null;
         }
         catch (JsonException)
         {
@@ -80,4 +96,20 @@ internal sealed record JsonPointer(ImmutableArray<string> Steps)
         JsonValueKind.False => "false",
         _ => found.ToString(),
     };
+}
+
+/// <summary>Reads whole numbers as systems write them.</summary>
+internal static class ReportedNumber
+{
+    /// <summary>Accepts <c>3</c>, <c>-1</c>, <c>"3"</c>, <c>0x1f</c>, and the floats of Prometheus: <c>3.0</c>, <c>1.5e+06</c>.</summary>
+    /// <returns>Null if the text is not a whole number. The largest unsigned number is -1, for which it stands.</returns>
+    public static long? Parse(string? text)
+    {
+        var digits = text.AsSpan().Trim().Trim("\"'");
+        if (digits is ['0', 'x' or 'X', .. var hex])
+            return long.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var bits) ? bits : null;
+        if (!decimal.TryParse(digits, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) || !decimal.IsInteger(number))
+            return null;
+        return number == ulong.MaxValue ? -1 : number is >= long.MinValue and <= long.MaxValue ? (long)number : null;
+    }
 }

@@ -17,6 +17,8 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
 
     public int MaxRedirects { get; init; } = 3;
 
+    public DescriptionMonitor? Monitor { get; init; }
+
     public string? AnsweredBy { get; private set; }
 
     public RawAnswer? LastAnswer { get; private set; }
@@ -65,18 +67,28 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
             AnsweredBy = node.Node;
             var outcome = await _http.SendAsync(form.RequestTo(node.ReachOf(form.Port), words), deadline);
             var meant = InterpretedAnswer.Of(form, operation, outcome);
-            if (outcome is HttpOutcome.Answered answer && RedirectResolver.NodeOf(form.AnsweredBy?.From(answer), all) is { } source)
-                AnsweredBy = source.Node;
+            var source = outcome is HttpOutcome.Answered answer ? RedirectResolver.NodeOf(form.AnsweredBy?.From(answer), all) : null;
+            AnsweredBy = (source ?? node).Node;
             _reference = meant.Reference;
             LastAnswer = outcome is HttpOutcome.Answered raw
                 ? new RawAnswer(raw.Status, raw.Body, meant.Rule is { } rule ? form.Answers[rule - 1].Line : null)
                 : null;
+            if (meant.Completion is Completion.Ok && outcome is HttpOutcome.Answered success)
+            {
+                Monitor?.RecordSuccess();
+                if (form.AnsweredBy is not null && all.Count > 1) // A node may name another only if it has forwarded the request.
+                    Monitor?.RecordUntilRead("'answered-by'", node.Node, source is not null, success.Quote);
+            }
+
             if (meant.Completion is { } completion)
                 return completion;
             if (redirects == MaxRedirects)
                 return new Completion.Fail(redirects == 0 ? "redirected" : $"redirected {redirects} times");
-            if (RedirectResolver.NodeOf(meant.ElsewhereAt, all) is not { } next)
-                return new Completion.Fail($"redirected to {meant.ElsewhereAt ?? "nobody"}, which is not the address of a node");
+            var next = RedirectResolver.NodeOf(meant.ElsewhereAt, all);
+            var whyLost = $"redirected to {meant.ElsewhereAt ?? "nobody"}, which is not the address of a node";
+            Monitor?.RecordRedirect(next is null ? $"{node.Node} {whyLost}" : null);
+            if (next is null)
+                return new Completion.Fail(whyLost);
             node = next;
         }
     }

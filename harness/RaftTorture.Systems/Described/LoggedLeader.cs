@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Running.Clusters;
 
@@ -28,7 +27,8 @@ internal sealed class LoggedLeader(LeaderLines lines)
             _nodes[node] = new NodeStatus(node, StatusOf(node)?.Term ?? 0, IsLeader: false, CommitIndex: 1, AppliedIndex: long.MaxValue);
     }
 
-    public void Logged(string node, string line)
+    /// <param name="monitor">Learns whether the term of a leader can be read.</param>
+    public void Logged(string node, string line, DescriptionMonitor? monitor = null)
     {
         var leads = lines.Leads.Match(line);
         if ((leads.Success ? leads : lines.Until?.Match(line)) is not { Success: true } match)
@@ -41,7 +41,10 @@ internal sealed class LoggedLeader(LeaderLines lines)
                 return;
 
             // Only a leader's line may lower the term: a node may log one as it starts, before it has read its own.
-            var term = long.TryParse(match.Groups["term"].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var said) ? said : 0;
+            var said = ReportedNumber.Parse(match.Groups["term"].Value);
+            var term = Math.Max(0, said ?? 0);
+            if (leads.Success && match.Groups.ContainsKey("term"))
+                monitor?.Record("the group 'term' of 'log-line'", node, said is not null, isRequired: true, () => line);
             _nodes[node] = status with { IsLeader = leads.Success, Term = leads.Success ? term : Math.Max(term, status.Term) };
         }
     }

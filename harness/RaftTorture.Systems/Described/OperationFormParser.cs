@@ -104,14 +104,21 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     {
         if (fields is null)
             return null;
-        fields.Only(["port", "path", "when", "term", "applied", "snapshot", "voters", "learners", "log-line", "until"]);
+        fields.Only(
+            "port", "path", "request", "headers", "body", "when", "term", "applied", "snapshot", "voters", "learners", "log-line", "until");
         if (fields.Has("log-line") || fields.Has("until"))
             return null;
         var when = fields.Fields("when")
             ?? throw fields.Refusal("leader needs a 'when': what the answer of a leader is like; or a 'log-line'");
-        var path = words.Template(fields, "path") ?? throw fields.Refusal("leader needs a 'path'");
+        if (fields.Has("path") && (fields.Has("request") || fields.Has("body")))
+            throw fields.Refusal("path", "is for a GET without a body: write only 'request', such as POST /status");
+        var (method, path) = fields.Has("request")
+            ? RequestLine(fields, [])
+            : (HttpMethod.Get, words.Template(fields, "path") ?? throw fields.Refusal("leader needs a 'path', or a 'request'"));
+        var request = new OperationForm(
+            method, Port(fields), path, words.Templates(fields.Fields("headers")), words.Template(fields, "body"), Answers: []);
         words.Template(when, "is");
-        return new LeaderForm(Port(fields), path, When(when.Only(OfCondition)), Where(fields, "term"), Where(fields, "applied"))
+        return new LeaderForm(request, When(when.Only(OfCondition)), Where(fields, "term"), Where(fields, "applied"))
         {
             Snapshot = Where(fields, "snapshot"),
             Voters = Where(fields, "voters"),
@@ -145,17 +152,15 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     {
         string[] ofCas = f == Functions.Cas ? ["keys"] : [];
         fields.Only(["request", "port", "headers", "body", "answers", "answered-by", .. ofCas]);
-        var (method, path) = fields.Demand("request").Split(' ', 2) is [var verb, var rest] && rest.StartsWith('/')
-            ? (verb, rest)
-            : throw fields.Refusal("request", "is a method and a path, such as GET /keys/{key}");
+        own = [.. own, "process", "request"];
+        var (method, path) = RequestLine(fields, own);
         var answers = fields.List("answers").Select(answer => fields.FieldsOf(answer, "an answer")).ToList();
         if (answers.Count == 0)
             throw fields.Refusal("there are no 'answers': nothing would ever be ok");
-        own = [.. own, "process", "request"];
         var form = new OperationForm(
-            new HttpMethod(method.ToUpperInvariant()),
+            method,
             Port(fields),
-            words.Template(fields, "request", path, own),
+            path,
             words.Templates(fields.Fields("headers"), own),
             words.Template(fields, "body", own),
             [.. answers.Select(answer => Rule(f, answer, syntax))])
@@ -167,6 +172,11 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         ValidateRules(f, form, fields, answers);
         return form;
     }
+
+    private (HttpMethod Method, TextTemplate Path) RequestLine(YamlFieldReader fields, string[] own) =>
+        fields.Demand("request").Split(' ', 2) is [var method, ['/', ..] path]
+            ? (new HttpMethod(method.ToUpperInvariant()), words.Template(fields, "request", path, own))
+            : throw fields.Refusal("request", "is a method and a path, such as GET /keys/{key}");
 
     /// <summary>Warns of rules that never apply, or by which nothing can succeed. A run is possible in spite of them.</summary>
     private void ValidateRules(string f, OperationForm form, YamlFieldReader fields, List<YamlFieldReader> answers)
@@ -209,8 +219,13 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
             throw fields.Refusal("then", $"is {then}, which is only valid for a {only}");
         foreach (var name in (string[])["json", "is", "matches", "value"])
         {
-            if (Array.Find(["key", "value", "expected"], new TextTemplate(fields.Text(name) ?? "").Uses) is { } word)
+            var text = new TextTemplate(fields.Text(name) ?? "");
+            if (Array.Find(["key", "value"], text.Uses) is { } word)
                 throw fields.Refusal(name, $"has {{{word}}}, which is not replaced in a rule: it is the same for all operations");
+            if (text.Uses("expected") && (f != Functions.Cas || name is not ("is" or "matches")))
+                throw fields.Refusal(name, "has {expected}, which is not replaced in a rule, except in 'is' and 'matches' of a cas");
+            if (name == "is" && text.Text.Contains("{expected.json}"))
+                throw fields.Refusal(name, "is compared with a text without its quotes: write {expected}");
         }
 
         return new AnswerRule(When(fields), Meanings[then], Where(fields, "value"), fields.Line)
@@ -240,7 +255,7 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
             null when !isBase64 => null,
             null or Extraction.Body => new Extraction(null, null, isBase64),
             var text when text.Split(' ') is ["header", var header] => new Extraction(null, null, isBase64) { Header = header },
-            ['/', ..] => new Extraction(Pointer(fields, name), null, isBase64),
+            "" or ['/', ..] => new Extraction(Pointer(fields, name), null, isBase64),
             _ => new Extraction(null, Pattern(fields, name), isBase64),
         };
     }

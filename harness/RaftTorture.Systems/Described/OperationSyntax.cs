@@ -67,7 +67,7 @@ internal sealed record OperationSyntax(string Workload, string F, string Verb, s
 
     private static Value Echo(Operation operation, string? text) => operation.Value;
 
-    private static Value.Number? Number(string? text) => ValueText.Read(text?.Trim(), ValueShape.Scalar) as Value.Number;
+    private static Value.Number? Number(string? text) => ReportedNumber.Parse(text) is { } number ? Value.Of(number) as Value.Number : null;
 
     private static Value? Positioned(Operation operation, string? text) => Number(text) is { } at ? Value.Of([at, operation.Value]) : null;
 

@@ -93,18 +93,18 @@ internal sealed class DescribedNodeApi(DescribedSystem system, NodeEndpoint endp
     {
         if (await system.AskStatusAsync(endpoint, cancellation) is not var (status, form, answer))
             return null;
-        var snapshot = DescribedSystem.NumberIn(form.Snapshot, answer) ?? 0;
+        var snapshot = Math.Max(0, ReportedNumber.Parse(form.Snapshot?.From(answer)) ?? 0);
         return new NodeStatusDto(endpoint.Node, status.Term, status.IsLeader ? "leader" : "follower", status.CommitIndex, status.AppliedIndex, null, 0)
         {
-            Voters = Members(form.Voters?.From(answer)),
-            Learners = Members(form.Learners?.From(answer)),
+            Voters = Members(form.Voters?.From(answer), all),
+            Learners = Members(form.Learners?.From(answer), all),
             Snapshot = snapshot,
             FirstIndex = snapshot + 1,
         };
     }
 
     /// <summary>Members may be named as in a redirect, in a JSON list or separated by commas.</summary>
-    private string[] Members(string? text)
+    public static string[] Members(string? text, IReadOnlyList<NodeEndpoint> all)
     {
         string[] names;
         try

@@ -188,12 +188,11 @@ internal sealed record ReadyForm(int Port, TextTemplate? Path, TimeSpan Within)
 }
 
 /// <summary>How to find the leader.</summary>
-/// <param name="Port">The port to ask.</param>
-/// <param name="Path">The path to request.</param>
+/// <param name="Request">Asks a node for its status. It has no rules.</param>
 /// <param name="When">Matches the answer of a leader.</param>
 /// <param name="Term">Where the answer has the term; null if nowhere.</param>
 /// <param name="Applied">Where the answer has the applied index; null if nowhere.</param>
-internal sealed record LeaderForm(int Port, TextTemplate Path, Condition When, Extraction? Term, Extraction? Applied)
+internal sealed record LeaderForm(OperationForm Request, Condition When, Extraction? Term, Extraction? Applied)
 {
     /// <summary>Where the answer has the last index of the latest snapshot; null if nowhere.</summary>
     public Extraction? Snapshot { get; init; }

@@ -21,6 +21,11 @@ internal sealed partial record TextTemplate(string Text)
     public string Fill(IReadOnlyDictionary<string, string> words) =>
         Placeholder().Replace(Text, match => Find(match.Groups["word"].Value, words) ?? throw new KeyNotFoundException(match.Value));
 
+    /// <summary>Fills in the known placeholders, and leaves the others as they are.</summary>
+    /// <param name="escape">Is applied to each value.</param>
+    public string FillKnown(Dictionary<string, string> words, Func<string, string> escape) =>
+        Placeholder().Replace(Text, match => Find(match.Groups["word"].Value, words) is { } value ? escape(value) : match.Value);
+
     /// <summary>The first unknown placeholder; null if all are known.</summary>
     public string? Unknown(IReadOnlyDictionary<string, string> words) =>
         Placeholder().Matches(Text).Select(match => match.Groups["word"].Value).FirstOrDefault(word => Find(word, words) is null);

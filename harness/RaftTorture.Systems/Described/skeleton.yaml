@@ -57,6 +57,7 @@ ports: {client: 8000, peer: 8001}
 # Optional. Lets faults target the leader, and checks that every node catches up after the faults.
 # leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied}
 # leader: {path: /status, when: {json: /leader, is: "{node}"}}      # if nodes answer with the leader's name
+# leader: {request: POST /status, headers: {X-Token: abc}, body: '{}', when: {json: /is_leader}}
 # leader: {log-line: 'became leader', until: 'became follower'}     # if only the log shows it
 # A node's wall clock, for clock faults: a number since 1970 or ISO 8601. Without `time` it is the Date header of the answer.
 # clock: {path: /status, time: /now}

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Text;
 
 namespace RaftTorture.Systems.Http;
@@ -6,7 +8,9 @@ namespace RaftTorture.Systems.Http;
 /// <param name="patience">The time limit for an answer; 300 ms by default.</param>
 internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
 {
-    private readonly TimeSpan _patience = patience ?? TimeSpan.FromMilliseconds(300);
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMilliseconds(300);
+
+    private readonly TimeSpan _patience = patience ?? DefaultTimeout;
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false });
 
@@ -19,6 +23,17 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
     {
         using var body = new StringContent(json, Encoding.UTF8, "application/json");
         return await SoonAsync(async soon => await HttpOutcome.Answered.ReadAsync(await _http.PostAsync(UriOf(endpoint, port, path), body, soon), soon), cancellation);
+    }
+
+    /// <inheritdoc cref="GetAsync"/>
+    /// <param name="request">Is disposed.</param>
+    public async Task<HttpOutcome.Answered?> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+    {
+        using (request)
+            return await SoonAsync(AskAsync, cancellation);
+
+        async Task<HttpOutcome.Answered> AskAsync(CancellationToken soon) =>
+            await HttpOutcome.Answered.ReadAsync(await _http.SendAsync(request, soon), soon);
     }
 
     public void Dispose() => _http.Dispose();
@@ -40,4 +55,59 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
     }
 
     private static Uri UriOf(NodeEndpoint endpoint, int port, string path) => new($"http://{endpoint.ReachOf(port)}{path}");
+}
+
+/// <summary>Asks nodes for a page that may be slow, again and again.</summary>
+/// <remarks>
+/// A poll waits for all nodes, so waiting long for one that hangs would hide elections. A caller therefore waits only somewhat longer than
+/// the node needed last time. The request goes on without it, and an answer within the limit makes the next caller wait longer.
+/// </remarks>
+internal sealed class PagePoller(TimeSpan limit) : IDisposable
+{
+    private readonly NodeQuestions _questions = new(Timeout.InfiniteTimeSpan);
+    private readonly ConcurrentDictionary<string, Attempt> _latest = new();
+
+    /// <summary>Whether the last request to a node that has ended was ended by the limit.</summary>
+    public bool HasTimedOut(string node) => _latest.GetValueOrDefault(node).IsTimedOut;
+
+    /// <returns>Null if there is no answer in time.</returns>
+    public async Task<HttpOutcome.Answered?> AskAsync(string node, HttpRequestMessage request, CancellationToken cancellation)
+    {
+        var wait = NodeQuestions.DefaultTimeout + (2 * _latest.GetValueOrDefault(node).Latency);
+        try
+        {
+            return await SendAsync(node, request).WaitAsync(wait, cancellation);
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Also ends the requests that nobody waits for.</summary>
+    public void Dispose() => _questions.Dispose();
+
+    private async Task<HttpOutcome.Answered?> SendAsync(string node, HttpRequestMessage request)
+    {
+        using var timeout = new CancellationTokenSource(limit);
+        var start = Stopwatch.GetTimestamp();
+        HttpOutcome.Answered? answer = null;
+        try
+        {
+            answer = await _questions.SendAsync(request, timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // The limit was reached, which is recorded below.
+        }
+
+        var attempt = answer is null
+            ? new Attempt(start, TimeSpan.Zero, timeout.IsCancellationRequested)
+            : new Attempt(start, Stopwatch.GetElapsedTime(start), IsTimedOut: false);
+        _latest.AddOrUpdate(node, attempt, (_, other) => other.Start > start ? other : attempt);
+        return answer;
+    }
+
+    /// <param name="Latency">Zero if there was no answer.</param>
+    private readonly record struct Attempt(long Start, TimeSpan Latency, bool IsTimedOut);
 }

@@ -99,17 +99,38 @@ internal abstract record HttpOutcome
     /// <param name="Date">The Date header, whole seconds; null if there is none.</param>
     public sealed record Answered(int Status, string Body, Uri? Location, DateTimeOffset? Date) : HttpOutcome
     {
+        private const int MaxQuoted = 200;
+
         /// <summary>Null if they are not known.</summary>
         public HttpResponseHeaders? Headers { get; init; }
+
+        /// <summary>The coding of the body, such as <c>zstd</c>, if it could not be undone. The body is then empty.</summary>
+        public string? UndecodedCoding { get; init; }
+
+        /// <summary>The status and the start of the body in one line, for messages.</summary>
+        public string Quote()
+        {
+            var body = UndecodedCoding is null ? Body : $"with a body in the encoding '{UndecodedCoding}', which could not be decoded";
+            var line = $"{Status} {body}".ReplaceLineEndings(" ").Trim();
+            return line.Length <= MaxQuoted ? line : line[..MaxQuoted] + "...";
+        }
 
         /// <summary>Reads the whole answer and disposes it.</summary>
         public static async Task<Answered> ReadAsync(HttpResponseMessage answer, CancellationToken cancellation)
         {
             using (answer)
             {
-                var body = AnswerText.Of(await answer.Content.ReadAsByteArrayAsync(cancellation), answer.Content.Headers.ContentType?.CharSet);
-                var headers = answer.Headers;
-                return new Answered((int)answer.StatusCode, body, headers.Location, headers.Date) { Headers = headers };
+                var (body, headers) = (await answer.Content.ReadAsByteArrayAsync(cancellation), answer.Headers);
+                var head = new Answered((int)answer.StatusCode, "", headers.Location, headers.Date) { Headers = headers };
+                var transferCodings = headers.TransferEncoding.Select(coding => coding.Value).Where(coding => coding != "chunked");
+                foreach (var coding in answer.Content.Headers.ContentEncoding.Concat(transferCodings).Reverse())
+                {
+                    if (AnswerText.Decompress(body, coding) is not { } plain)
+                        return head with { UndecodedCoding = coding };
+                    body = plain;
+                }
+
+                return head with { Body = AnswerText.Of(body, answer.Content.Headers.ContentType?.CharSet) };
             }
         }
     }

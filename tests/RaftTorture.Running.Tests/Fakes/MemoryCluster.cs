@@ -72,6 +72,11 @@ internal sealed class MemoryCluster : ICluster
     /// <summary>The operations that a node answers with "not the leader": by default none.</summary>
     public Func<string, Operation, bool> Refuses { get; init; } = (_, _) => false;
 
+    /// <summary>What a node answers without asking the store; by default null, so that it asks.</summary>
+    public Func<string, Operation, Completion?> Intercept { get; init; } = (_, _) => null;
+
+    public IReadOnlyList<string> UnreadableFields { get; init; } = [];
+
     /// <summary>What a fault waits for before it is confirmed: by default nothing.</summary>
     public Func<Fault, CancellationToken, Task> Applying { get; init; } = (_, _) => Task.CompletedTask;
 
@@ -211,7 +216,8 @@ internal sealed class MemoryCluster : ICluster
         public async Task<Completion> InvokeAsync(Operation operation, CancellationToken deadline)
         {
             await cluster.Before(node, operation, deadline);
-            var completion = cluster.Refuses(node, operation) ? new Completion.Fail("not the leader") : cluster.Perform(node, operation);
+            var completion = cluster.Refuses(node, operation) ? new Completion.Fail("not the leader")
+                : cluster.Intercept(node, operation) ?? cluster.Perform(node, operation);
             LastAnswer = cluster.AnswerOf(completion);
             return completion;
         }

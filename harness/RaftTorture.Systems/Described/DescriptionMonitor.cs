@@ -1,0 +1,110 @@
+namespace RaftTorture.Systems.Described;
+
+/// <summary>Records which parts of a target file the answers of a run bear out, so that one which never works is named.</summary>
+/// <remarks>
+/// One answer without a field proves nothing: the node may be starting, a follower may only point to its leader, and some encoders leave
+/// out a zero. Called from many threads.
+/// </remarks>
+internal sealed class DescriptionMonitor
+{
+    /// <summary>A field that others have is unreadable at a leader after so many of its answers in a row.</summary>
+    private const int MaxMisses = 3;
+
+    private readonly Lock _gate = new();
+    private readonly HashSet<string> _readWhereRequired = [], _readElsewhere = [];
+    private readonly Dictionary<(string Field, string Node), (int Count, string Why)> _misses = [];
+    private bool _hasServed, _hasFollowedRedirect;
+    private string? _lostRedirect;
+
+    /// <summary>A sentence for each field that cannot be read, with an answer that should have it.</summary>
+    public IReadOnlyList<string> UnreadableFields
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return
+                [
+                    .. _misses.Where(miss => miss.Value.Count >= MaxMisses || !_readWhereRequired.Contains(miss.Key.Field))
+                        .DistinctBy(miss => miss.Key.Field)
+                        .Select(miss => miss.Value.Why)
+                        .Order(StringComparer.Ordinal),
+                ];
+            }
+        }
+    }
+
+    /// <summary>Says that no redirect could be followed; null if one could, or if there was none.</summary>
+    public string? RedirectNotice
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _hasFollowedRedirect || _lostRedirect is null
+                    ? null
+                    : $"no redirect could be followed, so they count as refusals: {_lostRedirect}. The 'value' of the rule, or else the "
+                        + "Location header, must have the URL, address, name or number of a node";
+            }
+        }
+    }
+
+    /// <summary>Records whether an answer has a field.</summary>
+    /// <param name="field">As messages name it, such as <c>'term' of 'leader'</c>.</param>
+    /// <param name="isRequired">Whether this answer must have it, as that of a leader must.</param>
+    /// <param name="quote">The answer, for messages.</param>
+    /// <returns>Why the field is missed, if it is required or such answers have had it before; otherwise null.</returns>
+    public string? Record(string field, string node, bool isRead, bool isRequired, Func<string> quote)
+    {
+        lock (_gate)
+        {
+            if (isRead)
+            {
+                (isRequired ? _readWhereRequired : _readElsewhere).Add(field);
+                if (_readWhereRequired.Contains(field))
+                    _misses.Remove((field, node));
+                return null;
+            }
+
+            if (!isRequired && !_readElsewhere.Contains(field))
+                return null;
+            var why = Describe(field, node, quote());
+            if (isRequired)
+                _misses[(field, node)] = (_misses.GetValueOrDefault((field, node)).Count + 1, why);
+            return why;
+        }
+    }
+
+    /// <summary>Records a field that nodes may lack for a time, so that it is unreadable only if no answer ever has it.</summary>
+    public void RecordUntilRead(string field, string node, bool isRead, Func<string> quote)
+    {
+        lock (_gate)
+        {
+            if (_readWhereRequired.Contains(field))
+                return;
+            Record(field, node, isRead, isRequired: true, quote);
+            foreach (var key in isRead ? _misses.Keys.Where(key => key.Field == field).ToArray() : [])
+                _misses.Remove(key);
+        }
+    }
+
+    /// <summary>Records that an operation has succeeded. Before the first, a redirect may have had no leader to name.</summary>
+    public void RecordSuccess()
+    {
+        lock (_gate)
+            _hasServed = true;
+    }
+
+    /// <param name="whyLost">Null if the redirect names a node.</param>
+    public void RecordRedirect(string? whyLost)
+    {
+        lock (_gate)
+        {
+            _hasFollowedRedirect |= whyLost is null;
+            _lostRedirect ??= _hasServed ? whyLost : null;
+        }
+    }
+
+    public static string Describe(string field, string node, string answer) =>
+        $"{field} cannot be read in the answer of {node}: {answer}";
+}
