@@ -46,6 +46,8 @@ public static class WorldSelector
                 $"two versions of {SystemName.Parse(plan.System).Name} need --world netns: the {plan.World} world runs one");
         if (system?.ComposeNodes is not null && !world.HasContainers)
             throw new PlanException($"{system.Name} is started by a Compose file, which needs --world docker");
+        if (system?.ComposeNodes is { } services && !plan.Nodes.SequenceEqual(services))
+            throw new PlanException($"the nodes of {plan.System} are the services {string.Join(", ", services)}: name no others");
         return plan.World switch
         {
             WorldCatalog.Maelstrom => MaelstromCluster.Open(plan),

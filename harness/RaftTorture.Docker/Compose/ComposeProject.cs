@@ -55,8 +55,6 @@ internal sealed class ComposeProject
     /// <exception cref="ClusterException">Compose is missing or refuses the file, or the services cannot be tested.</exception>
     public static async Task<ComposeProject> LoadAsync(Plan plan, ComposeCluster cluster, string? dataPath, CancellationToken cancellation)
     {
-        if (!plan.Nodes.SequenceEqual(cluster.Nodes))
-            throw new PlanException($"the nodes of {plan.System} are the services {string.Join(", ", cluster.Nodes)}: name no others");
         if (!plan.NodeArguments.IsEmpty)
             throw new PlanException($"the nodes of {plan.System} take no arguments: its Compose file says how they start");
         var program = await ComposeProgram.FindAsync(cancellation);
