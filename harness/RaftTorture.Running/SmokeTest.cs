@@ -310,7 +310,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         }
 
         var answers = await cluster.ObserveAsync(cancellation);
-        var leaders = answers.Where(status => status.IsLeader && status.Term == answers.Max(other => other.Term)).Select(status => status.Node).ToArray();
+        var claims = answers.Where(status => status.IsLeader).ToArray(); // A follower may report the new term sooner than its leader.
+        var leaders = claims.Where(status => status.Term == claims.Max(other => other.Term)).Select(status => status.Node).ToArray();
         return !cluster.TellsStatus
             ? new SmokeTestStep(true, "leader", "the system does not report its leader, so faults cannot target it: describe 'leader'")
             : new SmokeTestStep(leaders.Length == 1, "leader", leaders switch

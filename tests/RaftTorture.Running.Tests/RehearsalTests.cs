@@ -169,10 +169,11 @@ public sealed class RehearsalTests
             Intercept = (node, operation) => node != "n2" && operation.F != Functions.Read ? new Completion.Unknown($"{status}") : null,
             AnswerOf = completion => completion is Completion.Unknown ? new RawAnswer(status, "", ruleLine) : null,
         };
+        await cluster.StartAsync(CancellationToken.None);
 
-        var write = (await PlayAsync(cluster, isRight ? 60_000 : 300)).Where(step => step.What.Contains("write"));
+        var steps = new SmokeTest(cluster, TimeSpan.FromMinutes(1)).PlayAsync(CancellationToken.None);
 
-        Assert.That(write.All(step => step.IsRight), Is.EqualTo(isRight));
+        Assert.That(await steps.AllAsync(step => step.IsRight), Is.EqualTo(isRight));
     }
 
     [Test]

@@ -76,7 +76,8 @@ public sealed class TargetYamlTests
         Assert.That((target.Arguments.Length, target.Join.Length, target.Files[0], target.Ports["admin"]), Is.EqualTo((3, 1, "/usr/lib/my-raft", 82)));
         Assert.That((target.Peer.Text, target.Environment["LOG_LEVEL"].Text), Is.EqualTo(("{node}={ip}:{port.peer}", "debug")));
         Assert.That(target.Ready, Is.EqualTo(new ReadyForm(81, "/health", TimeSpan.FromMinutes(1))));
-        Assert.That((target.Leader!.Request.Port, target.Leader.Request.Path.Text, target.Leader.When.Is), Is.EqualTo((82, "/status", "leader")));
+        var asked = target.Leader!.Request;
+        Assert.That((asked.Port, asked.Path.Text, target.Leader.When.Is), Is.EqualTo((82, "/status", "leader")));
         Assert.That((target.Leader.Term!.From("""{"term":7}"""), target.Leader.Applied!.From("""{"applied":8}""")), Is.EqualTo(("7", "8")));
         Assert.That(
             target.Log!.Read("n1", new HttpOutcome.Answered(200, """{"entries":[{"index":4,"key":"k","value":"v"}]}""", null, null)).Entries, Is.EqualTo(new[] { new CommittedEntry(4, "k", "v") }));
