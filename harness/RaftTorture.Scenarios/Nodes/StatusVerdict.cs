@@ -196,12 +196,18 @@ file sealed class StatusLag
         bool HasRival(StatusSpan claim) => claims[claim.Term].Any(other => other.Node != claim.Node);
     }
 
-    /// <summary>Removes the claims to another node's term that a lag explains.</summary>
+    /// <summary>
+    /// Removes the claims to another node's term that a lag explains: the node went on to a later term, or it came from an earlier one and
+    /// the other has taken over meanwhile.
+    /// </summary>
     public List<StatusSpan> WithoutLateClaims(List<StatusSpan> leaders)
     {
-        var suspect = _changes.Where(IsDirect).SelectMany(change => new[] { change.Before, change.After }).ToHashSet();
-        return leaders.FindAll(
-            leader => !suspect.Contains(leader) || leaders.TrueForAll(other => other.Term != leader.Term || other.Node == leader.Node));
+        var direct = _changes.FindAll(IsDirect);
+        var (lateTerms, lateRoles) = (direct.Select(each => each.Before).ToHashSet(), direct.Select(each => each.After).ToHashSet());
+        return leaders.FindAll(leader => !(lateTerms.Contains(leader) && Rivals(leader).Any())
+            && !(lateRoles.Contains(leader) && Rivals(leader).Any(rival => rival.FirstNs <= leader.LastNs)));
+
+        IEnumerable<StatusSpan> Rivals(StatusSpan claim) => leaders.Where(other => other.Term == claim.Term && other.Node != claim.Node);
     }
 
     /// <summary>Why two leaders of a term may be due to a lag; null if nothing suggests that.</summary>
