@@ -6,3 +6,4 @@ compose:
 data: /data
 ports: {client: 8000, peer: 8001}
 client: [python3, "{here}/client.py", "{ip}:{port.client}"]
+leader: {request: POST /status, headers: {X-Token: abc}, body: "{}", when: {json: /leads}}
