@@ -129,8 +129,6 @@ internal sealed class Conductor
         var (receiver, before, hasArrived) = (Named(burst.To), burst.Bytes, false);
         receiver.CausalNs = Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0);
         receiver.IsReportOld = true;
-        if (burst.IsEnd)
-            (receiver.ReconnectTicks, Named(burst.From).ReconnectTicks) = (ReconnectTicks, ReconnectTicks);
         Record(MoveKind.Release, burst, Math.Min(bytes, before));
         Step(() => hasArrived = Cluster.Nodes.Release(burst, bytes));
         var arrived = hasArrived ? before - (Held.Contains(burst) ? burst.Bytes : 0) : 0;
