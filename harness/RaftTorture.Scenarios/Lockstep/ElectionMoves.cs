@@ -25,37 +25,51 @@ internal static class ElectionMoves
     /// <summary>Time passes for one node, and it talks only to these peers. Ends in the very step that fulfils the condition.</summary>
     /// <remarks>
     /// The peers get time only to reconnect, and more once the node has failed for a while: a voter may keep to its last leader until
-    /// its own timer runs out. What they send as candidates then is lost, and their clocks slow down, so that none of them wins.
+    /// its own timer runs out. What they send as candidates then waits or is lost, and their clocks slow down, so that none wins.
     /// </remarks>
     /// <param name="peersAfter">That while, in election times.</param>
     public static bool Drive(
         this Conductor c, Member node, Member[] peers, Func<bool> until, double elections = LongestTimeout,
         double peersAfter = LongestTimeout)
     {
-        var timedOut = new HashSet<Member>();
+        var (timedOut, rivals) = (new HashSet<Member>(), new List<Member>());
         for (var tick = 0; tick < c.Habits.Ticks(elections); tick++)
         {
-            if (c.Exchange(node, peers, until))
+            if (c.Exchange(node, Heard(), until))
                 return true;
             c.Tick(node);
             var getTime = tick >= c.Habits.Ticks(peersAfter);
             var slowed = tick % 4 == 0 ? [] : timedOut;
-            foreach (var peer in peers.Where(peer => peer.ReconnectTicks > 0 || (getTime && !slowed.Contains(peer) && !IsLeader(peer))))
+            foreach (var peer in Heard().Where(peer => peer.ReconnectTicks > 0 || (getTime && !slowed.Contains(peer) && !IsLeader(peer))))
             {
                 if (until())
                     return true;
-                var isReconnecting = peer.ReconnectTicks-- > 0;
-                var term = peer.LastReport.Term;
-                if (!c.SendsToAll(peer, c.Tick(peer)) || isReconnecting || node.Leads)
-                    continue;
-                if (peer.Term > term || !c.Habits.HasTerms || c.Habits.HasPreVotes)
-                    timedOut.Add(peer);
-                if (peer.Term >= node.Term)
-                    c.Lose([peer], [node]);
+                var (isReconnecting, term) = (peer.ReconnectTicks-- > 0, peer.LastReport.Term);
+                if (c.SendsToAll(peer, c.Tick(peer)) && !node.Leads)
+                    Outdo(peer, peer.Term > term, isReconnecting);
             }
         }
 
-        return c.Exchange(node, peers, until);
+        return c.Exchange(node, Heard(), until);
+
+        Member[] Heard()
+        {
+            rivals.RemoveAll(rival => node.Term > rival.Term);
+            return rivals.Count == 0 ? peers : [.. peers.Except(rivals)];
+        }
+
+        // A rival of a known term waits until the node has a later one. Otherwise its requests are lost, which ends its connections.
+        void Outdo(Member peer, bool hasNewTerm, bool isReconnecting)
+        {
+            var isTermKnown = c.Habits is { HasTerms: true, HasPreVotes: false };
+            if (isTermKnown ? !hasNewTerm : isReconnecting)
+                return;
+            timedOut.Add(peer);
+            if (isTermKnown && peer.Term - node.Term is 0 or 1)
+                rivals.Add(peer);
+            else if (peer.Term >= node.Term)
+                c.Lose([peer], [node]);
+        }
 
         // Its heartbeats would keep the node from timing out.
         bool IsLeader(Member peer) => c.Abilities.ReportsLeader && peer.Leads;

@@ -206,7 +206,7 @@ internal static class VoteScenarios
         c.Say($"{candidate} runs for term {term} too, and asks {voter}.");
         var (asked, answered) = (voter.CountFrom(candidate), candidate.CountFrom(voter));
         c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // It ends before a later request.
-        var (isAsked, isAnswered) = (asked() > 0 && voter.Term == term, answered() > 0);
+        var (isAsked, isAnswered) = (asked() > 0 && voter.Term <= term, answered() > 0);
         if (WinsItsTerm(c, candidate, term))
             return true;
         if (!hasControl)
