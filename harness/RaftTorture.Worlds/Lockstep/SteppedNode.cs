@@ -15,8 +15,11 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     /// <summary>After so many steps in a row that did not end at rest, steps are cut short until one does again.</summary>
     private const int RestlessSteps = 8;
 
-    /// <summary>Idle threads of .NET spin before they sleep, and every step would wait for that. Others ignore it.</summary>
-    private const string NoSpinning = "DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0";
+    /// <summary>
+    /// Every step would wait while idle threads of .NET spin, and while it compiles warm code again. That takes more than half of a trial.
+    /// </summary>
+    private static readonly string[] QuietRuntime =
+        ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0", "DOTNET_TC_CallCountingDelayMs=FFFFFFF"];
 
     /// <summary>The processor time of a step.</summary>
     private static readonly TimeSpan StepLimit = TimeSpan.FromMilliseconds(250), RestlessLimit = TimeSpan.FromMilliseconds(2);
@@ -61,7 +64,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
         var keeper = new Timekeeper();
         _keepers.Add(keeper);
         _keeper = keeper;
-        return ["env", NoSpinning, .. keeper.Command(command, Volatile.Read(ref _offsetNs))];
+        return ["env", .. QuietRuntime, .. keeper.Command(command, Volatile.Read(ref _offsetNs))];
     }
 
     /// <summary>Forgets the process, which is about to be killed.</summary>
