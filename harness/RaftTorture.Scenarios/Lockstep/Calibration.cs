@@ -19,12 +19,13 @@ internal static class Calibration
     /// <exception cref="FindingException">The cluster does not serve, or elects no second leader.</exception>
     public static void Measure(Conductor c)
     {
-        var heartbeatNs = MeasureHeartbeat(c, c.Stabilize());
-        c.Habits = c.Habits with { HeartbeatNs = heartbeatNs, TickNs = heartbeatNs, ElectionNs = Math.Max(1000 * MsNs, 6 * heartbeatNs) };
-        MeasureReaction(c);
-        MeasureApply(c);
-        c.Habits = c.Habits with { IsNeverWhole = !AwaitWhole(c) };
+        var hasHeartbeats = MeasureSteps(c);
+        var isWhole = AwaitWhole(c);
+        c.Habits = c.Habits with { IsNeverWhole = !isWhole };
+        if (!hasHeartbeats)
+            MeasureSteps(c); // A follower that has not joined yet gets none.
 
+        var heartbeatNs = c.Habits.HeartbeatNs;
         (long Ns, bool HasTerms)[] elections = [.. Enumerable.Range(0, Elections).Select(_ => MeasureElection(c))];
         var electionNs = Math.Max(elections.Select(each => each.Ns).Order().ElementAt(Elections / 2), 2 * heartbeatNs);
 
@@ -55,28 +56,48 @@ internal static class Calibration
             if (waitedNs > Math.Max(MaxPromotionNs, 15 * c.Habits.ElectionNs) || c.Abilities.Voters < c.All.Length)
                 return false;
             c.Awaited = "all nodes to become voters";
-            for (var ns = 0L; ns < pauseNs; ns += c.Habits.TickNs)
+            var tickNs = Math.Max(c.Habits.TickNs, c.Habits.ElectionNs / 10);
+            for (var ns = 0L; ns < pauseNs; ns += tickNs)
             {
                 foreach (var node in c.All)
-                    c.Tick(node);
+                    c.Tick(node, tickNs);
                 c.Flow(c.All);
             }
         }
+    }
+
+    /// <summary>Measures the times of a cluster that serves, and guesses that of an election from them.</summary>
+    /// <returns>Whether heartbeats were seen.</returns>
+    private static bool MeasureSteps(Conductor c)
+    {
+        var measuredNs = MeasureHeartbeat(c, c.Stabilize());
+        var ns = measuredNs ?? c.Habits.TickNs;
+        c.Habits = c.Habits with { HeartbeatNs = ns, TickNs = ns, ElectionNs = Math.Max(1000 * MsNs, 6 * ns) };
+        MeasureReaction(c);
+        MeasureApply(c);
+        return measuredNs is not null;
     }
 
     private static bool IsWhole(Conductor c, Member leader)
     {
         var (followers, needed) = (c.Others(leader), c.All.Length / 2);
         return !Groups(needed - 1).Take(needed > 1 ? followers.Length : 1).Any(CommitsAtOnce)
-            && Groups(needed).All(group => c.WriteUntilOk(leader, group, elections: 1));
+            && Groups(needed).All(CommitsWith);
 
         IEnumerable<Member[]> Groups(int size) =>
             followers.Select((_, first) => followers.Concat(followers).Skip(first).Take(size).ToArray());
 
+        bool CommitsWith(Member[] group)
+        {
+            var replies = group.Select(leader.CountFrom).ToArray();
+            return c.WriteUntilOk(leader, group, elections: 1) && replies.All(count => count() > 0);
+        }
+
         bool CommitsAtOnce(Member[] group)
         {
             var write = c.Clients.Write(leader, UnreadKey);
-            c.Exchange(leader, group);
+            for (var step = 0; step < 10 && !c.Exchange(leader, group, () => !write.IsOpen); step++)
+                c.Tick(leader, MsNs); // A node that writes asynchronously seems to rest before it has answered.
             c.AwaitApplier(leader);
             c.Clients.Abandon(write);
             c.Exchange(leader, followers);
@@ -85,10 +106,10 @@ internal static class Calibration
     }
 
     /// <summary>The leader talks to one follower alone, because a reply of one may cause a message to another.</summary>
-    private static long MeasureHeartbeat(Conductor c, Member leader)
+    private static long? MeasureHeartbeat(Conductor c, Member leader)
     {
         const int beats = 3;
-        const long maxNs = 30_000 * MsNs;
+        const long maxNs = 25_000 * MsNs;
         c.Awaited = $"heartbeats of {leader}";
         var (follower, gaps, gapNs) = (c.Others(leader)[0], new List<long>(), 0L);
         for (var totalNs = 0L; gaps.Count <= beats && totalNs < maxNs && leader.Leads;)
@@ -107,7 +128,7 @@ internal static class Calibration
         }
 
         // The first gap began before the measurement.
-        return gaps.Count < 2 ? c.Habits.TickNs : gaps.Skip(1).Order().ElementAt((gaps.Count - 1) / 2);
+        return gaps.Count <= beats ? null : gaps.Skip(1).Order().ElementAt((gaps.Count - 1) / 2);
     }
 
     /// <summary>Finds the least time after a delivery with which a write is committed while ticks go only to the leader.</summary>

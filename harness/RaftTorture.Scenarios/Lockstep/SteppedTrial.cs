@@ -8,8 +8,9 @@ namespace RaftTorture.Scenarios.Lockstep;
 /// <param name="known">What earlier trials of the sweep have learned.</param>
 internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits known)
 {
+    private readonly bool _mustMeasure = !known.IsMeasured;
     private Verdict? _finding;
-    private bool _isCalibrated;
+    private bool _isCalibrated, _isWhole;
 
     public Conductor Conductor { get; } = new(cluster, plan, known);
 
@@ -43,10 +44,9 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     {
         try
         {
-            if (!Conductor.Habits.IsMeasured)
+            if (_mustMeasure)
                 Calibration.Measure(Conductor);
-            else if (!Conductor.Habits.IsNeverWhole)
-                Calibration.AwaitWhole(Conductor);
+            _isWhole = !Conductor.Habits.IsNeverWhole && (_mustMeasure || Calibration.AwaitWhole(Conductor));
             _isCalibrated = true;
             measured?.Invoke(Conductor.Habits);
             Play();
@@ -89,8 +89,9 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             return;
         }
 
-        // A cluster that has never served is probably described wrongly, and stopped processes disturb the timers of a sound one.
-        var isFinding = _isCalibrated && cluster.Abilities.OwnsClocks;
+        // A cluster that has never served is probably described wrongly, and in one that is not whole a majority may lack the votes.
+        // Stopped processes disturb the timers of a sound one.
+        var isFinding = _isWhole && cluster.Abilities.OwnsClocks;
         var why = WithConnections(finding.Message);
         HasBegun &= !Conductor.NeverReconnected;
         Situation = NotBuilt(why);
