@@ -35,6 +35,7 @@ public class BadInputTests
     [TestCase("run --workload chess", "unknown workload 'chess': choose one of mixed, "
         + "register, append, set, reads, counter, lock, bank, txn-append, txn-register, queue, log, watch")]
     [TestCase("run --world moon", "unknown world 'moon'")]
+    [TestCase("run --world lockstep --bin echo.py", "programs of --bin cannot run in lockstep")]
     [TestCase("run --system chubby", "unknown system 'chubby': choose one of reference, etcd, redis, zookeeper, consul, dotnext, dqlite, "
         + "hashicorp-raft, kommander, mongodb, nats, ovsdb, pysyncobj, rabbitmq, tiny-raft, vault, or name a target file (.yaml)")]
     [TestCase("run --system etcd --system-option reads=fast", "etcd does not know 'reads=fast': write reads=linearizable|serializable")]

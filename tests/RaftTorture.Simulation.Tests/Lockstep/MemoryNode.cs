@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Kv;
 using RaftTorture.Raft;
@@ -11,6 +12,7 @@ using RaftTorture.Simulation.Disks;
 namespace RaftTorture.Simulation.Tests.Lockstep;
 
 /// <summary>One replica of a <see cref="MemoryCluster"/>, with its disk, its clock and its clients.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A SemaphoreSlim holds no resource unless its wait handle is used.")]
 internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, MemorySystem system, MemoryCluster cluster, Prng prng) : IOutbox
 {
     private const int SliceMs = 10;
