@@ -15,7 +15,9 @@ internal sealed class Clients(Conductor conductor, long seed)
 
     private readonly List<Request> _open = [];
     private SeededRandom _random = new SeededRandom(seed).Fork("lockstep");
-    private int _writes;
+
+    /// <summary>How many writes were sent.</summary>
+    public int Writes { get; private set; }
 
     /// <summary>The keys that the audit reads.</summary>
     public List<string> Keys { get; } = [];
@@ -49,7 +51,7 @@ internal sealed class Clients(Conductor conductor, long seed)
 
     public string NewKey(bool isAudited)
     {
-        var key = $"k{_writes + 1}";
+        var key = $"k{Writes + 1}";
         if (isAudited)
             Keys.Add(key);
         return key;
@@ -61,7 +63,7 @@ internal sealed class Clients(Conductor conductor, long seed)
     public Request Write(Member node, string key, int bytes = 0, bool isSlow = false)
     {
         const string letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-        var start = $"v{++_writes}";
+        var start = $"v{++Writes}";
         var padding = new char[Math.Max(0, ValueBytes(bytes) - start.Length)];
         for (var n = 0; n < padding.Length; n++)
             padding[n] = letters[_random.Below(letters.Length)];

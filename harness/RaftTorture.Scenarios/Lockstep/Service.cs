@@ -187,7 +187,10 @@ internal sealed class Deadline(Conductor c)
     public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)
     {
         var habits = c.Habits;
-        var limitNs = Math.Max(c.LivenessNs, (habits.IsMeasured ? 15 : 200) * habits.ElectionNs);
+
+        // A leader may go back in a follower's log by one entry a heartbeat.
+        var repairNs = c.Clients.Writes * habits.HeartbeatNs;
+        var limitNs = Math.Max(c.LivenessNs, (habits.IsMeasured ? 15 : 200) * habits.ElectionNs) + repairNs;
         if (TickedNs > limitNs && c.Cluster.ElapsedNs - _startNs > c.LivenessNs)
         {
             throw new FindingException(

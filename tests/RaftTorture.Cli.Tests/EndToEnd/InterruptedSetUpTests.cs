@@ -1,4 +1,4 @@
-using RaftTorture.Cli.Commands;
+using RaftTorture.Cli.Progress;
 using RaftTorture.Cli.Tests.EndToEnd.Machine;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.TestKit;
@@ -18,8 +18,9 @@ public sealed class InterruptedSetUpTests
         using var error = new StringWriter();
         var problems = new RunProblems(error);
         var run = problems.TestRunOf(new Plan { Seed = 1, World = "docker" }, store);
-        var code = await RunCommand.RunAsync(run, Terminal.Open(output), problems, new CancellationToken(canceled: true));
-        Assert.That(code, Is.EqualTo(ExitCode.Unknown));
+        var interrupt = new CancellationToken(canceled: true);
+        var (show, _) = await RunConclusion.AwaitAsync(() => run.RunAsync(interrupt), Terminal.Open(output), problems, interrupt);
+        Assert.That(show(), Is.EqualTo(ExitCode.Unknown));
         Assert.That(error.ToString(), Is.EqualTo($"raft-torture: interrupted before the cluster was up{Environment.NewLine}"));
         Assert.That(Directory.Exists(store), Is.False);
     }
