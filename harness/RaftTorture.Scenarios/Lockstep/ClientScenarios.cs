@@ -157,6 +157,8 @@ internal static class ClientScenarios
         trial.BeginTest();
         if (isPause is { } jumps)
             c.Say($"{old} was {(jumps ? "paused" : "cut off")} meanwhile, for {c.CatchUpClock(old, jumps) / 1e6:0} ms.");
+        else
+            c.Say($"The clock of {old} stood meanwhile, as in a suspended machine. It has no lease: it asks others before it reads.");
         return key;
     }
 

@@ -59,6 +59,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
         if (slow is null)
             return false;
         slow.Node.Send(slow.LastByte);
+        slow.LastByte = []; // The connection may carry another slow request.
         var wasWaiting = !slow.Node.IsClosed;
         if (slow.HasClientFinished)
             slow.Node.ShutDown();

@@ -47,6 +47,23 @@ public sealed class ClientRelaysTests
     }
 
     [Test]
+    public void Two_slow_requests_on_one_connection_arrive_as_they_were_sent()
+    {
+        foreach (var request in (string[])["one", "two"])
+        {
+            var before = _server.Available;
+            _relays.IsNextSlow = true;
+            _client.Send(Encoding.ASCII.GetBytes(request));
+            RelayUntil(() => _server.Available > before && !_loop.Poll());
+            Assert.That(_relays.FinishSlowRequest());
+            RelayUntil(() => _server.Available >= before + request.Length);
+        }
+
+        _client.Shutdown(SocketShutdown.Send);
+        Assert.That(ReadToEnd(_server), Is.EqualTo("onetwo"));
+    }
+
+    [Test]
     public void A_client_that_has_shut_down_its_sending_side_gets_its_answer([Values] bool isSlow)
     {
         _relays.IsNextSlow = isSlow;
