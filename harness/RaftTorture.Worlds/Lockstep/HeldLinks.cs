@@ -8,6 +8,9 @@ namespace RaftTorture.Worlds.Lockstep;
 /// <remarks>It ends TCP on both sides. A queue of packets would have to fight the kernel's retransmissions.</remarks>
 internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> nodes)
 {
+    /// <summary>Like TCP's window. A leader that repeats all missing entries with each new one would otherwise fill the memory.</summary>
+    private const int MaxHeldBytes = 8 << 20;
+
     private readonly List<HeldBurst> _held = [];
     private readonly Dictionary<int, Connection> _connections = [];
     private readonly HashSet<int> _tcpPorts = [];
@@ -45,6 +48,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         var data = held.Take(burst.IsDatagram ? burst.Bytes : bytes);
         if (burst.Bytes == 0)
             _held.Remove(held);
+        _connections.GetValueOrDefault(burst.Connection)?.Ends.GetValueOrDefault(burst.From)?.ResumeReading();
         return held.Deliver(data);
     }
 
@@ -55,6 +59,8 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
             return;
         open.Ends.GetValueOrDefault(node)?.Close();
         open.Ends.TryAdd(node, null);
+        foreach (var end in open.Ends.Values)
+            end?.ResumeReading();
         if (open.Ends.Count == 2 && open.Ends.Values.All(end => end is not { IsClosed: false }))
             _connections.Remove(connection);
     }
@@ -92,6 +98,8 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (isEnd || last?.Step != _step)
             _held.Add(last = new HeldBurst(connection.Id, from.Name, to.Name, _step, Deliver) { IsEnd = isEnd });
         last.Append(data);
+        if (_held.Sum(burst => burst.Connection == connection.Id && burst.From == from.Name ? (long)burst.Bytes : 0) > MaxHeldBytes)
+            connection.Ends[from.Name]?.PauseReading();
 
         bool Deliver(byte[] bytes) => Pass(connection, from, to, bytes, isEnd);
     }

@@ -103,6 +103,7 @@ internal sealed class SocketEnd
     private readonly Socket _socket;
     private readonly string? _node;
     private readonly Queue<ReadOnlyMemory<byte>> _unsent = new();
+    private readonly Action _read;
     private int _sentOfFirst;
     private bool _mustShutDown, _mustClose, _hasReadEnd;
 
@@ -113,7 +114,7 @@ internal sealed class SocketEnd
         (_loop, _socket, _node) = (loop, socket, node);
         socket.Blocking = false;
         socket.NoDelay = true;
-        loop.Watch(socket, () => Read(received));
+        loop.Watch(socket, _read = () => Read(received));
         Touch();
     }
 
@@ -151,6 +152,15 @@ internal sealed class SocketEnd
     {
         IsBroken |= !IsClosed && _socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error) is not 0;
         return !IsClosed && !IsBroken;
+    }
+
+    /// <summary>Stops reading, so that the other side meets a full buffer.</summary>
+    public void PauseReading() => _loop.StopReading(_socket);
+
+    public void ResumeReading()
+    {
+        if (!IsClosed && !_hasReadEnd)
+            _loop.Watch(_socket, _read);
     }
 
     /// <summary>Lets the other side read the end, after all that was sent.</summary>

@@ -37,7 +37,9 @@ internal sealed class PacedLoad(Plan plan, Workload workload) : IGenerator<Opera
     private volatile bool _hasMoved;
     private long _electionNs = Scene.AssumedElectionNs;
     private long _nowNs;
-    private bool _hasWrites;
+
+    /// <summary>Known from the start for a built-in workload. Its first reads may end before any write does.</summary>
+    private bool _hasWrites = !plan.HasOwnWorkload;
 
     /// <summary>Whether the workload rests. Bursts and audits go on.</summary>
     public bool IsPaused { set => _isPaused = value; }
