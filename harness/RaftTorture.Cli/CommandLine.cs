@@ -22,9 +22,9 @@ public static partial class CommandLine
     [
         ("Test real clusters",
         [
-            new("run", RunCommand.Create), new("rules", RulesCommand.Create), new("target", TargetCommand.Create),
-            new("points", PointsCommand.Create), new("campaign", CampaignCommand.Create), new("merge", MergeCommand.Create),
-            new("shrink", ShrinkCommand.Create),
+            new("run", RunCommand.Create), new("rules", SweepCommands.CreateRules), new("fuzz", SweepCommands.CreateFuzz),
+            new("target", TargetCommand.Create), new("points", PointsCommand.Create), new("campaign", CampaignCommand.Create),
+            new("merge", MergeCommand.Create), new("shrink", ShrinkCommand.Create),
         ]),
         ("Check recordings",
         [

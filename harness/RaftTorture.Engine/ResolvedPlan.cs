@@ -19,7 +19,9 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
 
     public WorldTraits World => Plan.Traits();
 
-    public ISchedule Schedule => Rule.OfTrial(Plan) is { } rule ? LockstepSchedule.ForRule(rule, Plan) : ScheduleCatalog.Create(Plan);
+    public ISchedule Schedule => Plan.Episodes is not null ? LockstepSchedule.ForEpisodes(Plan)
+        : Rule.OfTrial(Plan) is { } rule ? LockstepSchedule.ForRule(rule, Plan)
+        : ScheduleCatalog.Create(Plan);
 
     /// <summary>
     /// Adds the defaults that depend on the system to those of <see cref="PlanDefaults"/>. <see cref="PlanValidation"/> checks whether
@@ -56,7 +58,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
     /// <summary>The <c>name</c> of a target file takes the place of the file's, with dashes for what a folder cannot have.</summary>
     private static string DefaultName(Plan plan, SystemFactory? system)
     {
-        var usual = Plan.UsualName(plan.System, plan.Traits().IsStepped ? "rules" : plan.Workload);
+        var usual = Plan.UsualName(plan.System, plan.IsFuzz ? "fuzz" : plan.Traits().IsStepped ? "rules" : plan.Workload);
         var file = Path.GetFileNameWithoutExtension(SystemName.Parse(plan.System).Name);
         if (system?.Title is not { } title || title == file)
             return usual;

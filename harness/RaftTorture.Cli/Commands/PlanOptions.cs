@@ -6,6 +6,7 @@ using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Faults.Triggers;
+using RaftTorture.Scenarios.Fuzz;
 using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -191,6 +192,14 @@ internal static class PlanOptions
             heading, ["--trial"], "N",
             "In the lockstep world, run only this trial of one rule, and keep its files. Its number decides what the scenario guesses.",
             (plan, trial) => plan with { Trial = trial });
+        yield return Of<string>(
+            heading, ["--activity"], "NAMES",
+            $"In the lockstep world, the activities to fuzz, with commas: {Activity.Any}, {string.Join(", ", Activity.Names)}.",
+            (plan, names) => plan with { Activities = Named("--activity", names) });
+        yield return Of<string[]>(
+            heading, ["--episode"], "TEXT",
+            $"In the lockstep world, run only this episode, and keep its files: '{Episode.Example}'. Repeatable.",
+            (plan, episodes) => plan with { Episodes = [.. episodes] });
     }
 
     private static IEnumerable<PlanOption> FaultDetails()

@@ -67,7 +67,7 @@ public static class ShrinkCommand
         }
 
         if (failed.Plan.Traits().IsStepped)
-            throw new PlanException("a scenario of `rules` has no faults to remove: its report has the story of the finding");
+            throw new PlanException("`rules` and `fuzz` leave nothing to remove: their report has the shortest story of each finding");
         var trials = new ShrinkTrials(failed, folder, OwnProgram.Command(), JobPool.For(failed.Plan.World, jobs, error.WriteLine));
         var shrinker = new RunShrinker(failed, trials, error.WriteLine);
         output.WriteLine(VisibleText.Of(failed.Verdict.Summary));

@@ -78,7 +78,8 @@ internal static class SweepProgress
 
         IRunObserver Announce(RunDirectory directory)
         {
-            output.WriteLine($"testing rules of Raft one step at a time, files in {RunConclusion.Shown(directory.Path)}");
+            var subject = run.Plan.IsFuzz ? "running episodes" : "testing rules of Raft";
+            output.WriteLine($"{subject} one step at a time, files in {RunConclusion.Shown(directory.Path)}");
             return new NoObserver();
         }
 

@@ -53,7 +53,7 @@ internal sealed class BlackBoxRow(Mutant? mutant)
     public string Add(long seed, Verdict verdict, TimeSpan took)
     {
         // A node that has stopped itself also stalls its cluster and says so in its log, so these come second.
-        var failed = RuleRow.AllIn(verdict) is [_, ..] rules
+        var failed = SweepRow.AllIn(verdict) is [_, ..] rules
             ? [.. rules.SelectMany(rule => rule.FoundBy)]
             : verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker).ToList();
         var outcome = failed.Exists(name => name is "linearizable" or StreamingCheckers.VerdictName or "replicas" or RuleOutcome.Elections)

@@ -58,11 +58,14 @@ public abstract class Sweep
     private bool IsStopped => Plan.StopAtViolation && HasFinding;
 
     /// <summary>Whether a plan is one of many trials, and no single run.</summary>
-    public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan.Trial is null;
+    public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan is { Trial: null, Episodes: null };
 
     /// <summary>The sweep of a run's plan.</summary>
-    public static Sweep For(TestRun template) =>
-        new RuleSweep(template with { Plan = ResolvedPlan.Resolve(template.Plan, PlanOrigin.Code, template.System).Plan });
+    public static Sweep For(TestRun template)
+    {
+        template = template with { Plan = ResolvedPlan.Resolve(template.Plan, PlanOrigin.Code, template.System).Plan };
+        return template.Plan.IsFuzz ? new FuzzSweep(template) : new RuleSweep(template);
+    }
 
     /// <inheritdoc cref="TestRun.RunAsync(CancellationToken)"/>
     public async Task<TestRunResult> RunAsync(CancellationToken interrupt)

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Running;
+using RaftTorture.Scenarios.Lockstep;
 
 namespace RaftTorture.Linux.Clocks;
 
@@ -32,13 +33,17 @@ internal sealed class Timekeeper : IDisposable
     {
         Advance,
         Jump,
-        HoldFlushes,
+        HoldDisk,
+        ReleaseDiskCall,
     }
 
     /// <summary>Why it does not work on this machine, or null if it does.</summary>
     public static string? WhyMissing => Missing.Value;
 
     public bool HasEnded { get; private set; }
+
+    /// <summary>The name of a disk call that waited at the end of the last request; null if none did.</summary>
+    public string? HeldDiskCall { get; private set; }
 
     /// <summary>The offset with which a clock reads the real time now.</summary>
     public static long OffsetOfNow()
@@ -66,9 +71,11 @@ internal sealed class Timekeeper : IDisposable
     /// </summary>
     public void Jump(long ns) => Ask(Request.Jump, ns);
 
-    /// <summary>Makes flushes wait, or lets them go on. A thread that waits there is at rest.</summary>
-    /// <remarks>Flushes are fsync, fdatasync, msync, sync, syncfs and sync_file_range.</remarks>
-    public void HoldFlushes(bool holds) => Ask(Request.HoldFlushes, holds ? 1 : 0);
+    /// <summary>Makes disk calls wait, or lets them go on. A thread that waits there is at rest.</summary>
+    public void HoldDisk(DiskHold hold) => Ask(Request.HoldDisk, (long)hold);
+
+    /// <summary>Lets the call of <see cref="HeldDiskCall"/> go on.</summary>
+    public void ReleaseDiskCall() => Ask(Request.ReleaseDiskCall, 0);
 
     /// <summary>Ends the program, if it still runs.</summary>
     public void Dispose()
@@ -79,13 +86,25 @@ internal sealed class Timekeeper : IDisposable
 
     private bool Ask(Request request, long value, long limitNs = 0)
     {
-        Span<long> reply = [0];
+        Span<long> reply = [0, 0];
         if (_connection is null || HasEnded)
             return true;
         _connection.Send(MemoryMarshal.AsBytes<long>([(long)request, value, limitNs]), SocketFlags.None, out _);
         HasEnded = _connection.Receive(MemoryMarshal.AsBytes(reply), SocketFlags.None, out _) <= 0;
+        HeldDiskCall = reply[1] == 0 ? null : NameOfCall(reply[1]);
         return HasEnded || reply[0] != 0;
     }
+
+    private static string NameOfCall(long number) => number switch
+    {
+        26 => "msync",
+        74 => "fsync",
+        75 => "fdatasync",
+        82 or 264 or 316 => "rename",
+        87 or 263 => "unlink",
+        277 => "sync_file_range",
+        _ => "sync",
+    };
 
     /// <summary>Lets a program sleep for an hour.</summary>
     private static string? Probe()

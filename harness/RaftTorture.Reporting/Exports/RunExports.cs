@@ -42,7 +42,7 @@ public static class RunMarkdown
         var (verdict, plan, summary) = (record.Verdict, record.Plan, RunSummary.Of(record));
         var (total, moment) = (summary.Total, record.Incidents.IsEmpty ? ViolationContext.Of(summary) : null);
         var headline = Headline.Create(record);
-        var operations = RuleRow.AllIn(record.Verdict) is [_, ..]
+        var operations = SweepRow.AllIn(record.Verdict) is [_, ..]
             ? ""
             : $"{total.Total:N0} operations: {total.Ok:N0} ok, {total.Fail:N0} fail, {total.Info:N0} info. ";
         return $"""
@@ -116,8 +116,8 @@ public static class RunTestCases
     {
         var group = $"{record.Plan.Name} seed {record.Plan.Seed}";
         var seconds = record.Phases.Select(phase => phase.TimeNs / NsPerSecond).DefaultIfEmpty().Max();
-        if (RuleRow.AllIn(record.Verdict) is [_, ..] rules)
-            return [.. rules.Select(row => row.ToTestCase(group))];
+        if (SweepRow.AllIn(record.Verdict) is [_, ..] rules)
+            return [.. rules.Where(row => row is not FuzzRow { State: FuzzState.Failed }).Select(row => row.ToTestCase(group))];
         IReadOnlyList<Verdict> parts = record.Verdict.Parts.Count > 0 ? record.Verdict.Parts : [record.Verdict];
         return [.. parts.Select((part, i) => Of(part, group) with { Seconds = i == 0 ? seconds : 0, Details = DetailsOf(part, record) })];
     }

@@ -53,6 +53,21 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "stuck-replication",
             "The leader does not bring a follower up to date, by entries or by a snapshot.",
             "A leader retries until every follower has its log (§5.3, §7)."),
+        StuckLeader = new(
+            "stuck-leader",
+            "A leader goes on refusing writes, or does not commit them with a follower that answers.",
+            "A connected majority serves (§2)."),
+        LostMembers = new(
+            "lost-members",
+            "A restart, a snapshot or a truncation has lost a change of members, or rolled it back.",
+            "A node uses the latest configuration in its log or its snapshot (§6, §7)."),
+        DeposedRequest = new(
+            "deposed-request",
+            "A deposed leader answered a read or a write from its own state, or kept an entry of its own.",
+            "deposed-read",
+            "deposed-answer"),
+        UnexpectedState = new(
+            "unexpected-state", "A node met a state that its code does not expect. Its log has the details.", "A node ends only by a fault."),
         NoElection = new("no-election", "Elections do not end with a leader.", "A connected majority elects a leader (§5.2).");
 }
 

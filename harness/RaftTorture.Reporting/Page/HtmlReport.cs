@@ -31,7 +31,7 @@ public static class HtmlReport
         IReadOnlyList<ResourceSample>? resources = null,
         IReadOnlyList<(string Address, string Text)>? related = null)
     {
-        if (RuleRow.AllIn(record.Verdict) is [_, ..] rules)
+        if (SweepRow.AllIn(record.Verdict) is [_, ..] rules)
             return RulesPage.Render(record, rules, related ?? []);
 
         // A trial has a few operations, most of which are meant to fail, and it may end at its finding before any read.

@@ -10,29 +10,31 @@ using static RaftTorture.Reporting.Terminal.ConsoleSummary;
 
 namespace RaftTorture.Reporting.Rules;
 
-/// <summary>A test of rules on the terminal: the table, and the story of each broken rule.</summary>
+/// <summary>A sweep in lockstep on the terminal: the table, and the story of each finding.</summary>
 internal static class RulesSummary
 {
     /// <summary>One mistake often breaks several rules. The others have their stories in the report.</summary>
     private const int MaxStories = 3;
 
-    public static void Write(IAnsiConsole console, RunRecord record, IReadOnlyList<RuleRow> rows, string runDirectory, bool hasReport)
+    public static void Write(IAnsiConsole console, RunRecord record, IReadOnlyList<SweepRow> rows, string runDirectory, bool hasReport)
     {
-        var table = Plain("rule", "result", "why");
+        var table = rows[0] is RuleRow ? Plain("rule", "result", "why") : Plain("activity", "result", "what was tried");
         table.Columns[0].NoWrap();
         table.Columns[1].NoWrap();
-        foreach (var row in rows)
+        foreach (var row in InTable(rows))
         {
             var result = new Text($"{VerdictWords.Symbol(row.Validity)} {row.Word}", StyleOf(row.Validity));
-            table.AddRow(Words(row.Rule.Name), result, Words(Headline.WithErrorLine(row.Why)));
+            table.AddRow(Words(row.Name), result, Words(Headline.WithErrorLine(row.Why)));
         }
 
         console.Write(table);
 
         foreach (var (n, row) in Failed(rows).Index())
         {
-            console.Write(new Text($"{row.Title} ({row.Rule.Source})\n", StyleOf(row.Validity)));
-            WriteStory(console, n < MaxStories ? row.Story : []);
+            console.Write(new Text($"{row.Title}{(row.Source is "" ? "" : $" ({row.Source})")}\n", StyleOf(row.Validity)));
+            WriteStory(console, n < MaxStories ? row.Story : [.. row.Story.TakeLast(row is FuzzRow ? 1 : 0)]);
+            foreach (var (name, text) in row.Notes)
+                WriteFact(console, name, text);
             if (hasReport)
                 WriteFact(console, "report", Path.Combine(runDirectory, $"{row.Directory}", "report.html"));
             WriteFact(console, "repeat", $"{row.Repeat}");
@@ -48,7 +50,7 @@ internal static class RulesSummary
             .Append($"  {VisibleText.Sentence(record.Verdict.Summary)}\n"));
     }
 
-    /// <summary>One trial by itself: its story, and what it says about its rule.</summary>
+    /// <summary>One trial by itself: its story, and what it says about its rule or its episodes.</summary>
     public static void WriteTrial(IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport)
     {
         var validity = record.Verdict.Validity;
@@ -64,9 +66,10 @@ internal static class RulesSummary
         WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
         WriteFact(console, "repeat", RepeatCommand.For(record));
         var why = validity == Validity.Invalid ? Headline.WithErrorLine(record.Verdict.Summary) : RuleOutcome.From(record.Verdict).Why;
+        var trial = record.Plan.Episodes is null ? $"trial {record.Plan.Trial} of {record.Plan.Rules?[0]}: " : "";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
-            .Append($"  trial {record.Plan.Trial} of {record.Plan.Rules?[0]}: {VisibleText.Sentence(why)}\n"));
+            .Append($"  {trial}{VisibleText.Sentence(why)}\n"));
     }
 
     private static void WriteStory(IAnsiConsole console, IReadOnlyList<string> sentences)
@@ -80,17 +83,24 @@ internal static class RulesSummary
     }
 
     /// <summary>The broken rules first, and the shortest story first: it needs the fewest other rules to go wrong.</summary>
-    public static IEnumerable<RuleRow> Failed(IReadOnlyList<RuleRow> rows) =>
-        rows.Where(row => row.Validity == Validity.Invalid).OrderByDescending(row => row.Outcome.State).ThenBy(row => row.Story.Count);
+    public static IEnumerable<SweepRow> Failed(IReadOnlyList<SweepRow> rows) => rows
+        .Where(row => row.Validity == Validity.Invalid && row is not FuzzRow { State: FuzzState.Failed })
+        .OrderByDescending(row => (row as RuleRow)?.Outcome.State)
+        .ThenBy(row => row.Story.Count);
+
+    public static IEnumerable<SweepRow> InTable(IReadOnlyList<SweepRow> rows) =>
+        rows.Where(row => row is not FuzzRow { State: FuzzState.Finding });
 }
 
-/// <summary><c>report.html</c> of a test of rules. It links to the reports of the trials that were kept.</summary>
+/// <summary><c>report.html</c> of a sweep in lockstep. It links to the reports of the trials that were kept.</summary>
 internal static class RulesPage
 {
-    public static string Render(RunRecord record, IReadOnlyList<RuleRow> rows, IReadOnlyList<(string Address, string Text)> related)
+    public static string Render(RunRecord record, IReadOnlyList<SweepRow> rows, IReadOnlyList<(string Address, string Text)> related)
     {
         var validity = record.Verdict.Validity;
-        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {record.Plan.Name}", [.. related, ("#rules", "Rules")], Html.Of(
+        var (heading, subject, why, count) =
+            rows[0] is RuleRow ? ("Rules", "rule", "why", "trials") : ("Activities", "activity", "what was tried", "episodes");
+        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {record.Plan.Name}", [.. related, ("#rules", heading)], Html.Of(
             $"""
             <header class="verdict {VerdictWords.Word(validity)}">
               <p class="eyebrow">{record.Plan.Name}</p>
@@ -100,29 +110,30 @@ internal static class RulesPage
             </header>
             {RulesSummary.Failed(rows).Select(Finding)}
             <section id="rules">
-              <h2>Rules</h2>
+              <h2>{heading}</h2>
               <table class="rules">
-                <thead><tr><th>rule</th><th>result</th><th>why</th><th>trials</th></tr></thead>
-                <tbody>{rows.Select(Row)}</tbody>
+                <thead><tr><th>{subject}</th><th>result</th><th>{why}</th><th>{count}</th></tr></thead>
+                <tbody>{RulesSummary.InTable(rows).Select(Row)}</tbody>
               </table>
             </section>
             """));
     }
 
-    private static Html Finding(RuleRow row) => Html.Of(
+    private static Html Finding(SweepRow row) => Html.Of(
         $"""
         <article class="finding">
-          <h3>{row.Title} <span class="muted">{row.Rule.Source}</span></h3>
+          <h3>{row.Title} <span class="muted">{row.Source}</span></h3>
           <ol>{row.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
+          {row.Notes.Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
           <p><a href="{PageTemplate.Address($"{row.Directory}/report.html")}">The sequence diagram, the history and the logs</a></p>
           <pre class="command">{row.Repeat}</pre>
         </article>
         """);
 
-    private static Html Row(RuleRow row) => Html.Of(
+    private static Html Row(SweepRow row) => Html.Of(
         $"""
         <tr>
-          <td>{row.Rule.Statement} <span class="muted">{row.Rule.Name}; {row.Rule.Source}</span></td>
+          <td>{row.Description} <span class="muted">{row.Name}{(row.Source is "" ? "" : "; ")}{row.Source}</span></td>
           <td class="{VerdictWords.Word(row.Validity)}">{VerdictWords.Symbol(row.Validity)} {row.Word}</td>
           <td>{row.Why}</td>
           <td>{row.Trials}</td>

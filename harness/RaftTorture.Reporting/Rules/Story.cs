@@ -10,6 +10,9 @@ namespace RaftTorture.Reporting.Rules;
 /// <summary>What happened in a trial, as sentences that each sum up some moves.</summary>
 public static class Story
 {
+    /// <summary>Of a trial with more episodes, the story has only the last one.</summary>
+    private const int MaxEpisodes = 3;
+
     /// <summary>Empty for a run that is no trial. That of an invalid trial ends with the finding.</summary>
     public static IReadOnlyList<string> Sentences(RunRecord record) => [.. Steps(record).Select(step => step.Sentence)];
 
@@ -17,10 +20,15 @@ public static class Story
     internal static IEnumerable<(string Sentence, LockstepMove[] Moves)> Steps(RunRecord record)
     {
         var (moves, stage) = (new List<LockstepMove>(), (MoveKind?)null);
-        foreach (var move in record.Moves)
+        var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
+        if (starts.Count > MaxEpisodes)
+            yield return ($"{starts.Count - 1} episodes pass on this cluster.", []);
+        foreach (var move in record.Moves.Skip(starts.Count > MaxEpisodes ? starts[^1] : 0))
         {
             if (move.Kind is MoveKind.Scenario or MoveKind.Audit)
             {
+                if (stage == MoveKind.Audit)
+                    moves.RemoveAll(IsRead);
                 stage = move.Kind;
             }
             else if (move.Kind == MoveKind.Sentence)
@@ -69,12 +77,14 @@ internal sealed partial class StorySection
         if (record.Moves.IsEmpty)
             return Html.Empty;
         var diagram = new StorySection([.. record.Plan.Nodes]);
-        var rule = Rule.OfTrial(record.Plan);
+        var heading = Rule.OfTrial(record.Plan) is { } rule
+            ? Html.Of($"The scenario of {rule.Name} <small>what must hold ({rule.Source}): {rule.Statement}</small>")
+            : Html.Of($"The story <small>{(record.Plan.Episodes is [_] or [_, _] ? string.Join("; ", record.Plan.Episodes) : "")}</small>");
         Html[] steps = [.. Story.Steps(record).Select((step, n) => diagram.Step(n + 1, step.Sentence, step.Moves))];
         return Html.Of(
             $"""
             <section id="story">
-              <h2>The scenario of {rule?.Name} <small>what must hold ({rule?.Source}): {rule?.Statement}</small></h2>
+              <h2>{heading}</h2>
               <p class="hint">A lane is thick while its node leads. All that nodes send is held until an arrow shows it delivered,
                 delayed or lost. Times are those of a node's own clock. Below a move stands what its nodes logged in that step.</p>
               <ol class="story {(record.Verdict.Validity == Validity.Invalid ? "" : "sound")}">{steps}</ol>
@@ -101,6 +111,7 @@ internal sealed partial class StorySection
         { Kind: MoveKind.Jump } => $"paused {row.Sum(move => move.Amount) / 1e6:#,0} ms",
         { Kind: MoveKind.HoldFlushes } => "fsync hangs",
         { Kind: MoveKind.AllowFlushes } => "fsync returns",
+        { Kind: MoveKind.DiskCall } => $"{row[^1].Text}{More(row)}",
         { Kind: MoveKind.Role, Amount: 0 } role => role.Text ?? "no leader",
         { Kind: MoveKind.Role } role => role.Text is null ? $"term {role.Amount}" : $"leads term {role.Amount}",
         { Kind: MoveKind.Request } => $"→ {row[^1].Text}{More(row)}",

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Fuzz;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Summaries;
@@ -58,7 +59,7 @@ public static class RepeatCommand
     public static IEnumerable<string> Arguments(Plan plan)
     {
         var usual = new Plan { Seed = plan.Seed };
-        return plan.Traits().IsStepped ? RuleArguments(plan, usual with { World = plan.World }) :
+        return plan.Traits().IsStepped ? RuleArguments(plan, usual with { World = plan.World, Activities = plan.Activities ?? plan.Episodes }) :
         [
             "--seed", Text(plan.Seed),
             .. Unless("--system", plan.System, usual.System),
@@ -112,7 +113,8 @@ public static class RepeatCommand
         ];
     }
 
-    private static string CommandOf(Plan plan) => plan.Traits().IsStepped ? "rules" : "run";
+    private static string CommandOf(Plan plan) =>
+        !plan.Traits().IsStepped ? "run" : (plan.Activities ?? plan.Episodes) is null ? "rules" : "fuzz";
 
     private static string[] RuleArguments(Plan plan, Plan usual) =>
     [
@@ -121,6 +123,8 @@ public static class RepeatCommand
         .. plan.SystemOptions.Select(option => $"--system-option={option}"),
         .. Unless("--rule", string.Join(',', plan.Rules ?? []), ""),
         .. Unless("--trial", $"{plan.Trial}", ""),
+        .. plan.Activities is { } activities ? Unless("--activity", string.Join(',', activities), Activity.Any) : [],
+        .. (plan.Episodes ?? []).SelectMany(episode => (string[])["--episode", episode]),
         .. plan.Trial is not null && usual.Nodes.AsSpan().StartsWith(plan.Nodes.AsSpan())
             ? []
             : Unless("--nodes", string.Join(',', plan.Nodes), string.Join(',', usual.Nodes)),

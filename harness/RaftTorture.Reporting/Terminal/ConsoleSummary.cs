@@ -20,7 +20,7 @@ public static class ConsoleSummary
     /// <param name="hasReport">Whether there is a report.html.</param>
     public static void Write(IAnsiConsole console, RunRecord record, string runDirectory, bool hasReport = true)
     {
-        if (RuleRow.AllIn(record.Verdict) is [_, ..] rules)
+        if (SweepRow.AllIn(record.Verdict) is [_, ..] rules)
         {
             RulesSummary.Write(console, record, rules, runDirectory, hasReport);
             return;

@@ -1,3 +1,4 @@
+using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Lockstep;
 
 namespace RaftTorture.Running.Lockstep;
@@ -40,4 +41,28 @@ internal interface ISteppedWorld : ISteppedNodes
 
     /// <summary>Waits for traffic, passes on that of clients, and lets the nodes answer.</summary>
     void Serve(TimeSpan timeout);
+}
+
+/// <summary>The single acts of an operator. The faults of a run make several of them in real time, which cannot be stepped.</summary>
+internal interface IClusterOperator
+{
+    /// <inheritdoc cref="LockstepAbilities.AddsBeforeStart"/>
+    bool AddsBeforeStart { get; }
+
+    /// <param name="command">One of <see cref="Commands"/>.</param>
+    /// <returns>Null if the node has reported success, or else its reply.</returns>
+    Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="ILockstepCluster.AskMembers"/>
+    Task<MemberList?> ReadMembersAsync(string node, CancellationToken cancellationToken);
+
+    /// <inheritdoc cref="ILockstepCluster.AllowExit"/>
+    void AllowExit(string node);
+
+    /// <inheritdoc cref="ILockstepCluster.Wipe"/>
+    Task WipeAsync(string node, CancellationToken cancellationToken);
+
+    /// <summary>Starts a wiped node as a new member, and waits until it is ready.</summary>
+    /// <exception cref="ClusterException">It does not start.</exception>
+    Task JoinAsync(string node, CancellationToken cancellationToken);
 }

@@ -20,15 +20,29 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
     private readonly List<Call> _calls = [];
     private int _processes;
 
-    public Request Send(string node, Operation operation, bool isSlow)
+    public Request[] Send(string node, IReadOnlyList<Operation> operations, bool isSlow)
     {
-        var (process, client) = TakeClient(node);
-        var request = new Request(node, operation);
-        var abandon = new CancellationTokenSource();
-        world.ClientBegins(isSlow);
-        _calls.Add(new Call(request, process, client, abandon, PerformAsync(request, process, client, abandon.Token)));
-        world.AwaitClients(client is IClientProgram ? StartTimeout : AnswerTimeout, _calls[^1].Task);
+        Call[] calls = [.. operations.Select(operation => Begin(node, operation, isSlow))];
+        world.AwaitClients(calls[0].Client is IClientProgram ? StartTimeout : AnswerTimeout, Task.WhenAll(calls.Select(call => call.Task)));
+        return [.. calls.Select(call => call.Request)];
+    }
+
+    public Request Operate(string node, Operation command)
+    {
+        var (request, abandon) = (new Request(node, command), new CancellationTokenSource());
+        world.ClientBegins(isSlow: false);
+        _calls.Add(new Call(request, Process: default, Client: null, abandon, RunAsync()));
+        world.AwaitClients(StartTimeout, _calls[^1].Task);
         return request;
+
+        async Task RunAsync()
+        {
+            var running = cluster.Operator!.RunAsync(node, command.F, command.Key, abandon.Token);
+            await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var failure = running.IsCompletedSuccessfully ? running.Result : "no answer";
+            request.Completion = failure is null ? new Completion.Ok(Value.Absent) : new Completion.Unknown(failure);
+            world.ClientEnded();
+        }
     }
 
     public void Abandon(Request request)
@@ -40,14 +54,15 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
         world.Serve(TimeSpan.Zero); // Its connection ends before an answer can come that nobody would take.
     }
 
+    /// <summary>Asks a node something that it answers by itself, such as its status.</summary>
     /// <returns>Null if the node rests without an answer.</returns>
-    public NodeStatus? AskStatus(string node)
+    public T? Ask<T>(Func<CancellationToken, Task<T?>> questionAsync) where T : class
     {
         // A question has a timeout in real time, which a busy machine can exceed although the node answers.
         for (var attempt = 0; attempt < 3; attempt++)
         {
             using var abandon = new CancellationTokenSource();
-            var answer = new TaskCompletionSource<NodeStatus?>();
+            var answer = new TaskCompletionSource<T?>();
             world.ClientBegins(isSlow: false);
             var asking = AskAsync(answer, abandon.Token);
             world.AwaitClients(StartTimeout, answer.Task);
@@ -63,9 +78,9 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
 
         return null;
 
-        async Task AskAsync(TaskCompletionSource<NodeStatus?> answer, CancellationToken abandon)
+        async Task AskAsync(TaskCompletionSource<T?> answer, CancellationToken abandon)
         {
-            var asking = cluster.ObserveAtRestAsync(node, abandon);
+            var asking = questionAsync(abandon);
             await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             answer.SetResult(asking.IsCompletedSuccessfully ? asking.Result : null);
             world.ClientEnded();
@@ -78,6 +93,15 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
             call.Abandon.Cancel();
         foreach (var call in _calls)
             Retire(call);
+    }
+
+    private Call Begin(string node, Operation operation, bool isSlow)
+    {
+        var (process, client) = TakeClient(node);
+        var (request, abandon) = (new Request(node, operation), new CancellationTokenSource());
+        world.ClientBegins(isSlow);
+        _calls.Add(new Call(request, process, client, abandon, PerformAsync(request, process, client, abandon.Token)));
+        return _calls[^1];
     }
 
     /// <summary>After an unknown outcome a client goes on as a new process, because its operation may still take effect.</summary>
@@ -93,7 +117,7 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
         {
             _calls.Remove(idle);
             idle.Abandon.Dispose();
-            return (idle.Process, idle.Client);
+            return (idle.Process, idle.Client!);
         }
 
         var process = new ProcessId(_processes++);
@@ -103,7 +127,7 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
     private static void Retire(Call call)
     {
         call.Task.GetAwaiter().GetResult();
-        call.Client.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        call.Client?.DisposeAsync().AsTask().GetAwaiter().GetResult();
         call.Abandon.Dispose();
     }
 
@@ -126,8 +150,9 @@ internal sealed class LockstepClients(ICluster cluster, ISteppedWorld world, His
         world.ClientEnded();
     }
 
-    private sealed record Call(Request Request, ProcessId Process, IClient Client, CancellationTokenSource Abandon, Task Task)
+    /// <param name="Client">Null for a command of the operator.</param>
+    private sealed record Call(Request Request, ProcessId Process, IClient? Client, CancellationTokenSource Abandon, Task Task)
     {
-        public bool IsReusable => Request.Completion is not Completion.Unknown && !Abandon.IsCancellationRequested;
+        public bool IsReusable => Client is not null && Request.Completion is not Completion.Unknown && !Abandon.IsCancellationRequested;
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Transactions;
+using RaftTorture.Scenarios.Fuzz;
 using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Workloads;
 
@@ -62,6 +63,8 @@ public static class PlanValidation
         {
             if (plan.Rules is not null || plan.Trial is not null)
                 yield return $"rules and trials are for --world {WorldCatalog.Lockstep}, or for `raft-torture rules`";
+            if (plan.IsFuzz)
+                yield return $"activities and episodes are for --world {WorldCatalog.Lockstep}, or for `raft-torture fuzz`";
             yield break;
         }
 
@@ -69,7 +72,7 @@ public static class PlanValidation
             yield return $"the {plan.World} world has scenarios of its own, on registers: leave out workload, nemesis and steps";
         if (plan.Trial is not null && (plan.Trial < 0 || plan.Rules is not [_]))
             yield return "a trial has a number from 0, and is of exactly one rule";
-        foreach (var problem in Rule.Problems(plan))
+        foreach (var problem in plan.IsFuzz ? Episode.Problems(plan) : Rule.Problems(plan))
             yield return problem;
     }
 

@@ -59,15 +59,32 @@ internal sealed class Clients(Conductor conductor, long seed)
 
     /// <summary>Every value is unique. A long one is random, so that compression does not hide its size.</summary>
     /// <param name="bytes">The size of the value; 0 for a short one.</param>
-    /// <param name="isSlow">Whether its last byte waits for <see cref="FinishSlowWrite"/>.</param>
-    public Request Write(Member node, string key, int bytes = 0, bool isSlow = false)
+    public Value NewValue(int bytes, string prefix = "v")
     {
         const string letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
-        var start = $"v{++Writes}";
+        var start = $"{prefix}{++Writes}";
         var padding = new char[Math.Max(0, ValueBytes(bytes) - start.Length)];
         for (var n = 0; n < padding.Length; n++)
             padding[n] = letters[_random.Below(letters.Length)];
-        return Send(node, new Operation(Functions.Write, key, Value.Of(start + new string(padding))), isSlow);
+        return Value.Of(start + new string(padding));
+    }
+
+    /// <param name="bytes">The size of the value; 0 for a short one.</param>
+    /// <param name="isSlow">Whether its last byte waits for <see cref="FinishSlowWrite"/>.</param>
+    public Request Write(Member node, string key, int bytes = 0, bool isSlow = false) =>
+        Send(node, new Operation(Functions.Write, key, NewValue(bytes)), isSlow);
+
+    /// <summary>Sends operations in one step, which is much faster than one after the other. They may take effect in any order.</summary>
+    public Request[] SendAll(Member node, params Operation[] operations) =>
+        Open(node, operations, () => Cluster.SendAll(node.Name, operations));
+
+    /// <summary>Starts a command of the operator. It is open until the node has answered, like the request of a client.</summary>
+    /// <param name="command">One of <see cref="Commands"/>.</param>
+    public Request Operate(Member node, string command, Member member)
+    {
+        var operation = new Operation(command, member.Name, Value.Absent);
+        node.IsReportOld = true;
+        return Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
     }
 
     /// <returns>Whether the last byte of a slow write was still waiting.</returns>
@@ -106,13 +123,16 @@ internal sealed class Clients(Conductor conductor, long seed)
 
     private static string Describe(Operation operation) => $"{operation.F} {operation.Key}";
 
-    private Request Send(Member node, Operation operation, bool isSlow)
+    private Request Send(Member node, Operation operation, bool isSlow) =>
+        Open(node, [operation], () => [Cluster.Send(node.Name, operation, isSlow)])[0];
+
+    private Request[] Open(Member node, Operation[] operations, Func<Request[]> send)
     {
-        if (_open.Count >= Cluster.Abilities.MaxOpenRequests)
-            Abandon(_open[0]);
-        Cluster.Record(new LockstepMove(MoveKind.Request, node.Name) { Text = Describe(operation) });
-        Request request = null!;
-        conductor.Step(() => _open.Add(request = Cluster.Send(node.Name, operation, isSlow)));
-        return request;
+        Abandon(_open.Take(_open.Count + operations.Length - Cluster.Abilities.MaxOpenRequests));
+        foreach (var operation in operations)
+            Cluster.Record(new LockstepMove(MoveKind.Request, node.Name) { Text = Describe(operation) });
+        Request[] requests = [];
+        conductor.Step(() => _open.AddRange(requests = send()));
+        return requests;
     }
 }

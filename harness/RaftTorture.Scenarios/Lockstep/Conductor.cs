@@ -26,6 +26,7 @@ internal sealed class Conductor
         (Cluster, Habits, LivenessNs) = (cluster, habits, (long)(plan.LivenessSeconds * 1e9));
         All = [.. plan.Nodes.Select(name => new Member(name, AskRole))];
         Clients = new Clients(this, plan.Seed);
+        Chains = new Chains(this);
     }
 
     public ILockstepCluster Cluster { get; }
@@ -34,7 +35,18 @@ internal sealed class Conductor
 
     public Clients Clients { get; }
 
+    public Chains Chains { get; }
+
     public Habits Habits { get; set; }
+
+    /// <summary>Null unless the steps of an activity are counted.</summary>
+    public IStepWatcher? Watcher { get; set; }
+
+    /// <summary>The symptoms of stalls that have lasted for the whole limit before. Real time need not pass for them again.</summary>
+    public IReadOnlyCollection<string> KnownStalls { get; set; } = [];
+
+    /// <summary>How many writes were sent before the scenario began.</summary>
+    public int EarlierWrites { get; private set; }
 
     public LockstepAbilities Abilities => Cluster.Abilities;
 
@@ -63,7 +75,8 @@ internal sealed class Conductor
     public void BeginScenario()
     {
         foreach (var node in All)
-            (node.TickedNs, node.CausalNs, node.ReconnectTicks) = (0, 0, 0);
+            (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot) = (0, 0, 0, false);
+        EarlierWrites = Clients.Writes;
         foreach (var burst in Held)
             burst.SentAtNs = 0;
         Cluster.Record(new LockstepMove(MoveKind.Scenario));
@@ -105,6 +118,10 @@ internal sealed class Conductor
         {
             if (until?.Invoke() is true)
                 return true;
+            if (Watcher is not null && IsFree(burst))
+                Watcher.BeforeDelivery(burst);
+            if (Watcher is not null && !IsFree(burst))
+                continue;
             if (Habits.ReactionNs > 0 && burst.Bytes > 0)
                 receivers.Add(burst.To);
             Release(burst, burst.Bytes);
@@ -138,6 +155,18 @@ internal sealed class Conductor
 
     /// <summary>Loses what waits on these links. TCP loses bytes only with their connection, so both nodes see that end.</summary>
     public void Lose(Member[] senders, Member[] receivers) => Lose(Waiting(senders, receivers));
+
+    /// <summary>Loses bursts with their connections.</summary>
+    public void Lose(Burst[] lost)
+    {
+        foreach (var bursts in lost.GroupBy(burst => burst.Connection))
+        {
+            var first = bursts.First();
+            Record(MoveKind.Lose, first, bursts.Sum(burst => burst.Bytes));
+            Cut(first, Named(first.From));
+            Cut(first, Named(first.To));
+        }
+    }
 
     /// <summary>Keeps what waits on a link behind all newer traffic, while its connections stay open.</summary>
     public Burst[] Park(Member sender, Member receiver)
@@ -188,7 +217,7 @@ internal sealed class Conductor
         NotBuiltException.Need(Abilities.OwnsClocks, "a hanging fsync, but this machine cannot trace the nodes");
         Cluster.Record(new LockstepMove(MoveKind.HoldFlushes, node.Name));
         _hanging.Add(node);
-        Step(() => Cluster.Nodes.HoldFlushes(node.Name, holds: true));
+        Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
     }
 
     /// <summary>Lets the flushes of all nodes go on.</summary>
@@ -197,7 +226,7 @@ internal sealed class Conductor
         foreach (var node in _hanging.Distinct())
         {
             Cluster.Record(new LockstepMove(MoveKind.AllowFlushes, node.Name));
-            Step(() => Cluster.Nodes.HoldFlushes(node.Name, holds: false));
+            Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
             node.IsReportOld = true;
         }
 
@@ -205,26 +234,42 @@ internal sealed class Conductor
     }
 
     /// <summary>Restarts a node, with a power cut if that is possible. What it has sent is still on its way.</summary>
+    /// <param name="talkers">The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.</param>
     /// <exception cref="RestartFailedException">It does not start again.</exception>
-    public void Restart(Member node)
+    public void Restart(Member node, params Member[] talkers)
     {
         var (cutsPower, how) = (CutsPower, CutsPower ? "loses power" : "is killed");
         Awaited = $"{node} to start again";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
         node.LastReport = node.LastReport with { Leads = false };
         _hanging.RemoveAll(each => each == node);
-        var failure = Cluster.Restart(node.Name, cutsPower, () =>
-        {
-            PassTime(node, Habits.TickNs, MoveKind.Tick);
-            Cluster.Nodes.Tick(node.Name, Habits.TickNs);
-        });
+        var failure = Cluster.Restart(node.Name, cutsPower, () => TickWhileStarting(node, talkers));
         Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.");
         if (failure is not null)
             throw new RestartFailedException(failure) { IsAfterPowerCut = cutsPower };
+        Started(node);
+    }
+
+    /// <summary>Ends a node that was removed from the cluster, and empties its disk. All its traffic is lost.</summary>
+    public void Wipe(Member node)
+    {
+        Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "loses its disk" });
+        Cluster.Wipe(node.Name);
+        (node.LastReport, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
-        AskRole(node);
-        foreach (var each in All)
-            each.ReconnectTicks = ReconnectTicks;
+        Lose([.. Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
+        Say($"{node} is shut down, and its disk is emptied.");
+    }
+
+    /// <summary>Starts a wiped node as a new member.</summary>
+    public void Join(Member node)
+    {
+        Awaited = $"{node} to start as a new member";
+        Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "starts empty" });
+        var failure = Cluster.Join(node.Name, () => TickWhileStarting(node, All));
+        NotBuiltException.Require(failure is null, $"{node} did not start as a new member: {failure}");
+        Started(node);
+        Say($"{node} starts as a new member.");
     }
 
     /// <summary>A write that a node has acknowledged confirms its claim to lead, unless it can have forwarded it to its rival.</summary>
@@ -239,6 +284,7 @@ internal sealed class Conductor
     public Burst[] Step(Action step)
     {
         step();
+        Watcher?.AfterStep();
         Clients.TakeAnswers();
         Burst[] sent = [.. Held.Where(burst => burst.SentAtNs is null)];
         foreach (var burst in sent)
@@ -253,23 +299,31 @@ internal sealed class Conductor
 
     private bool IsParked(Burst burst) => _parked.Contains((burst.Connection, burst.From));
 
+    private bool IsFree(Burst burst) => Held.Contains(burst) && !IsParked(burst);
+
+    private void TickWhileStarting(Member node, Member[] talkers)
+    {
+        PassTime(node, Habits.TickNs, MoveKind.Tick);
+        Cluster.Nodes.Tick(node.Name, Habits.TickNs);
+        foreach (var talker in talkers.Where(talker => talker != node))
+            Tick(talker);
+        this.Flow(talkers);
+    }
+
+    private void Started(Member node)
+    {
+        Step(() => Cluster.Nodes.Tick(node.Name, 0));
+        AskRole(node);
+        foreach (var each in All)
+            each.ReconnectTicks = ReconnectTicks;
+    }
+
     private Burst[] TakeParked()
     {
         Burst[] late = [.. Held.Where(IsParked)];
         _parked.Clear();
         _trickling.Clear();
         return late;
-    }
-
-    private void Lose(Burst[] lost)
-    {
-        foreach (var bursts in lost.GroupBy(burst => burst.Connection))
-        {
-            var first = bursts.First();
-            Record(MoveKind.Lose, first, bursts.Sum(burst => burst.Bytes));
-            Cut(first, Named(first.From));
-            Cut(first, Named(first.To));
-        }
     }
 
     private void Cut(Burst burst, Member node)
@@ -304,4 +358,13 @@ internal sealed class Conductor
         if (counts && !_leaders.TryAdd(report.Term, node) && _leaders[report.Term] != node)
             throw new TwoLeadersException(_leaders[report.Term], node, report.Term);
     }
+}
+
+/// <summary>Sees the single steps within the larger moves of a <see cref="Conductor"/>, and may make moves of its own between them.</summary>
+internal interface IStepWatcher
+{
+    /// <summary>The burst is not delivered if it is lost or parked afterwards.</summary>
+    void BeforeDelivery(Burst burst);
+
+    void AfterStep();
 }

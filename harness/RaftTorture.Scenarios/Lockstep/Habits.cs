@@ -88,7 +88,7 @@ internal sealed record Habits
         HasTerms = HasTerms && after.HasTerms,
         VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
-        SnapshotEntries = SnapshotEntries > 0 ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
+        SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
         FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,
     };
 }

@@ -23,6 +23,18 @@ internal static class Service
         return false;
     }
 
+    /// <summary>Time passes for some nodes, which talk only to each other. Ends in the very step that fulfils the condition.</summary>
+    public static bool Elapse(this Conductor c, Member[] nodes, double elections, Func<bool>? until = null)
+    {
+        for (var tick = 0; tick < c.Habits.Ticks(elections); tick++)
+        {
+            if (c.Flow(nodes, until) || nodes.Any(node => c.Tick(node).Length > 0 && c.Exchange(node, nodes, until, rounds: 2)))
+                return true;
+        }
+
+        return c.Flow(nodes, until);
+    }
+
     /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
     /// <returns>The node that acknowledged it.</returns>
     /// <exception cref="FindingException">None does.</exception>
@@ -72,7 +84,7 @@ internal static class Service
     /// <exception cref="FindingException">That limit is reached.</exception>
     public static bool AwaitApplied(this Conductor c, long? index, double? elections = null)
     {
-        var deadline = new Deadline(c);
+        var deadline = new Deadline(c) { IsCatchUp = true };
         for (var tick = 1; c.All.FirstOrDefault(node => node.Applied < index) is { } behind; tick++)
         {
             if (tick > elections * c.Habits.Ticks(1))
@@ -177,9 +189,15 @@ internal sealed class ProbeWrite(Conductor c)
 /// <summary>Ends a wait for service. Real time counts too, because a timer that the harness does not own may be needed.</summary>
 internal sealed class Deadline(Conductor c)
 {
+    /// <summary>Between two ticks while only real time is missing, so that other trials get the processor.</summary>
+    private const long SleepNs = 100 * MsNs;
+
     private readonly long _startNs = c.Cluster.ElapsedNs;
 
     public long TickedNs { get; private set; }
+
+    /// <summary>Whether the cluster serves, and a follower is awaited.</summary>
+    public bool IsCatchUp { get; init; }
 
     /// <summary>Ticks each node. Its messages arrive before the next one's tick, or two that time out would split the vote.</summary>
     /// <param name="until">Ends the round early.</param>
@@ -189,12 +207,18 @@ internal sealed class Deadline(Conductor c)
         var habits = c.Habits;
 
         // A leader may go back in a follower's log by one entry a heartbeat.
-        var repairNs = c.Clients.Writes * habits.HeartbeatNs;
+        var repairNs = (c.Clients.Writes - c.EarlierWrites) * habits.HeartbeatNs;
         var limitNs = Math.Max(c.LivenessNs, (habits.IsMeasured ? 15 : 200) * habits.ElectionNs) + repairNs;
-        if (TickedNs > limitNs && c.Cluster.ElapsedNs - _startNs > c.LivenessNs)
+        if (TickedNs > limitNs)
         {
-            throw new FindingException(
-                Workloads.LivenessVerdict.Name, $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with nothing held");
+            var symptom = IsCatchUp ? Symptoms.Behind : nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader;
+            if (c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
+            {
+                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with nothing held";
+                throw new FindingException(Workloads.LivenessVerdict.Name, message) { Symptom = symptom };
+            }
+
+            c.Cluster.Sleep(SleepNs);
         }
 
         // A system may have a timer that is shorter than a tick, such as a candidate's retry. Before it is blamed, it gets small

@@ -76,9 +76,9 @@ internal static class SnapshotScenarios
 internal sealed class Lag
 {
     /// <summary>Enough for a node that takes snapshots often or on request, and for one that takes them every 1,000 entries.</summary>
-    private const int FewWrites = 150, ManyWrites = 1200;
+    public const int FewWrites = 150, ManyWrites = 1200;
 
-    private const string Advice = "let nodes take them sooner, or describe 'operator.snapshot'";
+    public const string Advice = "let nodes take them sooner, or describe 'operator.snapshot'";
 
     private readonly Func<long> _received;
     private readonly long _entryBytes;
@@ -116,10 +116,18 @@ internal sealed class Lag
     public static Lag Build(Conductor c, Member leader, Member[] followers, Member absent, int count)
     {
         c.FillLog(leader, followers, count);
+        return Begin(c, leader, followers, absent, count, LargeBytes);
+    }
+
+    /// <summary>Loses all that was sent to a node while the leader went on without it.</summary>
+    /// <param name="count">The writes that it has missed.</param>
+    /// <param name="bytes">The size of their values.</param>
+    public static Lag Begin(Conductor c, Member leader, Member[] followers, Member absent, int count, int bytes)
+    {
         c.Lose([leader, absent], [leader, absent]);
         c.Drive(leader, followers, () => false, elections: 0.5); // What it had queued for the lost connection comes now.
         c.Lose([leader, absent], [leader, absent]);
-        return new Lag(leader, absent, count, (long)count * c.Clients.ValueBytes(LargeBytes));
+        return new Lag(leader, absent, count, (long)count * c.Clients.ValueBytes(bytes));
     }
 
     /// <summary>Ends the scenario unless the node has caught up by a snapshot, and notes that for later trials.</summary>

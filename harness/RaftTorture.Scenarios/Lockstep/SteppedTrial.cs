@@ -14,6 +14,9 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 
     public Conductor Conductor { get; } = new(cluster, plan, known);
 
+    /// <summary>Whether each move gets the lines that nodes have logged because of it. That takes time.</summary>
+    public virtual bool KeepsLogLines => true;
+
     /// <summary>Whether the situation was built, with the evidence or the reason; null until that is known.</summary>
     protected Verdict? Situation { get; set; }
 
@@ -82,10 +85,11 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 
     private void Note(FindingException finding)
     {
+        KeyValuePair<string, string>[] facts = finding.Symptom is { } symptom ? [new(Symptoms.Fact, symptom)] : [];
         if (finding.Check != LivenessVerdict.Name)
         {
             Situation = HasBegun ? new Verdict(RuleOutcome.Situation, Validity.Valid, "built") : NotBuilt("a finding came first");
-            _finding = new Verdict(finding.Check, Validity.Invalid, finding.Message);
+            _finding = new Verdict(finding.Check, Validity.Invalid, finding.Message) { Facts = facts };
             return;
         }
 
@@ -95,7 +99,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         var why = WithConnections(finding.Message);
         HasBegun &= !Conductor.NeverReconnected;
         Situation = NotBuilt(why);
-        _finding = new Verdict(LivenessVerdict.Name, isFinding ? Validity.Invalid : Validity.Unknown, why);
+        _finding = new Verdict(LivenessVerdict.Name, isFinding ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
     }
 
     /// <summary>
@@ -120,6 +124,37 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 internal sealed class FindingException(string check, string message) : Exception(message)
 {
     public string Check => check;
+
+    /// <summary>One of <see cref="Symptoms"/>; null if the check has only one.</summary>
+    public string? Symptom { get; init; }
+}
+
+/// <summary>The kinds of findings that one check tells apart. A verdict has its own as a fact.</summary>
+public static class Symptoms
+{
+    public const string Fact = "symptom";
+
+    public const string Behind = "a node stays behind", NoLeader = "no leader", NoService = "a leader does not serve";
+
+    public const string Members = "lists of members differ";
+
+    /// <summary>The history is not linearizable, or digests differ. One mistake may show as either.</summary>
+    public const string State = "wrong state";
+
+    /// <summary>The beginning of a value that only a replica has which has applied entries twice. See <see cref="Chains"/>.</summary>
+    public const string DecoyPrefix = "decoy";
+
+    /// <summary>The part of an invalid trial's verdict that is nearest to the cause: a node that ends also stalls its cluster.</summary>
+    public static Verdict FailedPart(Verdict trial) =>
+        trial.Parts.Where(part => part.Validity == Validity.Invalid).MinBy(part => part.Checker == LivenessVerdict.Name) ?? trial;
+
+    /// <summary>One of the above, or else the name of the check that an invalid trial has failed.</summary>
+    public static string Find(Verdict trial) => FailedPart(trial) switch
+    {
+        var part when part.Facts.FirstOrDefault(fact => fact.Key == Fact).Value is { } symptom => symptom,
+        { Checker: "linearizable" or RuleOutcome.Replicas } => State,
+        var part => part.Checker,
+    };
 }
 
 /// <summary>Two nodes have reported to lead the same term.</summary>

@@ -1,3 +1,5 @@
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Scenarios.Lockstep.Clients;
 using static RaftTorture.Scenarios.Lockstep.Habits;
 using static RaftTorture.Scenarios.Lockstep.Member;
@@ -78,7 +80,7 @@ internal static class WriteMoves
         var writes = c.Write(leader, count, bytes);
         c.Lose([leader], c.All);
         c.Say($"{leader} gets {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
-        var isRefused = writes.All(write => write.Completion is Workloads.Completion.Fail);
+        var isRefused = writes.All(write => write.Completion is Completion.Fail);
         Require(!isRefused, $"{leader} refused a write{(bytes > 0 ? $" of {bytes} bytes" : "")}{ErrorOf(writes[0])}");
         c.Clients.Abandon(clientsWait ? [] : writes);
         return writes;
@@ -155,6 +157,21 @@ internal static class WriteMoves
         c.Drive(leader, followers, () => !read.IsOpen);
         c.Clients.Abandon(read);
         return read;
+    }
+
+    /// <summary>Like <see cref="TryRead"/>, for several keys at once.</summary>
+    public static Request[] TryReadAll(this Conductor c, Member leader, Member[] followers, string[] keys)
+    {
+        c.Awaited = $"{leader} to answer reads";
+        return [.. keys.Chunk(c.Abilities.MaxOpenRequests).SelectMany(Read)];
+
+        Request[] Read(string[] some)
+        {
+            var reads = c.Clients.SendAll(leader, [.. some.Select(key => new Operation(Functions.Read, key, Value.Absent))]);
+            c.Drive(leader, followers, () => !reads.Any(read => read.IsOpen));
+            c.Clients.Abandon(reads);
+            return reads;
+        }
     }
 
     private static string Describe(Request[] writes) => writes is [var only]

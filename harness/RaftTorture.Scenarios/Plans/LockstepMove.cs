@@ -51,4 +51,7 @@ public enum MoveKind
 
     /// <summary>A node reports another role or term. The text is <c>leader</c>, or null.</summary>
     Role,
+
+    /// <summary>A flush, a rename or an unlink of a node goes on. The text is its name.</summary>
+    DiskCall,
 }

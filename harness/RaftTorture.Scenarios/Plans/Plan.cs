@@ -30,7 +30,7 @@ public sealed record Plan
     /// <summary>Options of the system, such as <c>reads=serializable</c>.</summary>
     public ImmutableArray<string> SystemOptions { get; init; } = [];
 
-    public ImmutableArray<string> Nodes { get => _nodes ?? PlanDefaults.Nodes; init => _nodes = value; }
+    public ImmutableArray<string> Nodes { get => _nodes ?? (IsFuzz ? PlanDefaults.Nodes[..3] : PlanDefaults.Nodes); init => _nodes = value; }
 
     /// <summary>In the <c>ssh</c> world, the user on the hosts; null for the one that ssh chooses.</summary>
     public string? Username { get; init; }
@@ -158,6 +158,12 @@ public sealed record Plan
     /// <summary>In the <c>lockstep</c> world, the only trial to run of one rule, from 0; null for as many as the rules need.</summary>
     public int? Trial { get; init; }
 
+    /// <summary>In the <c>lockstep</c> world, the activities to fuzz, or <c>all</c>; null to test rules instead.</summary>
+    public ImmutableArray<string>? Activities { get; init; }
+
+    /// <summary>In the <c>lockstep</c> world, the episodes to run on one cluster, in the place of a search; null for none.</summary>
+    public ImmutableArray<string>? Episodes { get; init; }
+
     /// <summary>The length of the phase with load and without faults before the fault phase, seconds.</summary>
     public double QuietSeconds { get; init; } = 2;
 
@@ -211,6 +217,8 @@ public sealed record Plan
 
     /// <summary>Those of <see cref="CustomFaults"/> that end by themselves. Only the system knows them.</summary>
     internal ImmutableArray<string> MomentaryFaults { get; init; } = [];
+
+    internal bool IsFuzz => Activities is not null || Episodes is not null;
 
     internal bool IsPaced => Nemesis.Contains(PlanDefaults.Paced);
 

@@ -28,8 +28,8 @@ public static class PlanDefaults
     /// <summary>Eight clients leave some free while others hang in requests to a leader that was cut off.</summary>
     public static int ClientsPerNode(Plan plan) => plan.IsPaced || !plan.Scenario.IsEmpty ? 8 : 1;
 
-    /// <summary>With its start and its last trials, a test of all rules then takes two minutes at most.</summary>
-    internal static double TimeLimitSeconds(Plan plan) => plan.Traits().IsStepped ? 290 : 60;
+    /// <summary>With its start and its last trials, a test of all rules then takes five minutes at most, and fuzzing three.</summary>
+    internal static double TimeLimitSeconds(Plan plan) => !plan.Traits().IsStepped ? 60 : plan.IsFuzz ? 175 : 290;
 
     /// <summary>A number of keys must hold for all keys, because the system may have no more.</summary>
     internal static string Workload(Plan plan) =>

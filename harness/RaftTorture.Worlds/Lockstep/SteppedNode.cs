@@ -4,6 +4,7 @@ using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Ports;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;
@@ -53,6 +54,8 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
 
     public bool HasEnded => _keeper is { HasEnded: true };
 
+    public string? HeldDiskCall => _keeper?.HeldDiskCall;
+
     /// <summary>Null until it has begun to run.</summary>
     private Timekeeper? Keeper => _keeper is { } keeper && keeper.TryConnect() ? keeper : null;
 
@@ -93,7 +96,9 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
         Keeper?.Jump(ns);
     }
 
-    public void HoldFlushes(bool holds) => Keeper?.HoldFlushes(holds);
+    public void HoldDisk(DiskHold hold) => Keeper?.HoldDisk(hold);
+
+    public void ReleaseDiskCall() => Keeper?.ReleaseDiskCall();
 
     /// <summary>
     /// Writes a mark into the pipes of the node's output. Other threads read those, and may be steps behind: only the order in the

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using RaftTorture.Linux.Clocks;
+using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Clocks;
@@ -85,12 +86,49 @@ public sealed class TimekeeperTests
     {
         Start($"file = os.open('data', os.O_CREAT | os.O_RDWR); os.write(file, b'x'); time.sleep(100); {flush}; note('flushed')");
 
-        _keeper.HoldFlushes(true);
+        _keeper.HoldDisk(DiskHold.Flushes);
         Assert.That(_keeper.Advance(200 * Second, Limit), Is.True);
         Assert.That(Notes(), Is.Empty);
-        _keeper.HoldFlushes(false);
+        _keeper.HoldDisk(DiskHold.None);
         _keeper.Advance(0, Limit);
         Assert.That(Notes(), Is.EqualTo(["flushed"]));
+    }
+
+    [Test]
+    public void Flushes_renames_and_unlinks_go_on_one_at_a_time()
+    {
+        Start("file = os.open('a', os.O_CREAT | os.O_RDWR); time.sleep(100); os.fsync(file); os.rename('a', 'b'); os.unlink('b'); note('end')");
+        var calls = new List<string>();
+
+        _keeper.HoldDisk(DiskHold.AllCalls);
+        for (_keeper.Advance(200 * Second, Limit); _keeper.HeldDiskCall is { } call && Notes().Length == 0; _keeper.Advance(0, Limit))
+        {
+            calls.Add(call);
+            _keeper.ReleaseDiskCall();
+        }
+
+        Assert.That(calls, Is.EqualTo(["fsync", "rename", "unlink"]));
+        Assert.That(Notes(), Is.EqualTo(["end"]));
+    }
+
+    [Test]
+    public void New_calls_can_pass_one_that_waits()
+    {
+        Start("""
+            import threading
+            def flush(after):
+                time.sleep(after); os.fsync(os.open('a', os.O_CREAT | os.O_RDWR)); note(str(after))
+            threading.Thread(target=flush, args=[100]).start()
+            flush(200)
+            """);
+
+        _keeper.HoldDisk(DiskHold.AllCalls);
+        _keeper.Advance(150 * Second, Limit);
+        _keeper.HoldDisk(DiskHold.WaitingCalls);
+        _keeper.Advance(100 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["200"]));
+        Assert.That(_keeper.HeldDiskCall, Is.EqualTo("fsync"));
     }
 
     /// <remarks>It is never allowed, because it would flush all disks of the machine.</remarks>
@@ -99,7 +137,7 @@ public sealed class TimekeeperTests
     {
         Start("time.sleep(100); note('begun'); os.sync(); note('flushed')");
 
-        _keeper.HoldFlushes(true);
+        _keeper.HoldDisk(DiskHold.Flushes);
         _keeper.Advance(200 * Second, Limit);
 
         Assert.That(Notes(), Is.EqualTo(["begun"]));

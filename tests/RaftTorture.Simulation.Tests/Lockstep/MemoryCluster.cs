@@ -46,10 +46,18 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         {
             MaxValueBytes = _system.MaxValueBytes,
             ChecksOneLeader = _system.ChecksOneLeader,
+            HasCas = _system.HasCas,
+            CanSnapshot = _system.HasOperator,
+            CanTransfer = _system.HasOperator,
+            CanChangeMembers = _system.HasOperator,
         };
 
     /// <summary>Each step counts as a millisecond.</summary>
     public long ElapsedNs => _step * 1_000_000L;
+
+    public IReadOnlyList<HistoryEvent> History => _history;
+
+    public List<string> Story { get; } = [];
 
     /// <summary>Runs a trial, and judges it as a run with real processes is judged.</summary>
     public Verdict Run(SteppedTrial trial)
@@ -74,7 +82,16 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void Jump(string node, long ns) => _nodes[node].Jump(ns);
 
-    public void HoldFlushes(string node, bool holds) => Step(() => _nodes[node].HoldFlushes(holds));
+    /// <remarks>A replica has one thread, so no flush can pass another.</remarks>
+    public void HoldDisk(string node, DiskHold hold)
+    {
+        var holds = hold == DiskHold.WaitingCalls ? HeldDiskCall(node) is not null : hold != DiskHold.None;
+        Step(() => _nodes[node].HoldFlushes(holds && _system.OwnsClocks));
+    }
+
+    public string? HeldDiskCall(string node) => _nodes[node].HeldDiskCall;
+
+    public void ReleaseDiskCall(string node) => Step(_nodes[node].ReleaseFlush);
 
     public bool Release(Burst burst, int bytes)
     {
@@ -83,7 +100,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         if (held.Bytes == 0)
             _held.Remove(held);
         _step++;
-        if (connection.ClosedBy.Contains(burst.To) || burst.IsEnd)
+        if (connection.ClosedBy.Contains(burst.To) || burst.IsEnd || !_nodes[burst.To].IsUp)
         {
             Cut(burst.Connection, burst.IsEnd ? burst.To : burst.From);
             return false;
@@ -103,7 +120,18 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         Close(_connections[connection], node);
     }
 
-    public RoleReport AskRole(string node) => _nodes[node].Report;
+    public RoleReport? AskRole(string node) => _nodes[node].IsUp ? _nodes[node].Report : null;
+
+    public MemberList? AskMembers(string node) => _nodes[node].Members;
+
+    public Request[] SendAll(string node, IReadOnlyList<Operation> operations) => [.. operations.Select(each => Send(node, each, false))];
+
+    public Request Operate(string node, Operation command)
+    {
+        var request = new Request(node, command);
+        Step(() => _nodes[node].Ask(request));
+        return request;
+    }
 
     public Request Send(string node, Operation operation, bool isSlow)
     {
@@ -147,14 +175,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public string? Restart(string node, bool cutsPower, Action tick)
     {
         _nodes[node].Stop(cutsPower);
-        foreach (var connection in _connections.Where(each => each.Opener == node || (each.Peer == node && each.IsAccepted)))
-        {
-            var peer = connection.Opener == node ? connection.Peer : connection.Opener;
-            if (connection.ClosedBy.Count == 0)
-                _held.Add(new MemoryBurst(connection.Id, node, peer, step: 0) { IsEnd = true });
-            Close(connection, node);
-        }
-
+        CloseAll(node);
         if (cutsPower && _system.FailsAfterPowerCut)
             return _crash = $"{node} does not start again: its id is empty";
         try
@@ -168,6 +189,24 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         }
     }
 
+    public void AllowExit(string node)
+    {
+    }
+
+    public void Wipe(string node)
+    {
+        _nodes[node].Wipe();
+        CloseAll(node);
+    }
+
+    public string? Join(string node, Action tick)
+    {
+        Step(_nodes[node].Start);
+        return null;
+    }
+
+    public void Sleep(long ns) => _step += (int)(ns / 1_000_000);
+
     public void TakeSnapshot(string node)
     {
         if (_system.HasSnapshots)
@@ -180,14 +219,15 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void Record(LockstepMove move)
     {
+        if (move.Kind == MoveKind.Sentence)
+            Story.Add(move.Text!);
     }
 
     public void Complete(Request request, Completion completion)
     {
-        if (!_invocations.Remove(request, out var invocation))
-            return;
-        _history.Add(completion.EventOf(invocation with { Index = _history.Count, TimeNs = ElapsedNs }));
-        request.Completion = completion;
+        if (_invocations.Remove(request, out var invocation))
+            _history.Add(completion.EventOf(invocation with { Index = _history.Count, TimeNs = ElapsedNs }));
+        request.Completion ??= completion;
     }
 
     /// <summary>Holds a message. It is dropped if its connection has ended, or may not be opened yet.</summary>
@@ -221,6 +261,17 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         if (_system.ClosesOldConnections && !connection.IsAccepted && link.Incoming is { } old)
             Close(old, node);
         (link.Incoming, connection.IsAccepted) = (connection, true);
+    }
+
+    private void CloseAll(string node)
+    {
+        foreach (var connection in _connections.Where(each => each.Opener == node || (each.Peer == node && each.IsAccepted)))
+        {
+            var peer = connection.Opener == node ? connection.Peer : connection.Opener;
+            if (connection.ClosedBy.Count == 0)
+                _held.Add(new MemoryBurst(connection.Id, node, peer, step: 0) { IsEnd = true });
+            Close(connection, node);
+        }
     }
 
     private void Close(Connection connection, string node)

@@ -17,15 +17,16 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 {
     private const int SliceMs = 10;
 
-    private readonly MemoryDisk _disk = new();
     private readonly Dictionary<long, (Request Request, long SinceMs)> _asked = [];
     private readonly List<(Request Request, Completion Completion)> _unapplied = [];
     private readonly Queue<Batch> _inbox = new();
     private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
+    private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries;
-    private bool _holdsFlushes, _isHanging, _isDying;
+    private bool _holdsFlushes, _isHanging, _isDying, _joins;
     private NodeId? _lastKnownLeader;
+    private string[] _forgotten = [];
     private Exception? _crash;
 
     public string Name => $"{id}";
@@ -47,16 +48,31 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         system.ApplyEveryMs > 0 ? _applied : Replica.AppliedIndex.Value,
         Snapshot: Replica.SnapshotIndex.Value);
 
+    /// <summary>False between a wipe and the next start.</summary>
+    public bool IsUp { get; private set; }
+
+    public string? HeldDiskCall => _isHanging ? "fsync" : null;
+
+    public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty ? null : new(
+        Replica.AppliedIndex.Value,
+        [.. Replica.Configuration.Voters.Select(voter => $"{voter}").Except(_forgotten)],
+        [.. Replica.Configuration.Members.Where(member => !member.IsVoter).Select(member => $"{member.Id}")]);
+
     public void Start()
     {
+        ImmutableArray<NodeId> founders = _joins ? [] : members;
         var disk = system.Hooks.WrapDisk(new FlushOverrideDisk(_disk, Flush));
         var options = new ReplicaOptions { NowMs = () => _replicaMs, Effects = system.Hooks.Effects, Rules = system.Hooks.ReplicaRules };
         (_startedMs, _lastKnownLeader) = (NowMs, null);
         Guard(() =>
         {
-            _storage = ReplicaStorage.Open(disk, Configuration.Of(members), (ulong)prng.Next63(), new() { SegmentBytes = 256 * 1024 });
-            Replica = new RaftReplica(system.ConfigOf(id, members, (ulong)prng.Next63()), system.Hooks.Rules, _storage, this, options);
+            _storage = ReplicaStorage.Open(disk, Configuration.Of(founders), (ulong)prng.Next63(), new() { SegmentBytes = 256 * 1024 });
+            Replica = new RaftReplica(system.ConfigOf(id, founders, (ulong)prng.Next63()), system.Hooks.Rules, _storage, this, options);
         });
+        IsUp = true;
+        _forgotten = system.ForgetsJoinedMembers && Replica.SnapshotIndex.Value > 0
+            ? [.. Replica.Configuration.Members.Where(member => member.JoinedAt.Value > 0).Select(member => $"{member.Id}")]
+            : [];
         Handle(new Batch([], []));
         (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
     }
@@ -76,6 +92,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             cluster.Complete(request, new Completion.Unknown("connection reset"));
         _asked.Clear();
         _unapplied.Clear();
+    }
+
+    public void Wipe()
+    {
+        Stop(cutsPower: false);
+        (_disk, _joins, IsUp) = (new MemoryDisk(), true, false);
     }
 
     public void Tick(long ns)
@@ -117,10 +139,22 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         var (number, operation) = (++_requests, request.Operation);
         _asked[number] = (request, NowMs);
-        ClientRequest asked = operation.Value is Value.Text { Content: var value }
-            ? new ClientRequest.Write(number, new LogCommand.Once(new KvCommand.Put(operation.Key, value)))
-            : new ClientRequest.Read(number, operation.Key);
+        var member = members.FirstOrDefault(each => $"{each}" == operation.Key);
+        ClientRequest asked = (operation.F, operation.Value) switch
+        {
+            (Functions.Write, Value.Text text) => Write(new KvCommand.Put(operation.Key, text.Content)),
+            (Functions.Cas, Value.Items { Content: [Value.Text expected, Value.Text next] }) =>
+                Write(new KvCommand.Cas(operation.Key, expected.Content, next.Content)),
+            (Commands.Snapshot, _) => new ClientRequest.Snapshot(number),
+            (Commands.Transfer, _) => new ClientRequest.Transfer(number, member),
+            (Commands.Remove, _) => new ClientRequest.ChangeMembers(number, new MembershipChange.Remove(member)),
+            (Commands.Add, _) => new ClientRequest.ChangeMembers(number, new MembershipChange.AddLearner(member, "")),
+            (Commands.Promote, _) => new ClientRequest.ChangeMembers(number, new MembershipChange.Promote(member)),
+            _ => new ClientRequest.Read(number, operation.Key),
+        };
         Handle(new Batch([], [asked]));
+
+        ClientRequest Write(KvCommand command) => new ClientRequest.Write(number, new LogCommand.Once(command));
     }
 
     public void TakeSnapshot() => Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
@@ -128,11 +162,17 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public void HoldFlushes(bool holds)
     {
         _holdsFlushes = holds;
-        if (holds || !_isHanging)
+        if (!holds)
+            ReleaseFlush();
+    }
+
+    public void ReleaseFlush()
+    {
+        if (!_isHanging)
             return;
         _mayFlush.Release();
         AwaitRest();
-        while (!_isDying && _inbox.TryDequeue(out var batch))
+        while (!_isDying && !_isHanging && _inbox.TryDequeue(out var batch))
             Handle(batch);
     }
 
@@ -147,7 +187,9 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         {
             ClientAnswer.Done { Result: KvResult.Done done } when isRead =>
                 new Completion.Ok(done.Value is null ? Value.Absent : Value.Of(done.Value)),
-            ClientAnswer.Done => new Completion.Ok(asked.Request.Operation.Value),
+            ClientAnswer.Done { Result: KvResult.CasMiss miss } =>
+                new Completion.Fail(HistoryEvent.CasMiss, miss.Observed is null ? Value.Absent : Value.Of(miss.Observed)),
+            ClientAnswer.Done or ClientAnswer.Accepted => new Completion.Ok(asked.Request.Operation.Value),
             ClientAnswer.Unknown unknown => new Completion.Unknown(unknown.Reason),
             _ => new Completion.Fail("not the leader"),
         };
@@ -187,6 +229,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     /// <summary>While flushes are held, a batch runs on another thread, which can wait in a flush. Only one of the two ever runs.</summary>
     private void Handle(Batch batch)
     {
+        if (!IsUp)
+            return;
         if (_isHanging)
         {
             _inbox.Enqueue(batch);

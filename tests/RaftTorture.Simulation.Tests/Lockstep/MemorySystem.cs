@@ -82,6 +82,11 @@ internal sealed record MemorySystem(string Name)
 
     public bool HasDigests { get; init; } = true;
 
+    /// <summary>Whether the operator can ask for snapshots, transfers and changes of members. Rules then use them in their audit.</summary>
+    public bool HasOperator { get; init; }
+
+    public bool HasCas { get; init; } = true;
+
     public int? MaxValueBytes { get; init; }
 
     public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
@@ -100,6 +105,9 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>Another one: a node exits at every start after a power cut.</summary>
     public bool FailsAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a node that starts from a snapshot lists only the members that founded the cluster.</summary>
+    public bool ForgetsJoinedMembers { get; init; }
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 

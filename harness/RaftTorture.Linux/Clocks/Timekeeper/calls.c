@@ -6,13 +6,24 @@
 #include <linux/seccomp.h>
 #include "timekeeper.h"
 
-static int holds_flushes;
+static enum disk_hold disk_hold;
 
-static void begin_flush(struct thread *t, registers *r __attribute__((unused))) { t->holds_flush = holds_flushes; }
+static void begin_flush(struct thread *t, registers *r) { t->held_call = disk_hold == FLUSHES || disk_hold == ALL_CALLS ? r->orig_rax : 0; }
 
-void hold_flushes(int holds) {
-    holds_flushes = holds;
-    EACH_THREAD(t) if (t->holds_flush && !holds) t->holds_flush = 0, CALL(ptrace, PTRACE_CONT, t->id);
+static void begin_rename(struct thread *t, registers *r) { t->held_call = disk_hold == ALL_CALLS ? r->orig_rax : 0; }
+
+int held_disk_call(void) {
+    EACH_THREAD(t) if (t->held_call) return t->held_call;
+    return 0;
+}
+
+void release_disk_call(void) {
+    EACH_THREAD(t) if (t->held_call) return t->held_call = 0, (void)CALL(ptrace, PTRACE_CONT, t->id);
+}
+
+void hold_disk(enum disk_hold hold) {
+    disk_hold = hold;
+    while (hold == NO_CALLS && held_disk_call()) release_disk_call();
 }
 
 /* Besides the timed calls of waits.c. */
@@ -27,7 +38,8 @@ static const struct {
     {__NR_timer_settime, begin_timer_call},    {__NR_timer_gettime, begin_timer_call},   {__NR_timer_delete, begin_timer_call},
     {__NR_timer_getoverrun, begin_timer_call}, {__NR_fsync, begin_flush},                {__NR_fdatasync, begin_flush},
     {__NR_msync, begin_flush},                 {__NR_sync, begin_flush},                 {__NR_syncfs, begin_flush},
-    {__NR_sync_file_range, begin_flush},
+    {__NR_sync_file_range, begin_flush},       {__NR_rename, begin_rename},              {__NR_renameat, begin_rename},
+    {__NR_renameat2, begin_rename},            {__NR_unlink, begin_rename},              {__NR_unlinkat, begin_rename},
 };
 
 void begin_call(struct thread *t, registers *r) {

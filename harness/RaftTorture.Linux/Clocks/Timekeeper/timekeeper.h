@@ -13,7 +13,7 @@ struct thread {
     i64 patch;         /* of such a process: the address of the patch */
 
     void (*on_return)(struct thread *, registers *); /* null unless the end of its system call is awaited */
-    char holds_flush;
+    short held_call;                                 /* the number of the disk call before which it is stopped, or 0 */
 
     struct {
         const struct timed_call *call; /* null unless it waits in one, or is about to restart it */
@@ -117,6 +117,11 @@ void fire_due_timers(void);
 
 /* --- calls.c: which system calls are stopped, and who handles them --- */
 
+/* Which calls wait from now on: flushes, or also renames and unlinks. With WAITING_CALLS, new ones pass those that wait already. */
+enum disk_hold { NO_CALLS, FLUSHES, ALL_CALLS, WAITING_CALLS };
+
 i64 install_filter(void);
 void begin_call(struct thread *t, registers *r);
-void hold_flushes(int holds);
+void hold_disk(enum disk_hold hold);
+int held_disk_call(void);
+void release_disk_call(void);

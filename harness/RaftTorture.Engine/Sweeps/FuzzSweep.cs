@@ -1,0 +1,160 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Rules;
+using RaftTorture.Scenarios.Fuzz;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Engine.Sweeps;
+
+/// <summary>Tries accidents at the steps of activities until the time is up. For each finding it keeps the shortest trial.</summary>
+internal sealed class FuzzSweep : Sweep
+{
+    /// <summary>For the systems that take it from the plan. Some episodes then have a snapshot that nobody asked for.</summary>
+    private const int SnapshotThreshold = 100;
+
+    /// <summary>After this share of the time limit, shrinking comes before the search.</summary>
+    private const double ShareForSearch = 0.8;
+
+    private readonly EpisodeSearch _search;
+    private readonly Dictionary<Finding, TestRunResult> _kept = [];
+    private readonly HashSet<string> _stalls = [];
+    private LockstepAbilities? _abilities;
+    private int _trials;
+
+    public FuzzSweep(TestRun template) : base(template) => _search = new(Activity.Select(Plan.Activities ?? []), Plan.Seed);
+
+    private protected override bool HasFinding => _search.Findings.Any(finding => finding.IsDone);
+
+    private protected override string Tally =>
+        $"{_search.Episodes} episodes, {Singles.Sum(each => each.Tried.Count)} of {Singles.Sum(each => each.Pairs)} pairs, "
+        + $"{_search.Findings.Count} {(_search.Findings.Count == 1 ? "finding" : "findings")}";
+
+    private IEnumerable<AccidentTally> Singles => _search.Tallies.SelectMany(tally => tally.Singles);
+
+    private protected override SweepTrial? Next()
+    {
+        if (_search.Next(isEnding: ElapsedShare > ShareForSearch || Plan.StopAtViolation) is not { } batch)
+            return null;
+        var (plan, stalls, trial) = (PlanOf(batch.Episodes), _stalls.ToArray(), (EpisodeTrial?)null);
+        return new SweepTrial($"{(batch.Shrinks is null ? "search" : "shrink")}-{++_trials}", plan, Create, AddResult);
+
+        SteppedTrial Create(ILockstepCluster cluster, Habits known)
+        {
+            trial = new EpisodeTrial(plan, cluster, known);
+            trial.Conductor.KnownStalls = stalls;
+            return trial;
+        }
+
+        string AddResult(TestRunResult result, string? whyStopped) => Add(batch, trial, result, isCutShort: whyStopped is not null);
+    }
+
+    private protected override Verdict Conclude(string whyNotRun)
+    {
+        var findings = _search.Findings.Select(RowOf).ToList();
+        findings = [.. findings.Select((row, n) => findings.FindIndex(e => e.Id == row.Id) < n ? row with { Id = $"{row.Id}-{n + 1}" } : row)];
+        var verdict = FuzzRow.Compose(
+            findings, [.. _search.Tallies.Select(tally => RowOf(tally, whyNotRun))], Tally,
+            areNamed: Plan.Activities?.Contains(Activity.Any) is false);
+        return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
+    }
+
+    /// <summary>The first part of a trial's verdict that leaves all its episodes undecided, such as a field that cannot be read.</summary>
+    private static Verdict? Doubt(Verdict trial) => trial.Parts.FirstOrDefault(part =>
+        part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) });
+
+    private Plan PlanOf(IEnumerable<Episode> episodes) => Plan with
+    {
+        Activities = null,
+        Episodes = [.. episodes.Select(episode => $"{episode}")],
+        SnapshotThreshold = Math.Min(Plan.SnapshotThreshold, SnapshotThreshold),
+        StopAtViolation = false,
+    };
+
+    private string Add(EpisodeBatch batch, EpisodeTrial? trial, TestRunResult result, bool isCutShort)
+    {
+        var (verdict, outcomes) = (result.Record.Verdict, trial?.Outcomes ?? []);
+        _abilities ??= trial?.Conductor.Abilities;
+        var failure = verdict.Validity == Validity.Invalid ? FailureOf(batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)], verdict) : null;
+        var situation = RuleOutcome.From(verdict);
+        if (failure is null && Doubt(verdict) is { } doubt)
+            outcomes = [.. outcomes.Select(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary })];
+        if (failure is null && !isCutShort && outcomes.Count < Math.Max(1, trial?.Begun ?? 0))
+        {
+            var isNeed = situation.State == RuleState.Untestable;
+            outcomes = [.. outcomes, .. batch.Episodes.Skip(outcomes.Count).Take(isNeed ? int.MaxValue : 1)
+                .Select(episode => new EpisodeOutcome(episode, situation.Why) { IsNeed = isNeed })];
+        }
+
+        if (failure is not null)
+            _stalls.Add(Symptoms.Find(verdict));
+        var explained = _search.Add(batch, outcomes, failure, isCutShort);
+        foreach (var finding in _kept.Keys.Where(finding => finding == explained || !_search.Findings.Contains(finding)).ToList())
+        {
+            _kept.Remove(finding, out var replaced);
+            Discard(replaced);
+        }
+
+        if (explained is null)
+            Discard(result);
+        else
+            _kept[explained] = result;
+        return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {outcome.WhyNot ?? $"{outcome.Steps.Length} steps"}"))
+            + (failure is null ? "" : $"\n    {failure.Episodes[^1]}: failed, {Symptoms.FailedPart(verdict).Summary}");
+    }
+
+    private static EpisodeFailure FailureOf(ImmutableArray<Episode> episodes, Verdict verdict)
+    {
+        var cause = EpisodeCause.Find(verdict, episodes[^1]);
+        return new(episodes, $"{Symptoms.Find(verdict)} {cause.Error}", cause.Key);
+    }
+
+    private FuzzRow RowOf(Finding finding)
+    {
+        var (kept, episodes, (runs, failures)) = (_kept[finding], finding.Failure.Episodes, finding.Repeated);
+        var cause = EpisodeCause.Find(kept.Record.Verdict, episodes[^1]);
+        var others = finding.Sightings.Select(episode => episode.Activity).Distinct().ToList();
+        return new FuzzRow(cause.Id, FuzzState.Finding, Symptoms.FailedPart(kept.Record.Verdict).Summary)
+        {
+            Trials = finding.Sightings.Count,
+            Episode = $"{episodes[^1]}{(episodes.Length > 1 ? $", after {episodes.Length - 1} more" : "")}",
+            Cause = cause.Sentence,
+            Repeated = (runs == 0 ? "the time was up before it was run again" : $"failed again in {failures} of {runs} runs on a new cluster")
+                + $"; the search met it in {finding.Sightings.Count} {(finding.Sightings.Count == 1 ? "episode" : "episodes")} "
+                + $"of {string.Join(", ", others)}",
+            Directory = FolderOf(kept),
+            Repeat = (Template with { Plan = PlanOf(episodes) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) } }).Repeat,
+            FoundBy = [.. kept.Record.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
+            Story = Story.Sentences(kept.Record),
+        };
+    }
+
+    private static FuzzRow RowOf(ActivityTally tally, string whyNotRun)
+    {
+        var (tried, pairs) = (tally.Singles.Sum(each => each.Tried.Count), tally.Singles.Sum(each => each.Pairs));
+        var counts = $"{tally.Steps.Length} steps, {tally.Singles.Count()} accidents, {tried} of {pairs} pairs"
+            + (tally.Combinations > 0 ? $", {tally.Combinations} combined" : "");
+        var (state, why) =
+            tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without an accident")
+            : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
+            : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
+            : tried > 0 ? (FuzzState.Passed, counts)
+            : (FuzzState.NotTested, tally.WhyNot ?? whyNotRun);
+        return new FuzzRow(tally.Activity.Id, state, why) { Trials = tally.Episodes };
+    }
+
+    private IEnumerable<string> Gaps()
+    {
+        if (_abilities is not { ReportsLeader: true } abilities)
+            yield break;
+        if (abilities.WhyNoRestart is { } why)
+            yield return $"restarts, because {WorldCatalog.WithoutAdviceToOmit(why)}";
+        else if (abilities.WhyNoPowerCut is not null)
+            yield return "a missing fsync: a kill stood in for each power cut, which needs root, and unflushed data survive a kill";
+        if (!abilities.OwnsClocks)
+            yield return "accidents at disk calls, because this machine cannot trace the nodes";
+        if (!abilities.HasCas)
+            yield return "most entries that a node skips or applies twice: that needs 'cas' in the target file";
+    }
+}

@@ -1,0 +1,91 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Fuzz;
+
+namespace RaftTorture.Reporting.Rules;
+
+/// <summary>A result of fuzzing: one activity, or one finding.</summary>
+/// <param name="Id">That of the activity, or of the finding's likely cause.</param>
+/// <param name="Text">What was tried, why nothing was, or what has failed.</param>
+public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
+{
+    private const string Checker = "fuzz", EpisodeFact = "episode", CauseFact = "likely cause", RepeatedFact = "repeated";
+
+    /// <summary>Of a finding: the episode that fails.</summary>
+    public string? Episode { get; init; }
+
+    /// <summary>Of a finding: the mistake that fits it, as a sentence.</summary>
+    public string? Cause { get; init; }
+
+    /// <summary>Of a finding: how often it was seen.</summary>
+    public string? Repeated { get; init; }
+
+    public override string Name => Id;
+
+    public override string Description => Activity.All.FirstOrDefault(activity => activity.Id == Id)?.Description ?? "";
+
+    public override bool IsSkipped => State == FuzzState.Untestable;
+
+    public override Validity Validity => State switch
+    {
+        FuzzState.Passed => Validity.Valid,
+        FuzzState.Failed or FuzzState.Finding => Validity.Invalid,
+        _ => Validity.Unknown,
+    };
+
+    public override string Word => Validity switch
+    {
+        Validity.Valid => "passed",
+        Validity.Invalid => "failed",
+        _ => "not tested",
+    };
+
+    public override string Why => Text;
+
+    public override string Title => State switch
+    {
+        FuzzState.Finding => $"Failed in {Episode}",
+        FuzzState.Passed or FuzzState.Failed => $"{Id} {Word}.",
+        _ => $"{Id} was not tested.",
+    };
+
+    public override IEnumerable<(string Name, string Text)> Notes =>
+        State == FuzzState.Finding ? [("cause", $"Likely: {Cause}"), ("seen", $"{Repeated}")] : [];
+
+    /// <summary>The verdict of a sweep. Its findings come first.</summary>
+    /// <param name="counts">How much was tried.</param>
+    /// <inheritdoc cref="SweepRow.ValidityOf" path="/param"/>
+    public static Verdict Compose(IReadOnlyList<FuzzRow> findings, IReadOnlyList<FuzzRow> activities, string counts, bool areNamed)
+    {
+        var causes = findings.Count == 0 ? "" : $" ({string.Join(", ", findings.Select(row => row.Id))})";
+        var words = activities.OrderByDescending(row => row.State).GroupBy(row => row.Word).Select(same => $"{same.Count()} {same.Key}");
+        var summary = $"{counts}{causes}; of {activities.Count} {(activities.Count == 1 ? "activity" : "activities")}: ";
+        FuzzRow[] rows = [.. findings, .. activities];
+        return new Verdict(Checker, ValidityOf(rows, areNamed), summary + string.Join(", ", words))
+        {
+            Parts = [.. rows.Select(e => e.ToVerdict(e.State, (EpisodeFact, e.Episode), (CauseFact, e.Cause), (RepeatedFact, e.Repeated)))],
+        };
+    }
+
+    /// <summary>Empty if the run is no sweep of fuzzing.</summary>
+    public static new IReadOnlyList<FuzzRow> AllIn(Verdict run) => run.Checker == Checker ? [.. run.Parts.Select(From)] : [];
+
+    private static FuzzRow From(Verdict part) => WithFacts(new FuzzRow(part.Checker, StateOf<FuzzState>(part), part.Summary), part) with
+    {
+        Episode = Fact(part, EpisodeFact),
+        Cause = Fact(part, CauseFact),
+        Repeated = Fact(part, RepeatedFact),
+    };
+}
+
+public enum FuzzState
+{
+    NotTested,
+    Untestable,
+
+    /// <summary>At least one accident was seen to hit the activity, and none of its episodes has failed.</summary>
+    Passed,
+
+    /// <summary>An activity of which an episode has failed.</summary>
+    Failed,
+    Finding,
+}

@@ -1,0 +1,103 @@
+using System.Globalization;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Exports;
+
+namespace RaftTorture.Reporting.Rules;
+
+/// <summary>One result of a sweep in lockstep. It is stored as a part of the verdict, with these values as its facts.</summary>
+public abstract record SweepRow
+{
+    private const string StateFact = "state", TrialsFact = "trials", DirectoryFact = "directory", RepeatFact = "repeat";
+    private const string FoundByFact = "found by", StoryFact = "story ";
+
+    public abstract string Name { get; }
+
+    /// <summary>What it is about, as a sentence.</summary>
+    public abstract string Description { get; }
+
+    /// <summary>The section of the paper; empty if it has none.</summary>
+    public virtual string Source => "";
+
+    public abstract Validity Validity { get; }
+
+    /// <summary>Whether it needs something that the system, its description or the machine lacks.</summary>
+    public abstract bool IsSkipped { get; }
+
+    /// <summary>The result in a word or two.</summary>
+    public abstract string Word { get; }
+
+    /// <summary>The finding, the evidence or the reason.</summary>
+    public abstract string Why { get; }
+
+    /// <summary>The result in one sentence.</summary>
+    public abstract string Title { get; }
+
+    /// <summary>What is shown below the story, by name.</summary>
+    public virtual IEnumerable<(string Name, string Text)> Notes => [];
+
+    /// <summary>How many trials or episodes it rests on.</summary>
+    public int Trials { get; init; }
+
+    /// <summary>The trial that was kept, relative to the run directory; null if there is none.</summary>
+    public string? Directory { get; init; }
+
+    /// <summary>The command that shows it again.</summary>
+    public string? Repeat { get; init; }
+
+    /// <summary>The checkers of that trial that have a finding.</summary>
+    public IReadOnlyList<string> FoundBy { get; init; } = [];
+
+    public IReadOnlyList<string> Story { get; init; } = [];
+
+    /// <summary>Empty if the run is no sweep.</summary>
+    public static IReadOnlyList<SweepRow> AllIn(Verdict run) => [.. RuleRow.AllIn(run), .. FuzzRow.AllIn(run)];
+
+    public Trial ToTestCase(string group) => new(group, Name, Validity, Name, $"{Title} ({Why})")
+    {
+        IsSkipped = IsSkipped,
+        File = Directory is null ? "results.json" : $"{Directory}/history.jsonl",
+        Details = string.Join('\n', [
+            .. Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
+            .. Notes.Select(note => $"{note.Name}: {note.Text}"),
+            .. Repeat is null ? [] : (string[])["", "repeat:", Repeat],
+        ]),
+    };
+
+    /// <summary>The worst result of the rows.</summary>
+    /// <param name="areNamed">Whether the user has asked for these rows. Otherwise one that cannot be tested here does not count.</param>
+    private protected static Validity ValidityOf(IEnumerable<SweepRow> rows, bool areNamed) =>
+        rows.Where(row => areNamed || !row.IsSkipped).Select(row => row.Validity).DefaultIfEmpty(Validity.Unknown).Max();
+
+    private protected static string? Fact(Verdict part, string name) => part.Facts.FirstOrDefault(fact => fact.Key == name).Value;
+
+    private protected static int Number(Verdict part, string name) =>
+        int.TryParse(Fact(part, name), CultureInfo.InvariantCulture, out var number) ? number : 0;
+
+    /// <summary>The default value if this version does not know the state.</summary>
+    private protected static T StateOf<T>(Verdict part) where T : struct, Enum =>
+        Enum.TryParse<T>(Fact(part, StateFact), ignoreCase: true, out var state) ? state : default;
+
+    /// <summary>A copy with the values that all rows have, from their facts.</summary>
+    private protected static T WithFacts<T>(T row, Verdict part) where T : SweepRow => row with
+    {
+        Trials = Number(part, TrialsFact),
+        Directory = Fact(part, DirectoryFact),
+        Repeat = Fact(part, RepeatFact),
+        FoundBy = Fact(part, FoundByFact)?.Split(", ") ?? [],
+        Story = [.. part.Facts.Where(fact => fact.Key.StartsWith(StoryFact, StringComparison.Ordinal)).Select(fact => fact.Value)],
+    };
+
+    private protected Verdict ToVerdict(Enum state, params (string Name, string? Value)[] own)
+    {
+        (string Name, string? Value)[] facts =
+        [
+            (StateFact, $"{state}"), (TrialsFact, $"{Trials}"), .. own,
+            (DirectoryFact, Directory), (RepeatFact, Repeat), (FoundByFact, FoundBy.Count == 0 ? null : string.Join(", ", FoundBy)),
+            .. Story.Select((sentence, n) => ($"{StoryFact}{n + 1}", sentence)),
+        ];
+        return new Verdict(Name, Validity, Why)
+        {
+            Facts = [.. facts.Where(fact => fact.Value is not null).Select(fact => KeyValuePair.Create(fact.Name, fact.Value!))],
+        };
+    }
+}

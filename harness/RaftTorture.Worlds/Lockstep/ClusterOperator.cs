@@ -1,0 +1,51 @@
+using RaftTorture.Kv.Api;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Lockstep;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Systems;
+using RaftTorture.Worlds.Nodes;
+
+namespace RaftTorture.Worlds.Lockstep;
+
+/// <summary>The acts of an operator, on the nodes of a world.</summary>
+internal sealed class ClusterOperator(
+    Func<string, IWorldNode> nodeOf, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipBehavior members) : IClusterOperator
+{
+    public bool AddsBeforeStart => members.IsForGood;
+
+    public async Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken)
+    {
+        var admin = nodeOf(node).Admin;
+        var reply = await (command switch
+        {
+            Commands.Transfer => admin.TransferAsync(member, cancellationToken),
+            Commands.Snapshot => admin.SnapshotAsync(cancellationToken),
+            _ => admin.ChangeMembersAsync(command, member, cancellationToken),
+        });
+        return reply switch
+        {
+            AdminReply.Ok => null,
+            AdminReply.Refused refused => refused.Reason,
+            AdminReply.Unknown unknown => unknown.Reason,
+            AdminReply.NotLeader => "not the leader",
+            _ => $"{reply}",
+        };
+    }
+
+    public async Task<MemberList?> ReadMembersAsync(string node, CancellationToken cancellationToken) =>
+        await nodeOf(node).Api.StatusAsync(cancellationToken) is { } status && status.Voters.Any()
+            ? new(status.Applied, [.. status.Voters.Order(StringComparer.Ordinal)], [.. status.Learners.Order(StringComparer.Ordinal)])
+            : null;
+
+    public void AllowExit(string node) => nodeOf(node).Process?.IsEndExpected = true;
+
+    public async Task WipeAsync(string node, CancellationToken cancellationToken)
+    {
+        if (!await nodeOf(node).KillAsync(cancellationToken))
+            throw new ClusterException($"{node} is still running after SIGKILL");
+        await diskOf(nodeOf(node).Endpoint).WipeAsync(cancellationToken);
+    }
+
+    public Task JoinAsync(string node, CancellationToken cancellationToken) =>
+        starter.StartAsync(nodeOf(node), new StartHow(Joins: true), cancellationToken);
+}
