@@ -52,8 +52,9 @@ internal sealed class FuzzSweep : Sweep
 
     private protected override Verdict Conclude(string whyNotRun)
     {
-        var findings = _search.Findings.Select(RowOf).ToList();
-        findings = [.. findings.Select((row, n) => findings.FindIndex(e => e.Id == row.Id) < n ? row with { Id = $"{row.Id}-{n + 1}" } : row)];
+        var rows = _search.Findings.Select(RowOf).ToList();
+        FuzzRow[] findings =
+            [.. rows.Select((row, n) => rows.FindIndex(e => e.Id == row.Id) < n ? row with { Id = $"{row.Id}-{n + 1}" } : row)];
         var verdict = FuzzRow.Compose(
             findings, [.. _search.Tallies.Select(tally => RowOf(tally, whyNotRun))], Tally,
             areNamed: Plan.Activities?.Contains(Activity.Any) is false);
@@ -120,7 +121,7 @@ internal sealed class FuzzSweep : Sweep
             Trials = finding.Sightings.Count,
             Episode = $"{episodes[^1]}{(episodes.Length > 1 ? $", after {episodes.Length - 1} more" : "")}",
             Cause = cause.Sentence,
-            Repeated = (runs == 0 ? "the time was up before it was run again" : $"failed again in {failures} of {runs} runs on a new cluster")
+            Repeated = (runs == 0 ? "the time was up before a second run" : $"failed again in {failures} of {runs} runs on a new cluster")
                 + $"; the search met it in {finding.Sightings.Count} {(finding.Sightings.Count == 1 ? "episode" : "episodes")} "
                 + $"of {string.Join(", ", others)}",
             Directory = FolderOf(kept),

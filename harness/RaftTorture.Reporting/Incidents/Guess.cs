@@ -67,7 +67,8 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "deposed-read",
             "deposed-answer"),
         UnexpectedState = new(
-            "unexpected-state", "A node met a state that its code does not expect. Its log has the details.", "A node ends only by a fault."),
+            "unexpected-state", "A node met a state that its code does not expect. Its log has the details.",
+            "A node ends only by a fault."),
         NoElection = new("no-election", "Elections do not end with a leader.", "A connected majority elects a leader (§5.2).");
 }
 

@@ -59,7 +59,8 @@ public static class RepeatCommand
     public static IEnumerable<string> Arguments(Plan plan)
     {
         var usual = new Plan { Seed = plan.Seed };
-        return plan.Traits().IsStepped ? RuleArguments(plan, usual with { World = plan.World, Activities = plan.Activities ?? plan.Episodes }) :
+        return
+            plan.Traits().IsStepped ? RuleArguments(plan, usual with { World = plan.World, Activities = plan.Activities ?? plan.Episodes }) :
         [
             "--seed", Text(plan.Seed),
             .. Unless("--system", plan.System, usual.System),

@@ -98,7 +98,7 @@ public sealed record Activity(string Name, string Start, string Description)
 
     internal bool EndsWithRestart { get; private init; }
 
-    /// <summary>Builds the starting state in a cluster that serves, and passes the activity itself to <see cref="EpisodeRun.Count"/>.</summary>
+    /// <summary>Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.Count"/>.</summary>
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
 
     /// <summary>The command of the operator that it needs; null for none.</summary>

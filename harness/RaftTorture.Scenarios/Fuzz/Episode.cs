@@ -80,7 +80,7 @@ public sealed record AccidentAt(Accident Accident, StepId Step)
     public override string ToString() => $"{Accident} at {Step}";
 }
 
-/// <summary>A step of an activity. Each kind is counted by itself, from 1, because disk calls vary less between runs than messages.</summary>
+/// <summary>A step of an activity. Each kind is counted by itself, from 1, because disk calls vary less than messages.</summary>
 public readonly record struct StepId(StepKind Kind, int Number)
 {
     public static StepId End => new(StepKind.End, 0);

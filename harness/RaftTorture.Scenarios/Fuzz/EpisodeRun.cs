@@ -4,7 +4,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Scenarios.Fuzz;
 
 /// <summary>One episode on a cluster: it counts the steps of the activity, and lets the accidents strike before theirs.</summary>
-/// <remarks>An activity is written in the larger moves of rules. Its steps are seen from within those, so it need not know of them.</remarks>
+/// <remarks>An activity is written in the larger moves of rules. Its steps are seen from within those.</remarks>
 /// <param name="nodes">The leader first.</param>
 internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) : IStepWatcher
 {
@@ -14,7 +14,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private readonly List<AccidentAt> _due = [.. episode.Accidents];
     private readonly List<(AccidentAt Accident, Func<bool> HasHit)> _struck = [];
 
-    /// <summary>The bursts since the last one with entries. Their repetitions are no steps, or heartbeats would shift the numbers.</summary>
+    /// <summary>The bursts since the last one with entries. A repetition is no step, or heartbeats would shift the numbers.</summary>
     private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
     private string? _beginning;
     private bool _isStriking, _countsMessages;

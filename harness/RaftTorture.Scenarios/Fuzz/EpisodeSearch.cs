@@ -14,7 +14,7 @@ internal sealed class EpisodeSearch
 
     private const int DrawnOneIn = 5;
 
-    /// <summary>An episode near an earlier failure probably fails again, which costs a cluster. So it waits for this share of the others.</summary>
+    /// <summary>An episode near a failure probably fails too, which costs a cluster. It waits for this share of the others.</summary>
     private const double FailurePenalty = 0.05;
 
     private readonly List<Finding> _findings = [];
@@ -35,7 +35,7 @@ internal sealed class EpisodeSearch
     /// <summary>All that have ended, also those of shrinking and those that missed.</summary>
     public int Episodes { get; private set; }
 
-    /// <param name="isEnding">Whether time is short, so that all findings are shrunk at once. Otherwise the search goes on beside one.</param>
+    /// <param name="isEnding">Whether time is short, so that all findings are shrunk at once, and not one beside the search.</param>
     /// <returns>Null if nothing can be tested.</returns>
     public EpisodeBatch? Next(bool isEnding)
     {
@@ -117,9 +117,12 @@ internal sealed class EpisodeSearch
         var next = open.FirstOrDefault();
         if (next.Single is not null && (next.Single.Progress == 0 || ++_chosen % DrawnOneIn != 0))
             return new(next.Tally.Activity, [next.Single.Take()]);
-        return counted.Count == 0 ? null : new[] { _random.Pick(counted), _random.Pick(counted) }.MinBy(each => each.Failures)!.DrawCombination();
+        if (counted.Count == 0)
+            return null;
+        return new[] { _random.Pick(counted), _random.Pick(counted) }.MinBy(each => each.Failures)!.DrawCombination();
 
-        int FailuresOf(Accident accident) => counted.SelectMany(each => each.Singles).Sum(each => each.Accident == accident ? each.Failures : 0);
+        int FailuresOf(Accident accident) =>
+            counted.SelectMany(each => each.Singles).Sum(each => each.Accident == accident ? each.Failures : 0);
     }
 }
 

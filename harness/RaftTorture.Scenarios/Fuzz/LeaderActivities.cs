@@ -46,7 +46,7 @@ internal static class LeaderActivities
         ElectWithout(run, successor, old, voter);
     }
 
-    /// <summary>The old leader has requests from before the election and from after it when the late replies of its followers come.</summary>
+    /// <summary>The old leader has requests from before and after the election when the late replies of its followers come.</summary>
     /// <param name="isReplicated">Whether the successor gets the first of them.</param>
     public static void Failover(EpisodeRun run, bool isReplicated)
     {
@@ -56,7 +56,7 @@ internal static class LeaderActivities
         List<Request> open = [c.Clients.Read(old, key), .. c.Write(old, 2)];
         if (isReplicated)
             c.Release(c.Waiting([old], [successor]));
-        c.Say($"{old} gets a read and two writes{(isReplicated ? $", which reach {successor}. The replies wait" : ". Its messages wait")}.");
+        c.Say($"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
         c.Elect(successor, voter);
         key = c.Commit(successor, [voter]).Operation.Key;
         c.CatchUpClock(old, isPause: false);

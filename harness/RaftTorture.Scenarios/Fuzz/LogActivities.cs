@@ -117,14 +117,17 @@ internal static class LogActivities
         if (c.Habits.IsAppliedComparable)
         {
             var peersAfter = c.Habits.ApplyNs > 0 ? 0 : LongestTimeout;
-            return (() => leader.Leads && behind.Applied >= applied, until => c.Drive(leader, c.Others(leader), until, elections, peersAfter));
+            return (() => leader.Leads && behind.Applied >= applied,
+                until => c.Drive(leader, c.Others(leader), until, elections, peersAfter));
         }
 
-        return (() => write is { IsOk: true }, until =>
+        return (() => write is { IsOk: true }, WriteWithItAlone);
+
+        void WriteWithItAlone(Func<bool> until)
         {
             write = c.Clients.Write(leader, Clients.UnreadKey);
             c.Drive(leader, [behind], until, elections);
-        });
+        }
     }
 
     /// <summary>Tries more and more writes until a node catches up by a snapshot, once for a sweep.</summary>

@@ -360,7 +360,7 @@ internal sealed class Conductor
     }
 }
 
-/// <summary>Sees the single steps within the larger moves of a <see cref="Conductor"/>, and may make moves of its own between them.</summary>
+/// <summary>Sees the single steps within the larger moves of a <see cref="Conductor"/>, and may make moves between them.</summary>
 internal interface IStepWatcher
 {
     /// <summary>The burst is not delivered if it is lost or parked afterwards.</summary>

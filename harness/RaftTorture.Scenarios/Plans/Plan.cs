@@ -30,7 +30,11 @@ public sealed record Plan
     /// <summary>Options of the system, such as <c>reads=serializable</c>.</summary>
     public ImmutableArray<string> SystemOptions { get; init; } = [];
 
-    public ImmutableArray<string> Nodes { get => _nodes ?? (IsFuzz ? PlanDefaults.Nodes[..3] : PlanDefaults.Nodes); init => _nodes = value; }
+    public ImmutableArray<string> Nodes
+    {
+        get => _nodes ?? (IsFuzz ? PlanDefaults.Nodes[..3] : PlanDefaults.Nodes);
+        init => _nodes = value;
+    }
 
     /// <summary>In the <c>ssh</c> world, the user on the hosts; null for the one that ssh chooses.</summary>
     public string? Username { get; init; }

@@ -99,6 +99,9 @@ internal sealed class SocketEnd
 {
     private const int Tcp = 6, QuickAck = 12;
 
+    /// <summary>Linux has no smaller send buffer. So a read of less cannot have woken a node that waited for space.</summary>
+    private const int MinBufferBytes = 2048;
+
     private readonly SocketLoop _loop;
     private readonly Socket _socket;
     private readonly string? _node;
@@ -188,7 +191,8 @@ internal sealed class SocketEnd
         var count = _socket.Receive(_loop.Buffer, SocketFlags.None, out var error);
         if (error == SocketError.WouldBlock)
             return;
-        Touch();
+        if (count is <= 0 or >= MinBufferBytes)
+            Touch();
         IsBroken |= error != SocketError.Success;
         if (count > 0)
         {

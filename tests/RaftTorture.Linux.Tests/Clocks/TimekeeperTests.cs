@@ -97,7 +97,8 @@ public sealed class TimekeeperTests
     [Test]
     public void Flushes_renames_and_unlinks_go_on_one_at_a_time()
     {
-        Start("file = os.open('a', os.O_CREAT | os.O_RDWR); time.sleep(100); os.fsync(file); os.rename('a', 'b'); os.unlink('b'); note('end')");
+        Start("file = os.open('a', os.O_CREAT | os.O_RDWR); time.sleep(100); "
+            + "os.fsync(file); os.rename('a', 'b'); os.unlink('b'); note('end')");
         var calls = new List<string>();
 
         _keeper.HoldDisk(DiskHold.AllCalls);

@@ -1,6 +1,9 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Simulation.Tests.Lockstep;
 
@@ -28,6 +31,8 @@ internal sealed record MemorySystem(string Name)
         new("impatient clients") { ClientTimeoutMs = 50 },
         new("timeouts of many seconds") { Slowdown = 30 },
     ];
+
+    private static readonly ConcurrentDictionary<MemorySystem, Habits> Measured = new();
 
     public int BatchEntries { get; init; } = 100;
 
@@ -110,6 +115,15 @@ internal sealed record MemorySystem(string Name)
     public bool ForgetsJoinedMembers { get; init; }
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
+
+    /// <summary>What the first trial of a sweep learns.</summary>
+    public Habits Measure() => Measured.GetOrAdd(this, _ =>
+    {
+        var plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1 };
+        var conductor = new Conductor(new MemoryCluster(this, 3, seed: 1), plan, new Habits());
+        Calibration.Measure(conductor);
+        return conductor.Habits;
+    });
 
     public RaftConfig ConfigOf(NodeId id, ImmutableArray<NodeId> members, ulong seed) => new()
     {

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Raft;
 using RaftTorture.Scenarios.Lockstep;
@@ -11,8 +10,6 @@ namespace RaftTorture.Simulation.Tests.Lockstep;
 [Parallelizable(ParallelScope.All)]
 internal sealed class RuleTableTests
 {
-    private static readonly ConcurrentDictionary<MemorySystem, Habits> Measured = new();
-
     /// <summary>For each rule, what gives a system its bug.</summary>
     private static readonly (string Rule, string Bug, Func<MemorySystem, MemorySystem> Plant)[] Bugs =
     [
@@ -189,7 +186,7 @@ internal sealed class RuleTableTests
     [TestCase("timeouts of many seconds", "heartbeat 15")]
     [TestCase("pre-votes and a late step-down", "steps down after 6")]
     public void The_times_of_a_system_are_measured(string name, string times) =>
-        Assert.That(HabitsOf(Correct.Single(system => system.Name == name)).Times, Does.Contain(times));
+        Assert.That(Correct.Single(system => system.Name == name).Measure().Times, Does.Contain(times));
 
     private static void AssertOutcome(RuleOutcome outcome, RuleState state, string why) =>
         Assert.That(outcome, Has.Property("State").EqualTo(state).And.Property("Why").Contains(why));
@@ -200,16 +197,9 @@ internal sealed class RuleTableTests
     private static Plan PlanOf(Rule rule, int trial) =>
         new() { Seed = 1, Nodes = [.. Enumerable.Range(1, rule.NodeCount).Select(n => $"n{n}")], Trial = trial, LivenessSeconds = 1 };
 
-    private static Habits HabitsOf(MemorySystem system) => Measured.GetOrAdd(system, _ =>
-    {
-        var conductor = new Conductor(new MemoryCluster(system, 3, seed: 1), PlanOf(Rule.All[0], 0), new Habits());
-        Calibration.Measure(conductor);
-        return conductor.Habits;
-    });
-
     /// <param name="measured">The same system without its bug, whose habits are known; null to measure this one.</param>
     private static RuleOutcome Test(string rule, MemorySystem system, MemorySystem? measured = null) =>
-        Test(Rule.Find(rule)!, system, HabitsOf(measured ?? system), _ => { });
+        Test(Rule.Find(rule)!, system, (measured ?? system).Measure(), _ => { });
 
     /// <summary>Runs trials as a sweep does, until the rule is held or wants no more.</summary>
     private static RuleOutcome Test(Rule rule, MemorySystem system, Habits habits, Action<Verdict> ended)
