@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RaftTorture.Benchmarks.Comparison;
+using RaftTorture.Benchmarks.Episodes;
 using RaftTorture.Benchmarks.Harness;
 using RaftTorture.Benchmarks.Judge;
 using RaftTorture.Benchmarks.LogLength;
@@ -47,6 +48,7 @@ internal static class BenchmarkCommands
         foreach (var command in each)
             root.Add(command);
         root.Add(JudgeGridCommand.Create()); // up to hours: not for `all`
+        root.Add(EpisodesCommand.Create()); // It needs the installed tool.
         root.Add(All(each));
         return root;
     }

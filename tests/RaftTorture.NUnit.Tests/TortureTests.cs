@@ -55,6 +55,18 @@ public sealed class TortureTests
     }
 
     [Test, Slow]
+    public async Task Episodes_are_run_in_the_lockstep_world()
+    {
+        BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
+        var plan = new Plan { Seed = 1, World = "lockstep", Episodes = ["catch-up/behind: lost at message 1"] };
+
+        var verdict = await Torture.RunAsync(() => Raft(reportsLeader: true), plan);
+
+        Assert.That(verdict, Is.Valid);
+        Assert.That(verdict.Parts.Select(part => part.Summary), Has.Some.Contains("every accident hit"));
+    }
+
+    [Test, Slow]
     public async Task A_test_brings_its_own_fault_and_checker_and_a_target_file_and_aims_at_the_leader()
     {
         var file = Path.Combine(Directory.CreateTempSubdirectory("raft-torture-own-").FullName, "more.yaml");

@@ -32,7 +32,7 @@ public static class SweepCommands
             "fuzz", "Try every accident at every step of snapshots, restarts and changes of members, on an unchanged binary.")
         {
             new Example("raft-torture fuzz --system my-raft.yaml", "Searches for three minutes."),
-            new Example("raft-torture fuzz --episode 'install-snapshot/behind: power-cut at disk 2'", "Runs one episode again."),
+            new Example("raft-torture fuzz --mutant S03 --activity install-snapshot", "Shows a bug of the included node."),
         };
         return Complete(
             command, "Decides the order of steps, and the episodes that are drawn.",

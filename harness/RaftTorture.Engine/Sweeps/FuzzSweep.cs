@@ -28,10 +28,10 @@ internal sealed class FuzzSweep : Sweep
     private protected override bool HasFinding => _search.Findings.Any(finding => finding.IsDone);
 
     private protected override string Tally =>
-        $"{_search.Episodes} episodes, {Singles.Sum(each => each.Tried.Count)} of {Singles.Sum(each => each.Pairs)} pairs, "
+        $"{_search.Episodes} episodes, {Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
         + $"{_search.Findings.Count} {(_search.Findings.Count == 1 ? "finding" : "findings")}";
 
-    private IEnumerable<AccidentTally> Singles => _search.Tallies.SelectMany(tally => tally.Singles);
+    private IEnumerable<AccidentTally> Accidents => _search.Tallies.SelectMany(tally => tally.Accidents);
 
     private protected override SweepTrial? Next()
     {
@@ -133,8 +133,8 @@ internal sealed class FuzzSweep : Sweep
 
     private static FuzzRow RowOf(ActivityTally tally, string whyNotRun)
     {
-        var (tried, pairs) = (tally.Singles.Sum(each => each.Tried.Count), tally.Singles.Sum(each => each.Pairs));
-        var counts = $"{tally.Steps.Length} steps, {tally.Singles.Count()} accidents, {tried} of {pairs} pairs"
+        var (tried, pairs) = (tally.Accidents.Sum(each => each.Tried.Count), tally.Accidents.Sum(each => each.Pairs));
+        var counts = $"{tally.Steps.Length} steps, {tally.Accidents.Length} accidents, {tried} of {pairs} pairs"
             + (tally.Combinations > 0 ? $", {tally.Combinations} combined" : "");
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without an accident")

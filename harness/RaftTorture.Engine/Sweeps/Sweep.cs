@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
+using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Files;
@@ -159,7 +160,8 @@ public abstract class Sweep
             }
 
             var line = $"{trial.Name} after {result.Record.Phases[^1].TimeNs / 1e9:0.0} s: {trial.Add(result, whyStopped())}";
-            File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {line}\n");
+            var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
+            File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n");
             Progress($"{_watch.Elapsed.TotalSeconds:0} s, trial {++_trials}: {Tally}");
         }
 

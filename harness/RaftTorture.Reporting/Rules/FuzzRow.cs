@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Fuzz;
 
 namespace RaftTorture.Reporting.Rules;
@@ -48,8 +49,18 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         _ => $"{Id} was not tested.",
     };
 
-    public override IEnumerable<(string Name, string Text)> Notes =>
-        State == FuzzState.Finding ? [("cause", $"Likely: {Cause}"), ("seen", $"{Repeated}")] : [];
+    public override IEnumerable<(string Name, string Text)> Notes
+    {
+        get
+        {
+            if (State != FuzzState.Finding)
+                yield break;
+            if (Headline.Create(new Verdict(Id, Validity, Text), plan: null).ErrorLine is { } error)
+                yield return ("logged", error);
+            yield return ("cause", $"Likely: {Cause}");
+            yield return ("seen", $"{Repeated}");
+        }
+    }
 
     /// <summary>The verdict of a sweep. Its findings come first.</summary>
     /// <param name="counts">How much was tried.</param>

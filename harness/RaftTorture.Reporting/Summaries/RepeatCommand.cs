@@ -60,7 +60,8 @@ public static class RepeatCommand
     {
         var usual = new Plan { Seed = plan.Seed };
         return
-            plan.Traits().IsStepped ? RuleArguments(plan, usual with { World = plan.World, Activities = plan.Activities ?? plan.Episodes }) :
+            plan.Traits().IsStepped ?
+                RuleArguments(plan, usual with { World = plan.World, Activities = plan.Activities ?? plan.Episodes }) :
         [
             "--seed", Text(plan.Seed),
             .. Unless("--system", plan.System, usual.System),

@@ -10,7 +10,7 @@ namespace RaftTorture.Scenarios.Fuzz;
 /// <param name="Steps">The kinds of steps at which it can happen.</param>
 public sealed record Accident(string Name, StepKind Steps)
 {
-    /// <summary>All accidents. "The node" is the one that the activity is about, and its peer is mostly the leader.</summary>
+    /// <summary>The last three are second activities. "The node" is the one that the activity is about, and its peer is mostly the leader.</summary>
     public static ImmutableArray<Accident> All { get; } =
     [
         new("power-cut", Disk | Message | End) { Strike = run => Restart(run, run.Node), Restarts = true },
@@ -19,20 +19,19 @@ public sealed record Accident(string Name, StepKind Steps)
         new("slow-disk", Disk) { Strike = SlowDisk },
         new("half-delivered", Message) { Strike = DeliverHalf },
         new("delayed", Message) { Strike = Delay },
-        new("writes", Message) { Strike = run => WriteWithout(run, 2 * Chains.Count) },
+        new("writes", Message) { Strike = run => WriteWithout(run, 2 * Chains.Count), NeedsLeader = true },
         new("peer-power-cut", Message) { Strike = run => Restart(run, run.Peer), Restarts = true },
         new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer) },
         new("snapshot-power-cut", Message | End) { Strike = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
         new("all-power-cut", Disk | End) { Strike = run => Restart(run, run.Reachable), Restarts = true },
-        new("snapshot", Disk | Message) { Strike = StartSnapshot, Command = Commands.Snapshot, IsOverlap = true },
-        new("transfer", Disk | Message) { Strike = StartTransfer, Command = Commands.Transfer, IsOverlap = true },
-        new("compaction", Message) { Strike = Compact, IsOverlap = true },
+        new("snapshot", Disk | Message) { Strike = StartSnapshot, Command = Commands.Snapshot },
+        new("transfer", Disk | Message) { Strike = StartTransfer, Command = Commands.Transfer, NeedsLeader = true },
+        new("compaction", Message) { Strike = Compact, NeedsLeader = true },
     ];
 
     internal bool Restarts { get; private init; }
 
-    /// <summary>Whether it is a second activity. Those are not tried at each step, but only drawn.</summary>
-    internal bool IsOverlap { get; private init; }
+    internal bool NeedsLeader { get; private init; }
 
     /// <summary>Makes it happen. What it returns says after the audit whether it was seen to hit.</summary>
     internal Func<EpisodeRun, Func<bool>> Strike { get; init; } = _ => () => false;
@@ -110,7 +109,12 @@ public sealed record Accident(string Name, StepKind Steps)
     {
         var c = run.Conductor;
         if (run.CurrentLeader is not { } leader)
-            return Seen(false);
+        {
+            c.Elapse(run.Reachable, LongestTimeout);
+            c.Say("The call hangs for an election timeout.");
+            return Seen(c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
+        }
+
         var (followers, before) = (run.Reachable.Except([leader]).ToArray(), c.Clients.Writes);
         for (var part = 0; part < 2 && c.Chains.TryExtend(leader, followers, Chains.Count, elections: 0.5); part++)
             c.Elapse(run.Reachable, elections: 0.2);

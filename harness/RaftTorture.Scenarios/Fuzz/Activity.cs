@@ -56,11 +56,11 @@ public sealed record Activity(string Name, string Start, string Description)
         },
         new("election", "higher-term", "Two nodes elect a leader. One has the longer log, and the other the higher term.")
         {
-            Script = LeaderActivities.ElectWithHigherTerm, NeedsTerms = true,
+            Script = LeaderActivities.ElectWithHigherTerm, IsElection = true,
         },
         new("election", "deposed", "Two nodes elect a leader. One has a longer but older log.")
         {
-            Script = LeaderActivities.ElectWithLongerLog, NeedsTerms = true, HasConflict = true,
+            Script = LeaderActivities.ElectWithLongerLog, IsElection = true, HasConflict = true,
         },
         new("failover", "unsent", "A leader with open reads and writes hears of its successor, which lacks those writes.")
         {
@@ -98,13 +98,14 @@ public sealed record Activity(string Name, string Start, string Description)
 
     internal bool EndsWithRestart { get; private init; }
 
+    /// <summary>Whether no leader is in reach until it ends.</summary>
+    internal bool IsElection { get; private init; }
+
     /// <summary>Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.Count"/>.</summary>
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
 
     /// <summary>The command of the operator that it needs; null for none.</summary>
     private string? Command { get; init; }
-
-    private bool NeedsTerms { get; init; }
 
     /// <param name="names">Each is <see cref="Any"/>, a name, or a name with a starting state.</param>
     public static IEnumerable<Activity> Select(IReadOnlyCollection<string> names) =>
@@ -124,6 +125,6 @@ public sealed record Activity(string Name, string Start, string Description)
         : Command == Commands.Remove && !c.Abilities.CanChangeMembers ? "needs 'remove' and 'add' under 'operator' in the target file"
         : (EndsWithRestart || Command == Commands.Remove) && c.Abilities.WhyNoRestart is { } why
             ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
-        : NeedsTerms && !c.Habits.HasTerms ? "needs 'term' under 'leader' in the target file, with the node's current term"
+        : IsElection && !c.Habits.HasTerms ? "needs 'term' under 'leader' in the target file, with the node's current term"
         : null;
 }

@@ -28,7 +28,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random)
     /// <summary>Its episodes that were seen to hit, and those that have failed.</summary>
     public int Episodes { get; private set; }
 
-    /// <summary>Those of them that were drawn, with several accidents or a second activity.</summary>
+    /// <summary>Those of them that were drawn, with several accidents.</summary>
     public int Combinations { get; private set; }
 
     public int Failures { get; private set; }
@@ -38,8 +38,6 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random)
     public bool WantsCounting => !_isCounting && MayBeCounted;
 
     public bool MayBeCounted => Steps.IsEmpty && !IsUntestable && _countings < MaxCountings && Failures < 2;
-
-    public IEnumerable<AccidentTally> Singles => Accidents.Where(each => !each.Accident.IsOverlap);
 
     public Episode BeginCounting()
     {
@@ -82,7 +80,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random)
         SingleOf(episode)?.Failures += 1;
     }
 
-    /// <summary>Draws two or three accidents, or a second activity and perhaps an accident.</summary>
+    /// <summary>Draws two or three accidents at different steps.</summary>
     public Episode DrawCombination()
     {
         var accidents = new List<AccidentAt>();
@@ -106,7 +104,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random)
     }
 
     private AccidentTally? SingleOf(Episode episode) =>
-        episode.Accidents is [var only] ? Singles.FirstOrDefault(each => each.Accident == only.Accident) : null;
+        episode.Accidents is [var only] ? Accidents.FirstOrDefault(each => each.Accident == only.Accident) : null;
 
     /// <summary>
     /// Each accident begins where the activity does its work: at the first disk call, or else at the largest burst. The seed orders the

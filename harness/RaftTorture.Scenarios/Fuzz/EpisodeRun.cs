@@ -94,11 +94,11 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         var isComplete = !IsOver && isDone();
         if (isComplete)
             Reach(StepId.End, 0, "That is complete");
+        NotBuiltException.Require(isComplete || IsDisturbed, $"{beginning}, but that is not seen to end");
         if (_beginning is not null)
             c.Say($"{_beginning}.");
         if (HasDelayed)
             DeliverLate();
-        NotBuiltException.Require(isComplete || IsDisturbed, $"{beginning}, but that was not seen to end");
     }
 
     /// <summary>States what shows that the activity was the intended one. After an accident nothing is expected.</summary>

@@ -5,7 +5,7 @@ namespace RaftTorture.Scenarios.Fuzz;
 /// <summary>Decides which episodes the next trial gets, and collects what the trials show.</summary>
 /// <remarks>
 /// Each activity first runs undisturbed, to count its steps. Then every accident is tried once in every activity, and after that the one
-/// that has had the smallest share of its steps. From then on some episodes are drawn, with several accidents or a second activity.
+/// that has had the smallest share of its steps. From then on some episodes are drawn, with several accidents.
 /// </remarks>
 internal sealed class EpisodeSearch
 {
@@ -109,7 +109,7 @@ internal sealed class EpisodeSearch
         var counted = Tallies.Where(tally => !tally.Steps.IsEmpty).ToList();
         var open =
             from tally in counted
-            from single in tally.Singles.Index()
+            from single in tally.Accidents.Index()
             where single.Item.HasOpenSteps
             let failures = (4 * single.Item.Failures) + tally.Failures + FailuresOf(single.Item.Accident)
             orderby single.Item.Progress + (FailurePenalty * failures), single.Index
@@ -122,7 +122,7 @@ internal sealed class EpisodeSearch
         return new[] { _random.Pick(counted), _random.Pick(counted) }.MinBy(each => each.Failures)!.DrawCombination();
 
         int FailuresOf(Accident accident) =>
-            counted.SelectMany(each => each.Singles).Sum(each => each.Accident == accident ? each.Failures : 0);
+            counted.SelectMany(each => each.Accidents).Sum(each => each.Accident == accident ? each.Failures : 0);
     }
 }
 

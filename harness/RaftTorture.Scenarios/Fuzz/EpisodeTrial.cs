@@ -72,7 +72,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         {
             IsNeed = failed is { IsNeed: true },
             Steps = [.. run.Steps],
-            Accidents = [.. Accident.All.Where(accident => accident.IsPossible(c.Abilities))],
+            Accidents = [.. Accident.All.Where(each => each.IsPossible(c.Abilities) && !(each.NeedsLeader && episode.Activity.IsElection))],
         }, true);
     }
 
@@ -85,7 +85,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         }
         catch (NotBuiltException failed)
         {
-            run.Conductor.Say($"The episode ends here: {failed.Message}.");
+            run.Conductor.Say(failed.IsNeed ? $"The activity {failed.Message}." : $"{failed.Message}.");
             return failed;
         }
     }
@@ -110,6 +110,6 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
     /// <inheritdoc cref="EpisodeRun.Steps"/>
     public ImmutableArray<(StepId Step, int Bytes)> Steps { get; init; } = [];
 
-    /// <summary>Those that are possible on this system.</summary>
+    /// <summary>Those that are possible in its activity on this system.</summary>
     public ImmutableArray<Accident> Accidents { get; init; } = [];
 }

@@ -63,10 +63,19 @@ internal static class Audit
         c.Unpark();
         var leader = c.Stabilize();
         c.Clients.AbandonAll();
-        if (!c.Habits.IsAppliedComparable)
+        if (c.Habits.IsAppliedComparable)
+        {
+            c.AwaitApplied(leader.Applied);
+            return Service.LeaderAmong(c.All) ?? c.Stabilize();
+        }
+
+        if (c.All.Length != 3)
             return leader;
-        c.AwaitApplied(leader.Applied);
-        return Service.LeaderAmong(c.All) ?? c.Stabilize();
+
+        // Without an applied index, a follower has caught up when the leader commits with it alone.
+        foreach (var follower in c.Others(leader))
+            c.AwaitService(leader, follower);
+        return c.Stabilize();
     }
 
     /// <returns>Whether all nodes have reported a digest of the same position.</returns>

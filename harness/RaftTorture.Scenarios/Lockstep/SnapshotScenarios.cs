@@ -78,7 +78,7 @@ internal sealed class Lag
     /// <summary>Enough for a node that takes snapshots often or on request, and for one that takes them every 1,000 entries.</summary>
     public const int FewWrites = 150, ManyWrites = 1200;
 
-    public const string Advice = "let nodes take them sooner, or describe 'operator.snapshot'";
+    public const string Advice = "let nodes take them sooner and keep fewer entries, or describe 'operator.snapshot'";
 
     private readonly Func<long> _received;
     private readonly long _entryBytes;

@@ -5,21 +5,9 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary><c>raft-torture rules</c> on copies of tiny-raft, each with a line changed.</summary>
 /// <remarks>These test the real processes, the proxy and the files. <c>RuleTableTests</c> has the scenarios, in memory.</remarks>
-[Platform("Linux", Reason = "network namespaces are Linux's")]
-public class RulesTests
+public class RulesTests : SweepFixture
 {
     private const string Refusal = "if previous >= len(log) or log[previous][0] != ask[\"previous_term\"]:";
-
-    private DirectoryInfo _folder;
-
-    [OneTimeSetUp]
-    public void NeedNamespaces() => Need.Namespaces();
-
-    [SetUp]
-    public void CreateFolder() => _folder = Directory.CreateTempSubdirectory("raft-torture-rules-");
-
-    [TearDown]
-    public void DeleteFolder() => _folder.Delete(recursive: true);
 
     [TestCase("durable-vote", "self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None", "both lead term")]
     [TestCase("own-vote", "self.disk.term + 1, \"vote\": self.name})", "self.disk.term + 1, \"vote\": None})", "both lead term")]
@@ -155,7 +143,7 @@ public class RulesTests
         Assert.That(cases[2].Element("skipped")!.Attribute("message")!.Value, Does.Contain("needs a power cut"));
         Assert.That($"{run.Results()}", Does.Contain("A kill stood in for the power cut"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "results.sarif")), Does.Not.Contain("durable-entry"));
-        Assert.That(TortureRun.ProcessesWith(_folder.FullName), Is.Empty);
+        Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }
 
     [Test]
@@ -248,26 +236,4 @@ public class RulesTests
     }
 
     private static TortureRun Rules(params string[] flags) => TortureRun.StartRules([], [.. flags, "--jobs", "1", "--time-limit", "240"]);
-
-    private static string Fact(TortureRun run, string rule, string name) =>
-        run.Results().GetProperty("verdict").GetProperty("parts").EnumerateArray()
-            .Single(part => part.GetProperty("checker").GetString() == rule).GetProperty("facts").EnumerateArray()
-            .Single(fact => fact.GetProperty("key").GetString() == name).GetProperty("value").GetString()!;
-
-    /// <returns>The target file of a copy.</returns>
-    private string TinyRaft(params (string Right, string Wrong)[] changes)
-    {
-        var shipped = Path.Combine(AppContext.BaseDirectory, "share", "targets", "tiny-raft");
-        var program = File.ReadAllText(Path.Combine(shipped, "tiny_raft.py"));
-        foreach (var (right, wrong) in changes)
-        {
-            Assert.That(program.Split(right), Has.Length.EqualTo(2), right);
-            program = program.Replace(right, wrong, StringComparison.Ordinal);
-        }
-
-        var file = Path.Combine(_folder.FullName, "copy.yaml");
-        File.WriteAllText(Path.Combine(_folder.FullName, "tiny_raft.py"), program);
-        File.Copy(Path.Combine(shipped, "tiny-raft.yaml"), file);
-        return file;
-    }
 }

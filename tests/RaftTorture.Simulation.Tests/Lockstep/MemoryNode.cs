@@ -45,7 +45,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public RoleReport Report => new(
         system.ReportsLastKnownLeader ? _lastKnownLeader == id : Leads,
         system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
-        system.ApplyEveryMs > 0 ? _applied : Replica.AppliedIndex.Value,
+        !system.ReportsApplied ? null : system.ApplyEveryMs > 0 ? _applied : Replica.AppliedIndex.Value,
         Snapshot: Replica.SnapshotIndex.Value);
 
     /// <summary>False between a wipe and the next start.</summary>

@@ -77,6 +77,8 @@ internal sealed record MemorySystem(string Name)
 
     public bool ReportsRoles { get; init; } = true;
 
+    public bool ReportsApplied { get; init; } = true;
+
     public bool ChecksOneLeader { get; init; } = true;
 
     public bool CanCutPower { get; init; } = true;

@@ -1,0 +1,77 @@
+using RaftTorture.Scenarios.Fuzz;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Scenarios.Tests.Fuzz;
+
+public sealed class EpisodeTests
+{
+    private const string Guilty = "take-snapshot/follower: power-cut at disk 2";
+
+    private static readonly Plan Lockstep = new() { Seed = 1, World = WorldCatalog.Lockstep };
+
+    private static IEnumerable<TestCaseData> Mistakes() =>
+    [
+        new(Lockstep with { Activities = ["snapshots"] }, "unknown activity 'snapshots': choose from all, install-snapshot,"),
+        new(Lockstep with { Activities = [] }, "is empty"),
+        new(Lockstep with { Activities = ["all"], Rules = ["one-vote"] }, "name only one of them"),
+        new(Lockstep with { Activities = ["all"], Nodes = ["a", "b", "c", "d"] }, "need 3 nodes, not 4"),
+        new(Lockstep with { Activities = ["all"], World = WorldCatalog.Netns }, "--world lockstep"),
+        new(Lockstep with { Episodes = ["catch-up"] }, "unknown activity 'catch-up': choose from install-snapshot/behind,"),
+        new(Lockstep with { Episodes = ["catch-up/behind: fire at end"] }, "unknown accident 'fire': choose from power-cut,"),
+        new(Lockstep with { Episodes = ["catch-up/behind: lost at disk 1"] }, "lost cannot happen at disk 1"),
+        new(Lockstep with { Episodes = ["catch-up/behind: lost at message 0"] }, "is not an accident at 'message N'"),
+        new(Lockstep with { Episodes = ["catch-up/behind:"] }, "is not an accident at 'message N'"),
+    ];
+
+    [TestCase("transfer/equal")]
+    [TestCase("members/join: snapshot-power-cut at end")]
+    [TestCase(Episode.Example)]
+    public void An_episode_is_printed_as_it_is_read(string text)
+    {
+        Assert.That($"{Episode.Parse(text)}", Is.EqualTo(text));
+        Assert.That(PlanValidation.Problems(Lockstep with { Episodes = [text] }), Is.Empty);
+    }
+
+    [TestCaseSource(nameof(Mistakes))]
+    public void A_mistake_is_named(Plan plan, string problem) => Assert.That(PlanValidation.Problems(plan), Has.Some.Contains(problem));
+
+    [Test]
+    public void A_finding_loses_the_episodes_and_accidents_that_it_does_not_need()
+    {
+        string[] met = ["transfer/equal", "catch-up/behind", "take-snapshot/follower: slow-disk at disk 1, power-cut at disk 2"];
+
+        var finding = Shrink(met, episodes => episodes[^1].Contains("power-cut", StringComparison.Ordinal));
+
+        Assert.That((string.Join("; ", finding.Failure.Episodes), finding.Repeated), Is.EqualTo((Guilty, (3, 3))));
+    }
+
+    [Test]
+    public void A_finding_keeps_an_earlier_episode_that_it_needs()
+    {
+        string[] met = ["election/deposed", "election/deposed", "members/join", "catch-up/behind", "transfer/equal", Guilty];
+
+        var finding = Shrink(met, episodes => episodes.Contains("members/join") && episodes[^1] == Guilty);
+
+        Assert.That(string.Join("; ", finding.Failure.Episodes), Is.EqualTo($"members/join; {Guilty}"));
+    }
+
+    [Test]
+    public void A_finding_that_does_not_repeat_stays_as_it_was_met()
+    {
+        var finding = Shrink(["transfer/equal", Guilty], _ => false);
+
+        Assert.That((finding.Failure.Episodes.Length, finding.Repeated), Is.EqualTo((2, (3, 0))));
+    }
+
+    private static Finding Shrink(string[] met, Func<string[], bool> fails)
+    {
+        var finding = new Finding(new EpisodeFailure([.. met.Select(Episode.Parse)], "symptom", "cause"));
+        while (!finding.IsDone)
+        {
+            var episodes = finding.BeginAttempt();
+            finding.EndAttempt(fails([.. episodes.Select(episode => $"{episode}")]) ? finding.Failure with { Episodes = episodes } : null);
+        }
+
+        return finding;
+    }
+}

@@ -1,0 +1,127 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Fuzz;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
+using static RaftTorture.Simulation.Tests.Lockstep.MemorySystem;
+
+namespace RaftTorture.Simulation.Tests.Lockstep;
+
+/// <summary>Episodes and their search in memory: no habit of a correct Raft fails, and each part of the audit finds a bug.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class EpisodeTableTests
+{
+    private static readonly MemorySystem Operated = Correct.Single(system => system.Name == "pre-votes") with { HasOperator = true };
+
+    private static IEnumerable<TestCaseData> EachHabit => Correct.Select(system => new TestCaseData(system.Name));
+
+    private static IEnumerable<TestCaseData> EachAccident => Accident.All.Select(accident => new TestCaseData(accident.Name));
+
+    [TestCaseSource(nameof(EachHabit))]
+    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 40);
+
+    [TestCaseSource(nameof(EachHabit)), Nightly]
+    public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
+
+    [TestCaseSource(nameof(EachAccident))]
+    public void An_accident_hits_and_has_a_sentence_in_the_story(string accident)
+    {
+        var step = accident is "slow-disk" or "all-power-cut" ? "disk 1" : "message 1";
+
+        var (verdict, trial, story) = Play(Operated, $"catch-up/far-behind: {accident} at {step}");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), trial.Outcomes.SingleOrDefault()?.WhyNot ?? verdict.Summary);
+        var after = story.SkipWhile(sentence => !sentence.EndsWith($"({step}).", StringComparison.Ordinal)).Skip(1);
+        Assert.That(after.First(), Does.Not.StartWith("All traffic"));
+    }
+
+    [TestCase("catch-up/behind: lost at message 39", "the activity had no message 39")]
+    [TestCase("election/deposed: writes at message 1", "writes at message 1 was not seen to hit")]
+    public void An_episode_whose_accident_has_not_hit_is_not_valid(string episode, string why)
+    {
+        var (verdict, trial, _) = Play(Operated, episode);
+
+        Assert.That((verdict.Validity, trial.Outcomes.Single().WhyNot), Is.EqualTo((Validity.Unknown, why)));
+    }
+
+    [TestCase("transfer", "needs 'transfer' under 'operator'")]
+    [TestCase("take-snapshot", "needs 'snapshot' under 'operator'")]
+    [TestCase("members", "needs 'remove' and 'add' under 'operator'")]
+    [TestCase("install-snapshot", "needs snapshots")]
+    public void An_activity_names_what_the_system_lacks(string activity, string need)
+    {
+        var search = Search(Plain with { HasSnapshots = false }, Plain with { HasSnapshots = false }, activity, episodes: 20);
+
+        Assert.That(search.Tallies, Is.All.Property("IsUntestable").True.And.All.Property("WhyNot").StartsWith(need));
+        Assert.That(search.Next(isEnding: false), Is.Null);
+    }
+
+//BUGS
+    [Test]
+    public void A_node_that_forgets_members_is_found_and_the_finding_is_shrunk_and_repeats()
+    {
+        var search = Search(Operated with { ForgetsJoinedMembers = true }, Operated, "members", episodes: 200);
+
+        var finding = search.Findings.First(each => each.IsDone);
+        Assert.That(finding.Failure.Symptom, Is.EqualTo(Symptoms.Members));
+        Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match("^members/.*: snapshot-power-cut at [^,]*$"));
+        Assert.That(finding.Repeated, Is.EqualTo((3, 3)));
+    }
+
+    [Test]
+    public void Every_accident_of_an_activity_is_tried_once_before_any_twice_and_then_some_are_combined()
+    {
+        var given = new List<Episode>();
+
+        Search(Operated, Operated, "catch-up/behind", episodes: 60, given);
+
+        var firsts = given.Where(episode => !episode.Accidents.IsEmpty).Take(Accident.All.Length);
+        Assert.That(firsts.Select(episode => episode.Accidents.Single().Accident), Is.Unique);
+        Assert.That(given, Has.Some.Matches<Episode>(episode => episode.Accidents.Length > 1));
+    }
+
+    private static void AssertSound(string habit, int episodes)
+    {
+        var system = Correct.Single(each => each.Name == habit) with { HasOperator = true };
+
+        var search = Search(system, system, Activity.Any, episodes);
+
+        Assert.That(search.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
+        Assert.That(search.Tallies.Where(tally => tally.Steps.IsEmpty).Select(tally => $"{tally.Activity}: {tally.WhyNot}"), Is.Empty);
+    }
+
+    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(MemorySystem system, string episode) =>
+        Play(system, system.Measure(), [Episode.Parse(episode)], seed: 2);
+
+    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
+        MemorySystem system, Habits habits, ImmutableArray<Episode> episodes, ulong seed)
+    {
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [.. episodes.Select(episode => $"{episode}")] };
+        var cluster = new MemoryCluster(system, Episode.NodeCount, seed);
+        var trial = new EpisodeTrial(plan, cluster, habits);
+        return (cluster.Run(trial), trial, cluster.Story);
+    }
+
+    /// <summary>Runs trials as a sweep does, until a finding is shrunk or so many episodes have ended.</summary>
+    /// <param name="measured">The same system without its bug.</param>
+    private static EpisodeSearch Search(
+        MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null)
+    {
+        var (search, habits) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), measured.Measure());
+        for (var seed = 2UL; IsWanted() && search.Next(isEnding: true) is { } batch; seed++)
+        {
+            given?.AddRange(batch.Episodes);
+            var (verdict, trial, _) = Play(system, habits, batch.Episodes, seed);
+            habits = habits.Merge(habits, trial.Conductor.Habits);
+            var failure = verdict.Validity == Validity.Invalid
+                ? new EpisodeFailure(batch.Episodes[..Math.Max(1, trial.Begun)], Symptoms.Find(verdict), Symptoms.Find(verdict))
+                : null;
+            search.Add(batch, trial.Outcomes, failure, isCutShort: false);
+        }
+
+        return search;
+
+        bool IsWanted() => search.Findings.Count == 0 ? search.Episodes < episodes : !search.Findings.Any(finding => finding.IsDone);
+    }
+}
