@@ -28,6 +28,7 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = run => LogActivities.InstallSnapshot(run, snapshots: 3),
         },
+        new("install-snapshot", "large", "A follower catches up by a snapshot of 600 kB.") { Script = LogActivities.InstallLargeSnapshot },
         new("take-snapshot", "follower", "A follower takes a snapshot, compacts its log, and restarts.")
         {
             Script = run => LogActivities.TakeSnapshot(run, run.Second, earlier: 0), Command = Commands.Snapshot, EndsWithRestart = true,
@@ -77,6 +78,10 @@ public sealed record Activity(string Name, string Start, string Description)
         new("members", "remove-leader", "The leader is removed.")
         {
             Script = run => MemberActivities.Replace(run, run.Leader, Commands.Remove), Command = Commands.Remove,
+        },
+        new("members", "deposed", "A deposed leader takes back a removal that nobody else has.")
+        {
+            Script = run => MemberActivities.Replace(run, run.Third, Commands.Remove), Command = Commands.Remove, HasConflict = true,
         },
         new("members", "join", "A node joins with an empty disk.")
         {

@@ -57,6 +57,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public Burst[] LateBursts { get; private set; } = [];
 
+    /// <summary>Keys that get short values after the audit, so that later snapshots are small again.</summary>
+    public List<string> LargeKeys { get; } = [];
+
     public bool HasRestartedNode { get; private set; }
 
     public bool IsDisturbed => _struck.Count > 0;

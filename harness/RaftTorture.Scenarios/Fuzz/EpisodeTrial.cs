@@ -96,7 +96,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var c = run.Conductor;
         if (run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
-        return Audit.Run(c, isShort: true);
+        var gap = Audit.Run(c, isShort: true);
+        foreach (var key in run.LargeKeys)
+            c.Clients.Write(Service.LeaderAmong(c.All) ?? c.Stabilize(), key);
+        return gap;
     }
 }
 

@@ -13,6 +13,9 @@ internal static class LogActivities
     /// <summary>More than most nodes keep after a snapshot, if they are set up for a test.</summary>
     private const int SomeWrites = 60;
 
+    /// <summary>A state of this size takes several messages or reads. Each key is written three times, so that the log is larger.</summary>
+    private const int LargeKeys = 10, LargeValueBytes = 60_000, WritesOfLargeKey = 3;
+
     public static void CatchUp(EpisodeRun run, int count)
     {
         var c = run.Conductor;
@@ -37,6 +40,27 @@ internal static class LogActivities
         // A node that takes snapshots by itself needs more or fewer entries for the next one, depending on its last.
         if (!lag.IsSnapshot && !run.IsDisturbed)
             c.Habits = c.Habits with { SnapshotEntries = Math.Min(2 * count, Lag.ManyWrites) };
+        run.Observe(lag.IsSnapshot, $"{count} writes caused no snapshot");
+    }
+
+    /// <summary>Both other nodes compact their logs, so that a new leader must send a snapshot too.</summary>
+    public static void InstallLargeSnapshot(EpisodeRun run)
+    {
+        var (c, leader, behind, third) = run;
+        Need(c.Clients.ValueBytes(LargeValueBytes) == LargeValueBytes, $"values of {LargeValueBytes:N0} bytes");
+        var count = LearnSnapshotEntries(run);
+        while (run.LargeKeys.Count < LargeKeys)
+        {
+            run.LargeKeys.Add(c.CommitMany(leader, [third], WritesOfLargeKey, LargeValueBytes));
+            c.Lose([leader], [behind]);
+        }
+
+        c.Say($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {third}.");
+        BuildLag(c, leader, behind, third, count, snapshots: 1);
+        TryCompact(c, third, [leader]);
+        var lag = Lag.Begin(c, leader, [third], behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
+        var (isDone, move) = CatchingUp(c, leader, behind);
+        run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
         run.Observe(lag.IsSnapshot, $"{count} writes caused no snapshot");
     }
 

@@ -19,7 +19,9 @@ internal static class MemberActivities
         (run.AllVote, run.Leaving) = (false, member);
         c.Cluster.AllowExit(member.Name);
         var removal = new Change(run, Commands.Remove, member, list => !list.Has(member.Name));
-        if (counted == Commands.Remove)
+        if (run.Activity.HasConflict)
+            LoseRemoval(run);
+        else if (counted == Commands.Remove)
             removal.Count(run.Second, member == run.Leader ? run.Third : run.Leader, $"{member} is removed");
         removal.Finish(rest);
         c.Wipe(member);
@@ -42,6 +44,21 @@ internal static class MemberActivities
         promotion.Finish(c.All);
         run.AllVote = true;
         NotBuiltException.Need(counted != Commands.Promote || isLearner, "learners, but a new member votes at once");
+    }
+
+    /// <summary>A leader is deposed with a removal that nobody else has. The lists are compared before the operator asks again.</summary>
+    private static void LoseRemoval(EpisodeRun run)
+    {
+        var (c, old, successor, member) = run;
+        var request = c.Clients.Operate(old, Commands.Remove, member);
+        run.Observe(request.IsOpen || request.IsOk, $"{old} refused to remove {member}{Clients.ErrorOf(request)}");
+        c.Clients.Abandon(request);
+        c.Lose([old], c.All);
+        c.Say($"{old} is asked to remove {member}, which reaches no other node.");
+        LogActivities.CatchUp(run, Chains.Count);
+        var leader = c.AwaitService(old, successor);
+        c.Elapse(c.All, LongestTimeout, () => old.Applied == leader.Applied && successor.Applied == leader.Applied);
+        Audit.CompareMembers(c, [old, successor]);
     }
 
     /// <summary>One change of members. The operator asks the leader for it again and again, until that lists the result.</summary>

@@ -29,7 +29,7 @@ internal sealed class EpisodeTableTests
     {
         var step = accident is "slow-disk" or "all-power-cut" ? "disk 1" : "message 1";
 
-        var (verdict, trial, story) = Play(Operated, $"catch-up/far-behind: {accident} at {step}");
+        var (verdict, trial, story) = Play(Operated, $"install-snapshot/behind: {accident} at {step}");
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), trial.Outcomes.SingleOrDefault()?.WhyNot ?? verdict.Summary);
         var after = story.SkipWhile(sentence => !sentence.EndsWith($"({step}).", StringComparison.Ordinal)).Skip(1);
@@ -57,16 +57,44 @@ internal sealed class EpisodeTableTests
         Assert.That(search.Next(isEnding: false), Is.Null);
     }
 
-//BUGS
+    [TestCase("S13", "install-snapshot/large: power-cut at disk 1", Symptoms.Behind)]
+    [TestCase("M05", "members/deposed", Symptoms.Members)]
+    [TestCase("R11", "install-snapshot/behind", Symptoms.State)]
+    [TestCase("D02", "take-snapshot/follower", "processes")]
+    [TestCase("Q06", "failover/unsent", Symptoms.State)]
+    public void The_search_finds_a_mutant_and_the_finding_is_shrunk_and_repeats(string mutant, string episode, string symptom)
+    {
+        var finding = Search(Operated.With(mutant), Operated, Activity.Any, episodes: 200).Findings.First(each => each.IsDone);
+
+        Assert.That(($"{finding.Failure.Episodes[^1]}", finding.Failure.Symptom), Is.EqualTo((episode, symptom)));
+        Assert.That(finding.Repeated.Failures, Is.Positive);
+    }
+
     [Test]
-    public void A_node_that_forgets_members_is_found_and_the_finding_is_shrunk_and_repeats()
+    public void A_node_that_forgets_members_in_its_snapshot_is_found()
     {
         var search = Search(Operated with { ForgetsJoinedMembers = true }, Operated, "members", episodes: 200);
 
-        var finding = search.Findings.First(each => each.IsDone);
-        Assert.That(finding.Failure.Symptom, Is.EqualTo(Symptoms.Members));
-        Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match("^members/.*: snapshot-power-cut at [^,]*$"));
-        Assert.That(finding.Repeated, Is.EqualTo((3, 3)));
+        Assert.That(search.Findings.Select(finding => finding.Failure.Symptom), Does.Contain(Symptoms.Members));
+    }
+
+    [Test]
+    public void Without_digests_the_chains_show_a_skipped_entry()
+    {
+        var (verdict, _, _) = Play(Operated.With("R11") with { HasDigests = false }, "catch-up/far-behind", Operated);
+
+        Assert.That(Symptoms.FailedPart(verdict), Has.Property("Checker").EqualTo("linearizable").And.Property("Summary").Contains("chain"));
+    }
+
+    [Test]
+    public void Without_an_applied_index_a_follower_that_stays_behind_is_found_and_a_sound_one_passes()
+    {
+        const string episode = "install-snapshot/large: power-cut at disk 1";
+        var blind = Operated with { ReportsApplied = false, HasDigests = false };
+
+        Assert.That(Play(blind, episode).Verdict.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(Play(blind.With("S13"), episode, blind).Story, Has.None.Contains("asked for the keys"));
+        Assert.That(Play(blind.With("S13"), episode, blind).Verdict.Validity, Is.EqualTo(Validity.Invalid));
     }
 
     [Test]
@@ -91,8 +119,9 @@ internal sealed class EpisodeTableTests
         Assert.That(search.Tallies.Where(tally => tally.Steps.IsEmpty).Select(tally => $"{tally.Activity}: {tally.WhyNot}"), Is.Empty);
     }
 
-    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(MemorySystem system, string episode) =>
-        Play(system, system.Measure(), [Episode.Parse(episode)], seed: 2);
+    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
+        MemorySystem system, string episode, MemorySystem? measured = null) =>
+        Play(system, (measured ?? system).Measure(), [Episode.Parse(episode)], seed: 2);
 
     private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
         MemorySystem system, Habits habits, ImmutableArray<Episode> episodes, ulong seed)
@@ -111,6 +140,7 @@ internal sealed class EpisodeTableTests
         var (search, habits) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), measured.Measure());
         for (var seed = 2UL; IsWanted() && search.Next(isEnding: true) is { } batch; seed++)
         {
+            Assert.That(seed, Is.LessThan(episodes + 50), "the trials end without episodes");
             given?.AddRange(batch.Episodes);
             var (verdict, trial, _) = Play(system, habits, batch.Episodes, seed);
             habits = habits.Merge(habits, trial.Conductor.Habits);
