@@ -14,8 +14,11 @@ internal sealed class Finding
     /// <summary>How often the shortest episodes are run, to say how reliably they fail.</summary>
     private const int Repeats = 3;
 
-    /// <summary>A longer list takes too much time to be shortened one episode at a time, or to be repeated.</summary>
+    /// <summary>A longer list takes too much time to be repeated.</summary>
     private const int FewEpisodes = 4;
+
+    /// <summary>After so many, no further episodes are left out. A failure that seldom repeats would keep a job from the search.</summary>
+    private const int MaxAttempts = 18;
 
     private readonly Dictionary<string, (int Runs, int Failures)> _attempts = [];
     private readonly IEnumerator<ImmutableArray<Episode>> _candidates;
@@ -82,8 +85,16 @@ internal sealed class Finding
                 break;
         }
 
-        for (var index = Failure.Episodes.Length - 2; index >= 0 && Failure.Episodes.Length is > 1 and <= FewEpisodes; index--)
-            yield return Failure.Episodes.RemoveAt(Math.Min(index, Failure.Episodes.Length - 2));
+        // Without each half of the earlier ones, without each quarter, and so on.
+        for (var size = Failure.Episodes.Length / 2; size > 0 && Repeated.Failures > 0; size = size == 1 ? 0 : (size + 1) / 2)
+        {
+            for (var end = Failure.Episodes.Length - 1; end > 0 && Attempts < MaxAttempts; end -= size)
+            {
+                var start = Math.Max(0, end - size);
+                if (end < Failure.Episodes.Length && end - start < Failure.Episodes.Length - 1)
+                    yield return Failure.Episodes.RemoveRange(start, end - start);
+            }
+        }
 
         for (var index = Failure.Episodes[^1].Accidents.Length - 1; index >= 0 && Repeated.Failures > 0; index--)
         {

@@ -27,6 +27,12 @@ internal static class LeaderActivities
     public static void ElectWithHigherTerm(EpisodeRun run)
     {
         var (c, leader, ahead, behind) = run;
+        if (c.Habits.HasPreVotes)
+        {
+            c.TimeOut(ahead); // It may refuse pre-votes for as long as it knows a leader.
+            c.Lose([ahead], c.All);
+        }
+
         c.Campaign(behind, c.Habits.HasPreVotes ? [ahead] : []);
         if (!c.Habits.HasPreVotes)
             c.TimeOut(behind);

@@ -46,9 +46,9 @@ public sealed class EpisodeTests
     }
 
     [Test]
-    public void A_finding_keeps_an_earlier_episode_that_it_needs()
+    public void A_finding_keeps_the_earlier_episode_that_it_needs([Values(0, 2, 7, 15, 18)] int place)
     {
-        string[] met = ["election/deposed", "election/deposed", "members/join", "catch-up/behind", "transfer/equal", Guilty];
+        string[] met = [.. Enumerable.Range(0, 19).Select(n => n == place ? "members/join" : "catch-up/behind"), Guilty];
 
         var finding = Shrink(met, episodes => episodes.Contains("members/join") && episodes[^1] == Guilty);
 
