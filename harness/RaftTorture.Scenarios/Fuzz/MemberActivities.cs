@@ -51,7 +51,13 @@ internal static class MemberActivities
     {
         var (c, old, successor, member) = run;
         var request = c.Clients.Operate(old, Commands.Remove, member);
-        run.Observe(request.IsOpen || request.IsOk, $"{old} refused to remove {member}{Clients.ErrorOf(request)}");
+        for (var ns = 0L; request is { IsOpen: false, IsOk: false } && ns < MaxChangeNs && old.Leads; ns += c.Habits.ElectionNs)
+        {
+            c.Elapse(c.All, elections: 1);
+            request = c.Clients.Operate(old, Commands.Remove, member);
+        }
+
+        run.Observe(old.Leads && (request.IsOpen || request.IsOk), $"{old} refused to remove {member}{Clients.ErrorOf(request)}");
         c.Clients.Abandon(request);
         c.Lose([old], c.All);
         c.Say($"{old} is asked to remove {member}, which reaches no other node.");
