@@ -28,8 +28,8 @@ internal sealed class MutantBlackBoxCommand
     private readonly Option<int> _runs = CommonOptions.AtLeastOne("--test-count", "The most runs of each mutant.", 1, "runs nothing");
     private readonly Option<int> _jobs = CommonOptions.AtLeastOne("--jobs", "Runs at the same time.", 2, "runs nothing");
     private readonly Option<bool> _simulate = new("--simulate") { Description = "Run the same plans in the simulator." };
-    private readonly Option<bool> _rules =
-        new("--rules") { Description = "Begin with a test of the rules, which has the seed before the first." };
+    private readonly Option<bool> _rules = new("--rules") { Description = "Begin with a default sweep of the rules." };
+    private readonly Option<bool> _fuzz = new("--fuzz") { Description = "Fuzz for the default time before the first run." };
     private readonly Option<bool> _all = new("--all-runs") { Description = "Go on with mutants that were found, to measure how often." };
     private readonly Option<string> _store = CommonOptions.Store();
 
@@ -41,7 +41,7 @@ internal sealed class MutantBlackBoxCommand
         {
             new Example("raft-torture mutants black-box --mutant Q02 D01", "Gives two mutants one default run each."),
             new Example("raft-torture mutants black-box --simulate --test-count 10", "Gives all of them up to ten simulated runs."),
-            { "Options", flags._mutants, flags._seed, flags._runs, flags._rules, flags._all },
+            { "Options", flags._mutants, flags._seed, flags._runs, flags._rules, flags._fuzz, flags._all },
             { "Options", flags._jobs, flags._simulate, flags._store },
         };
         foreach (var option in flags._planOptions)
@@ -51,7 +51,7 @@ internal sealed class MutantBlackBoxCommand
     }
 
     /// <summary>
-    /// Rounds of one run for each mutant and for correct nodes. After the first round the cluster size varies, as in a campaign.
+    /// Rounds of one sweep or run for each mutant and for correct nodes. After the first run the cluster size varies, as in a campaign.
     /// </summary>
     private async Task<int> RunAsync(ParseResult parsed)
     {
@@ -61,11 +61,8 @@ internal sealed class MutantBlackBoxCommand
         var rows = mutants.Select(mutant => new BlackBoxRow(mutant)).ToArray();
         var (output, progress) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         using var interrupt = new Interrupt("Stopping, and printing the results so far. Press Ctrl-C again to quit at once.");
-        var firstRound = parsed.GetValue(_rules) ? -1 : 0;
-        if (firstRound < 0 && parsed.GetValue(_simulate))
-            throw new PlanException("the simulator has no lockstep world: give --rules or --simulate");
-        var runs = Enumerable.Range(firstRound, parsed.GetValue(_runs) - firstRound)
-            .SelectMany(_ => rows, (round, row) => new MutantRun(PlanOf(parsed, round), row))
+        var runs = PlansOf(parsed)
+            .SelectMany((plan, round) => rows.Select(row => new MutantRun(plan, round, row)))
             .TakeWhile(_ => !interrupt.Token.IsCancellationRequested)
             .Where(run => parsed.GetValue(_all) || run.Row.First is null);
         var isSimulated = parsed.GetValue(_simulate);
@@ -76,20 +73,29 @@ internal sealed class MutantBlackBoxCommand
             {
                 if (interrupt.Token.IsCancellationRequested && result.Verdict.Validity != Validity.Invalid)
                     return;
-                var outcome = run.Row.Add(run.Plan.Seed, result.Verdict, result.Time);
+                var outcome = run.Row.Add(run.Round, run.Method, result.Verdict, result.Time);
                 if (!isSimulated || (run.Row.Mutant is null && result.Verdict.Validity != Validity.Valid))
                     progress.WriteLine($"{run}: {outcome}{Reason(result.Verdict)}");
             });
-        return BlackBoxRow.Report(rows, parsed.GetValue(_seed) + firstRound, interrupt.Token.IsCancellationRequested, output);
+        return BlackBoxRow.Report(rows, interrupt.Token.IsCancellationRequested, output);
     }
 
     /// <summary>Without the end of a node's log, which the run directory has.</summary>
     private static string Reason(Verdict verdict) => verdict.Validity == Validity.Valid ? "" : $": {verdict.Summary.Split("; its log")[0]}";
 
+    private IEnumerable<Plan> PlansOf(ParseResult parsed)
+    {
+        var sweep = new Plan { Seed = parsed.GetValue(_seed), World = WorldCatalog.Lockstep };
+        List<Plan> sweeps = parsed.GetValue(_rules) ? [sweep] : [];
+        if (parsed.GetValue(_fuzz))
+            sweeps.Add(sweep with { Activities = [Scenarios.Fuzz.Activity.Any] });
+        if (sweeps.Count > 0 && parsed.GetValue(_simulate))
+            throw new PlanException("the simulator has no lockstep world: give --simulate without --rules and --fuzz");
+        return sweeps.Concat(Enumerable.Range(0, parsed.GetValue(_runs)).Select(round => PlanOf(parsed, round)));
+    }
+
     private Plan PlanOf(ParseResult parsed, int round)
     {
-        if (round < 0)
-            return new Plan { Seed = parsed.GetValue(_seed) + round, World = WorldCatalog.Lockstep };
         var plan = new Plan { Seed = parsed.GetValue(_seed) + round, World = WorldCatalog.Netns, Nodes = CampaignCase.NodesInTurn(round) };
         plan = _planOptions.Aggregate(plan, (before, option) => option.Apply(parsed, before));
         PlanValidation.Demand(plan);
@@ -106,7 +112,7 @@ internal sealed class MutantBlackBoxCommand
     /// <summary>Each run is a process of its own, in namespaces of its own. It ends at the first violation.</summary>
     private static async Task<(TimedVerdict, Overload)> RunRealAsync(MutantRun run, string store, CancellationToken interrupt)
     {
-        var (name, mutant) = ($"black-box-{run.Row.Name}-{run.Plan.Seed}", run.Row.Mutant);
+        var (name, mutant) = ($"black-box-{run.Row.Name}-{(run.IsSweep ? run.Method : run.Plan.Seed)}", run.Row.Mutant);
         var plan = run.Plan with
         {
             Name = name,
@@ -131,9 +137,13 @@ internal sealed class MutantBlackBoxCommand
         return path;
     }
 
-    private sealed record MutantRun(Plan Plan, BlackBoxRow Row)
+    private sealed record MutantRun(Plan Plan, int Round, BlackBoxRow Row)
     {
-        public override string ToString() => $"{Row.Name}, seed {Plan.Seed}";
+        public bool IsSweep => Plan.World == WorldCatalog.Lockstep;
+
+        public string Method => !IsSweep ? $"seed {Plan.Seed}" : Plan.IsFuzz ? "fuzz" : "rules";
+
+        public override string ToString() => $"{Row.Name}, {Method}";
     }
 
     private sealed record TimedVerdict(Verdict Verdict, TimeSpan Time);

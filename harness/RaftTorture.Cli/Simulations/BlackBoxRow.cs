@@ -14,43 +14,45 @@ internal sealed class BlackBoxRow(Mutant? mutant)
     private const string Clients = "wrong answer", Stall = "no progress", Stop = "stopped itself";
     private const string Missed = "not found", Undecided = "unknown";
 
-    private readonly SortedDictionary<long, (string Outcome, TimeSpan Took)> _runs = [];
+    private readonly SortedDictionary<int, (string Method, string Outcome, TimeSpan Took)> _runs = [];
 
     public Mutant? Mutant => mutant;
 
     public string Name => mutant?.Id ?? "none";
 
     /// <summary>The first run with a finding; null if there is none.</summary>
-    public (long Seed, string Outcome)? First =>
-        _runs.FirstOrDefault(run => IsFinding(run.Value.Outcome)) is (var seed, ({ } outcome, _)) ? (seed, outcome) : null;
+    public (int Round, string Outcome)? First =>
+        _runs.FirstOrDefault(run => IsFinding(run.Value.Outcome)) is (var round, (_, { } outcome, _)) ? (round, outcome) : null;
 
     /// <summary>Prints the table and the score.</summary>
     /// <returns>One of <see cref="ExitCode"/>: invalid if a mutant survived, or correct nodes were blamed.</returns>
-    public static int Report(IReadOnlyList<BlackBoxRow> rows, long firstSeed, bool isInterrupted, TextWriter output)
+    public static int Report(IReadOnlyList<BlackBoxRow> rows, bool isInterrupted, TextWriter output)
     {
         output.WriteLine($"| mutant | runs | {Clients} | {Stall} | {Stop} | {Undecided} | first found | bug |");
         output.WriteLine("|---|---|---|---|---|---|---|---|");
         foreach (var row in rows)
             output.WriteLine(row.Line());
         var (correct, mutants) = (rows[0], rows.Skip(1).ToList());
-        var found = mutants.Select(row => row.First).OfType<(long Seed, string Outcome)>().ToList();
+        var found = mutants.Select(row => row.First).OfType<(int Round, string Outcome)>().ToList();
         var alarms = correct._runs.Values.Count(run => IsFinding(run.Outcome));
         output.WriteLine();
         output.WriteLine(
-            $"The first run found {Share([.. found.Where(first => first.Seed == firstSeed)])}; all runs found {Share(found)}. "
+            $"The first run found {Share([.. found.Where(first => first.Round == 0)])}; all runs found {Share(found)}. "
             + $"Correct nodes had {alarms} false alarms in {correct._runs.Count} runs.");
         return correct.First is not null ? ExitCode.Invalid
             : isInterrupted ? ExitCode.Unknown
             : found.Count < mutants.Count ? ExitCode.Invalid
             : correct.Count(Undecided) > 0 ? ExitCode.Unknown : ExitCode.Valid;
 
-        string Share(List<(long Seed, string Outcome)> firsts) =>
+        string Share(List<(int Round, string Outcome)> firsts) =>
             $"{firsts.Count} of {mutants.Count} mutants, "
             + $"{firsts.Count(first => first.Outcome == Stop)} of them only because a node stopped itself";
     }
 
+    /// <param name="round">The place of the run among those of this mutant, from 0.</param>
+    /// <param name="method">What the table calls the run, such as "fuzz" or "seed 2".</param>
     /// <returns>What the run found, in a few words.</returns>
-    public string Add(long seed, Verdict verdict, TimeSpan took)
+    public string Add(int round, string method, Verdict verdict, TimeSpan took)
     {
         // A node that has stopped itself also stalls its cluster and says so in its log, so these come second.
         var failed = SweepRow.AllIn(verdict) is [_, ..] rules
@@ -61,7 +63,7 @@ internal sealed class BlackBoxRow(Mutant? mutant)
             : failed.Exists(name => name is not (LivenessVerdict.Name or LivenessVerdict.ProgressName)) ? Stop
             : failed.Count > 0 ? Stall
             : verdict.Validity == Validity.Unknown ? Undecided : Missed;
-        _runs[seed] = (outcome, took);
+        _runs[round] = (method, outcome, took);
         return outcome;
     }
 
@@ -71,8 +73,8 @@ internal sealed class BlackBoxRow(Mutant? mutant)
 
     private string Line()
     {
-        var first = First is var (seed, _)
-            ? $"seed {seed}, after {_runs.Where(run => run.Key <= seed).Sum(run => run.Value.Took.TotalSeconds):0} s"
+        var first = First is var (round, _)
+            ? $"{_runs[round].Method}, after {_runs.Where(run => run.Key <= round).Sum(run => run.Value.Took.TotalSeconds):0} s"
             : "";
         return $"| {Name} | {_runs.Count} | {Count(Clients)} | {Count(Stall)} | {Count(Stop)} | {Count(Undecided)} | {first} "
             + $"| {mutant?.Bug ?? "correct nodes: a finding would be a false alarm"} |";

@@ -20,8 +20,9 @@ public sealed partial record EpisodeCause(string Id, string Sentence, string Err
         var mistake = MistakeOf(trial, episode);
         var error = Numbers().Replace(Headline.Create(Symptoms.FailedPart(trial), plan: null).ErrorLine ?? "", "");
 
-        // The same symptom without conflicting entries is most likely another bug.
-        return new(mistake.Id, mistake.Sentence, error, $"{mistake.Id} {(error is "" ? episode.Activity.HasConflict : error)}");
+        // A follower that stays behind without conflicting entries most likely has another bug than one with them.
+        var hasConflict = mistake == Mistake.StuckReplication && episode.Activity.HasConflict;
+        return new(mistake.Id, mistake.Sentence, error, $"{mistake.Id} {hasConflict} {error}");
     }
 
     private static Mistake MistakeOf(Verdict trial, Episode episode) => Symptoms.Find(trial) switch

@@ -41,9 +41,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             Outcomes.Add(outcome);
         }
 
-        var steps = string.Join("; ", Outcomes.Select(outcome => $"{outcome.Episode} had {outcome.Steps.Length} steps"));
         Situation = Outcomes.Find(outcome => outcome.WhyNot is not null) is not { WhyNot: { } why } first
-            ? new Verdict(RuleOutcome.Situation, Validity.Valid, $"every accident hit, and no audit found anything. {steps}")
+            ? new Verdict(RuleOutcome.Situation, Validity.Valid, "every accident hit, and no audit found anything")
             : first.IsNeed ? Untestable(why) : NotBuilt(why);
     }
 

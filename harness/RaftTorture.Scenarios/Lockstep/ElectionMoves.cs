@@ -137,6 +137,8 @@ internal static class ElectionMoves
         }
 
         // Time passes for this node, and the last leader is not reached. So if a write succeeds, this node leads.
+        // A node that forwards writes may first wait for the old leader.
+        elections += c.Habits is { FollowersForward: true } ? 2.0 * c.Habits.ReconnectNs / c.Habits.ElectionNs : 0;
         if (!c.WriteUntilOk(node, voters, elections, votersGetTime ? LongestTimeout : elections))
             return false;
         if (c.Abilities.ReportsLeader)

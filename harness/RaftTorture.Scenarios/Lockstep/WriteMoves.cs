@@ -42,7 +42,8 @@ internal static class WriteMoves
         }
 
         var outcome = writes[^1].IsOk ? "acknowledges" : "does not acknowledge";
-        c.Say($"{leader} reaches only {Names(followers)}, and {outcome} {Describe([.. writes])}.");
+        var reach = followers.Length == c.All.Length - 1 ? "" : $"reaches only {Names(followers)}, and ";
+        c.Say($"{leader} {reach}{outcome} {Describe([.. writes])}.");
         return writes[^1];
 
         Request WriteAndDrive(bool isAudited)

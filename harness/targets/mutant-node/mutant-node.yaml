@@ -1,15 +1,31 @@
-# The reference node as a stranger would describe it: no admin port, trace, digest or sessions. `raft-torture mutants black-box` runs a
+# The reference node as a stranger would describe it: no trace, digest or sessions. `raft-torture mutants black-box` runs a
 # copy in which PROGRAM is the mutant node, or the reference node. It takes snapshots as often as in a default run of the reference system.
 name: mutant-node
 command: [PROGRAM, --id, "{node}", --data, "{data}", --bind, "{ip}", --advertise, "{ip}:{port.peer}", --cluster-id, black-box,
           --client-port, "{port.client}", --peer-port, "{port.peer}", [--peer, "{peer}"],
+          --admin-bind, "{ip}", --admin-port, "{port.admin}", --admin-token-env, ADMIN_TOKEN,
           --snapshot-threshold, "1000", --entries-kept, "100"]
+environment: {ADMIN_TOKEN: only-for-black-box-tests}
 peer: "{node}={ip}:{port.peer}"
 directory: "{data}"
-ports: {client: 7000, peer: 7001}
+ports: {client: 7000, peer: 7001, admin: 7002}
 ready: {path: /healthz}
 
-leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied}
+leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied, snapshot: /snapshot,
+         voters: /voters, learners: /learners}
+
+operator:
+  transfer: [curl, -sS, --fail-with-body, --noproxy, "*", --oauth2-bearer, only-for-black-box-tests,
+    "http://{ip}:{port.admin}/transfer", -d, '{"to": "{member}"}']
+  snapshot: [curl, -sS, --fail-with-body, --noproxy, "*", --oauth2-bearer, only-for-black-box-tests,
+    "http://{ip}:{port.admin}/snapshot", -d, '{}']
+  remove: [curl, -sS, --fail-with-body, --noproxy, "*", --oauth2-bearer, only-for-black-box-tests,
+    "http://{ip}:{port.admin}/members", -d, '{"change": "remove", "node": "{member}"}']
+  add: [curl, -sS, --fail-with-body, --noproxy, "*", --oauth2-bearer, only-for-black-box-tests,
+    "http://{ip}:{port.admin}/members", -d, '{"change": "add-learner", "node": "{member}", "address": "{member.ip}:{port.peer}"}']
+  promote: [curl, -sS, --fail-with-body, --noproxy, "*", --oauth2-bearer, only-for-black-box-tests,
+    "http://{ip}:{port.admin}/members", -d, '{"change": "promote", "node": "{member}"}']
+  join: [--join]
 
 read:
   request: POST /kv

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
@@ -191,6 +192,17 @@ public class RulesTests : SweepFixture
         Assert.That(byAddress, Does.Contain("{node}={ip}:"));
         File.WriteAllText(system, byAddress.Replace("{ip}:", "{node}:", StringComparison.Ordinal));
         using var run = Rules("--system", system, "--rule", "old-leader");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+    }
+
+    [Test, Nightly]
+    public async Task A_node_that_forwards_writes_gets_the_time_to_find_that_it_leads()
+    {
+        Need.Program("dqlite-demo");
+        using var run = Rules("--system", "dqlite", "--rule", "up-to-date");
 
         var (exitCode, output, error) = await run.EndAsync();
 
