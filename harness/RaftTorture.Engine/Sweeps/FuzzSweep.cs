@@ -134,7 +134,8 @@ internal sealed class FuzzSweep : Sweep
     private static FuzzRow RowOf(ActivityTally tally, string whyNotRun)
     {
         var (tried, pairs) = (tally.Accidents.Sum(each => each.Tried.Count), tally.Accidents.Sum(each => each.Pairs));
-        var counts = $"{tally.Steps.Length} steps, {tally.Accidents.Length} accidents, {tried} of {pairs} pairs"
+        var counts = $"{tally.Steps.Length} {(tally.Steps.Length == 1 ? "step" : "steps")}, {tally.Accidents.Length} accidents"
+            + $", {tried} of {pairs} pairs"
             + (tally.Combinations > 0 ? $", {tally.Combinations} combined" : "");
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without an accident")

@@ -10,7 +10,9 @@ namespace RaftTorture.Scenarios.Fuzz;
 /// <param name="Steps">The kinds of steps at which it can happen.</param>
 public sealed record Accident(string Name, StepKind Steps)
 {
-    /// <summary>The last three are second activities. "The node" is the one that the activity is about, and its peer is mostly the leader.</summary>
+    /// <summary>
+    /// The last three are second activities. "The node" is the one that the activity is about, and its peer is mostly the leader.
+    /// </summary>
     public static ImmutableArray<Accident> All { get; } =
     [
         new("power-cut", Disk | Message | End) { Strike = run => Restart(run, run.Node), Restarts = true },

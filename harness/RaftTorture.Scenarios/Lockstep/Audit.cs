@@ -61,6 +61,7 @@ internal static class Audit
         c.Say("All traffic is delivered again.");
         c.AllowFlushes();
         c.Unpark();
+        c.CloseHalfOpen();
         var leader = c.Stabilize();
         c.Clients.AbandonAll();
         if (c.Habits.IsAppliedComparable)

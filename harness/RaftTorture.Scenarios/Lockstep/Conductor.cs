@@ -17,6 +17,9 @@ internal sealed class Conductor
     /// <summary>Connections whose bursts stay behind all newer traffic, by the node that sends them.</summary>
     private readonly HashSet<(int Connection, string From)> _parked = [];
 
+    /// <summary>One burst of each connection that has ended only for its sender.</summary>
+    private readonly List<Burst> _halfOpen = [];
+
     private readonly List<Burst> _trickling = [];
     private readonly List<Member> _hanging = [];
     private bool _hasLostConnection, _hasReconnected;
@@ -188,7 +191,11 @@ internal sealed class Conductor
         var bursts = Park(sender, receiver);
         _trickling.RemoveAll(bursts.Contains);
         foreach (var burst in bursts.DistinctBy(burst => burst.Connection))
+        {
             Cut(burst, sender);
+            _halfOpen.Add(burst);
+        }
+
         receiver.ReconnectTicks = ReconnectTicks;
         return bursts;
     }
@@ -210,6 +217,17 @@ internal sealed class Conductor
     }
 
     public void LoseParked() => Lose(TakeParked());
+
+    /// <summary>
+    /// The receivers of <see cref="ParkAndCut"/> see their connections end too, as they do in TCP after the last bytes. A node that keeps
+    /// one connection for each peer would otherwise refuse all new ones.
+    /// </summary>
+    public void CloseHalfOpen()
+    {
+        foreach (var burst in _halfOpen)
+            Cut(burst, Named(burst.To));
+        _halfOpen.Clear();
+    }
 
     /// <summary>Makes a node's calls of fsync wait until <see cref="AllowFlushes"/>, or until it restarts.</summary>
     public void HoldFlushes(Member node)

@@ -38,7 +38,8 @@ internal static class EpisodesCommand
         foreach (var (index, tool) in tools.Index())
         {
             var store = work.Child($"{index}");
-            var (wall, all, tracer, nodes) = await TimeAsync(tool, ["fuzz", "--system", system, $"--time-limit={seconds}", "--store", store]);
+            var (wall, all, tracer, nodes) =
+                await TimeAsync(tool, ["fuzz", "--system", system, $"--time-limit={seconds}", "--store", store]);
             var rows = FuzzRow.AllIn(RunDirectory.Load(Path.Combine(store, "latest")).Verdict);
             var episodes = rows.Where(row => row.State != FuzzState.Finding).Sum(row => row.Trials);
             table.AddRow(

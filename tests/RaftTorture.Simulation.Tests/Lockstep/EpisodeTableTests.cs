@@ -36,6 +36,15 @@ internal sealed class EpisodeTableTests
         Assert.That(after.First(), Does.Not.StartWith("All traffic"));
     }
 
+    [Test]
+    public void The_receiver_of_delayed_bytes_sees_their_connection_end_before_the_audit()
+    {
+        var (verdict, trial, _) = Play(Operated with { HasOneWayConnections = true }, "catch-up/behind: delayed at message 1");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(((MemoryCluster)trial.Conductor.Cluster).HalfOpenConnections, Is.Zero);
+    }
+
     [TestCase("catch-up/behind: lost at message 39", "the activity had no message 39")]
     [TestCase("election/deposed: writes at message 1", "writes at message 1 was not seen to hit")]
     public void An_episode_whose_accident_has_not_hit_is_not_valid(string episode, string why)
@@ -83,7 +92,8 @@ internal sealed class EpisodeTableTests
     {
         var (verdict, _, _) = Play(Operated.With("R11") with { HasDigests = false }, "catch-up/far-behind", Operated);
 
-        Assert.That(Symptoms.FailedPart(verdict), Has.Property("Checker").EqualTo("linearizable").And.Property("Summary").Contains("chain"));
+        var failed = Symptoms.FailedPart(verdict);
+        Assert.That(failed, Has.Property("Checker").EqualTo("linearizable").And.Property("Summary").Contains("chain"));
     }
 
     [Test]

@@ -41,6 +41,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public IReadOnlyList<Burst> Held => _held;
 
+    public int HalfOpenConnections => _connections.Count(connection => connection.ClosedBy.Count == 1);
+
     public LockstepAbilities Abilities =>
         new(_system.ReportsRoles, WhyNoRestart: null, _system.CanCutPower ? null : "that needs root", _system.OwnsClocks, 300, Voters: null)
         {
