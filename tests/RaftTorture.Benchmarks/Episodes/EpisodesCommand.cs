@@ -20,7 +20,8 @@ internal static class EpisodesCommand
     {
         var tools = new Option<string[]>("--tool")
         {
-            Description = "The program. Repeat it to compare builds.", DefaultValueFactory = _ => ["raft-torture"],
+            Description = "The program. Repeat it to compare builds.",
+            DefaultValueFactory = _ => ["raft-torture"],
         };
         var system = new Option<string>("--system") { Description = "A name or a target file.", DefaultValueFactory = _ => "etcd" };
         var seconds = new Option<int>("--seconds") { Description = "Of each search.", DefaultValueFactory = _ => 120 };
