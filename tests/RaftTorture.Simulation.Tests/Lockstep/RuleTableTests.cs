@@ -32,6 +32,7 @@ internal sealed class RuleTableTests
         Mutant("deposed-read", "Q01"),
         Mutant("read-quorum", "Q05"),
         Mutant("deposed-answer", "K07"),
+        Mutant("deposed-answer", "C12"),
         ("deposed-append", "the role is checked too early", system => system with { TrustsRoleAtFirstByte = true }),
         ("late-snapshot", "an old snapshot is restored", system => system with { RestoresOldSnapshots = true }),
         ("snapshot-conflict", "a longer log is kept", system => system with { IgnoresSnapshotWithinLog = true }),
