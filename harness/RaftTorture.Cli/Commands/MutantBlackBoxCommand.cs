@@ -28,7 +28,8 @@ internal sealed class MutantBlackBoxCommand
     private readonly Option<int> _runs = CommonOptions.AtLeastOne("--test-count", "The most runs of each mutant.", 1, "runs nothing");
     private readonly Option<int> _jobs = CommonOptions.AtLeastOne("--jobs", "Runs at the same time.", 2, "runs nothing");
     private readonly Option<bool> _simulate = new("--simulate") { Description = "Run the same plans in the simulator." };
-    private readonly Option<bool> _rules = new("--rules") { Description = "Begin with a default sweep of the rules." };
+    private readonly Option<bool> _rules =
+        new("--rules") { Description = "Begin with a test of the rules, which has the seed before the first." };
     private readonly Option<bool> _fuzz = new("--fuzz") { Description = "Fuzz for the default time before the first run." };
     private readonly Option<bool> _all = new("--all-runs") { Description = "Go on with mutants that were found, to measure how often." };
     private readonly Option<string> _store = CommonOptions.Store();
@@ -86,7 +87,7 @@ internal sealed class MutantBlackBoxCommand
     private IEnumerable<Plan> PlansOf(ParseResult parsed)
     {
         var sweep = new Plan { Seed = parsed.GetValue(_seed), World = WorldCatalog.Lockstep };
-        List<Plan> sweeps = parsed.GetValue(_rules) ? [sweep] : [];
+        List<Plan> sweeps = parsed.GetValue(_rules) ? [sweep with { Seed = sweep.Seed - 1 }] : [];
         if (parsed.GetValue(_fuzz))
             sweeps.Add(sweep with { Activities = [Scenarios.Fuzz.Activity.Any] });
         if (sweeps.Count > 0 && parsed.GetValue(_simulate))
@@ -112,7 +113,7 @@ internal sealed class MutantBlackBoxCommand
     /// <summary>Each run is a process of its own, in namespaces of its own. It ends at the first violation.</summary>
     private static async Task<(TimedVerdict, Overload)> RunRealAsync(MutantRun run, string store, CancellationToken interrupt)
     {
-        var (name, mutant) = ($"black-box-{run.Row.Name}-{(run.IsSweep ? run.Method : run.Plan.Seed)}", run.Row.Mutant);
+        var (name, mutant) = ($"black-box-{run.Row.Name}-{(run.Plan.IsFuzz ? run.Method : run.Plan.Seed)}", run.Row.Mutant);
         var plan = run.Plan with
         {
             Name = name,
@@ -139,9 +140,7 @@ internal sealed class MutantBlackBoxCommand
 
     private sealed record MutantRun(Plan Plan, int Round, BlackBoxRow Row)
     {
-        public bool IsSweep => Plan.World == WorldCatalog.Lockstep;
-
-        public string Method => !IsSweep ? $"seed {Plan.Seed}" : Plan.IsFuzz ? "fuzz" : "rules";
+        public string Method => Plan.IsFuzz ? "fuzz" : $"seed {Plan.Seed}";
 
         public override string ToString() => $"{Row.Name}, {Method}";
     }
