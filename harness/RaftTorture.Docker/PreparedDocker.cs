@@ -4,7 +4,6 @@ using RaftTorture.Docker.Disks;
 using RaftTorture.Docker.Helper;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
-using RaftTorture.Linux;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -21,8 +20,6 @@ namespace RaftTorture.Docker;
 /// <remarks>The helper container is running. The cluster takes everything over; without a cluster, disposal removes it.</remarks>
 public sealed class PreparedDocker : IAsyncDisposable
 {
-    private static readonly FaultKind[] DataFaults = [FaultKind.Power, FaultKind.Disk, FaultKind.Corruption];
-
     private readonly ContainerEngine _engine;
     private readonly HelperContainer _helper;
     private bool _isTaken;
@@ -91,7 +88,7 @@ public sealed class PreparedDocker : IAsyncDisposable
     private static async Task<PreparedWorld> OpenAsync(
         Plan plan, ContainerEngine engine, Func<ContainerEngine, RunLabels, Task<ClusterImages>> findImagesAsync, CancellationToken cancellation)
     {
-        var labels = RunLabels.OfOwn($"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}");
+        var labels = RunLabels.Create();
         try
         {
             var programs = await findImagesAsync(engine, labels);
@@ -115,28 +112,14 @@ public sealed class PreparedDocker : IAsyncDisposable
             var machine = WorldAbilities.ProbeAsync(plan, programs.System, helper, cancellation);
             await Task.WhenAll(sweep, machine);
             var abilities = (await machine).Except(FaultKind.Memory, await new MemoryLimit(engine, helper.Id).WhyNotAsync(cancellation));
-            return new PreparedDocker(engine, helper).WorldFor(plan, labels, programs, Restrict(abilities, programs), await sweep);
+            abilities = abilities.InContainers(hasData: programs.Data is not null, isCompose: programs.Compose is not null);
+            return new PreparedDocker(engine, helper).WorldFor(plan, labels, programs, abilities, await sweep);
         }
         catch
         {
             await helper.DisposeAsync();
             throw;
         }
-    }
-
-    /// <summary>Takes away the faults that these containers do not allow.</summary>
-    private static WorldAbilities Restrict(WorldAbilities abilities, ClusterImages images)
-    {
-        if (images.Data is null)
-        {
-            var missing = Ability.Missing("it is not known where the nodes keep their data", "name that with 'data' in the target file");
-            abilities = DataFaults.Aggregate(abilities, (rest, kind) => rest.Except(kind, missing));
-        }
-
-        return images.Compose is null ? abilities : abilities
-            .WithoutFaketime("which a Compose file does not load")
-            .Except(
-                FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
     }
 
     private PreparedWorld WorldFor(Plan plan, RunLabels labels, ClusterImages images, WorldAbilities abilities, IReadOnlyList<string> swept)
@@ -154,7 +137,7 @@ public sealed class PreparedDocker : IAsyncDisposable
                 RunDirectory = runDirectory,
                 ServedPorts = system.ServedPorts,
                 Data = images.Data ?? DataLayout.Default,
-                AttacksData = images.Settings is not null && abilities.HasAny(DataFaults),
+                AttacksData = images.Settings is not null && abilities.HasAny(WorldAbilities.DataFaults),
                 DiskImages = HelperSpec.Disks,
                 FiltersBridge = plan.LatencyMs > 0
                     || NemesisCatalog.Kinds(plan).Any(kind => kind is FaultKind.Partition or FaultKind.Packet),

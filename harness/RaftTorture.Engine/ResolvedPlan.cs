@@ -87,7 +87,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
         var isFile = origin == PlanOrigin.File;
         var composed = plan with
         {
-            World = plan.Has.World && !isFile ? plan.World : WorldCatalog.Docker,
+            World = plan.Has.World && (!isFile || plan.Traits().IsStepped) ? plan.World : WorldCatalog.Docker,
             Nodes = plan.Has.Nodes && !(isFile && plan.Nodes.Except(services).Any()) ? plan.Nodes : services,
         };
         if ((plan.Has.World && plan.World != composed.World) || (plan.Has.Nodes && plan.Nodes != composed.Nodes))
@@ -101,6 +101,8 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
     /// </summary>
     private static string DefaultWorld(Plan plan, PlanOrigin origin, SystemFactory? system, Action<string> note)
     {
+        if (system is { NeedsImages: true })
+            return WorldCatalog.Docker;
         if (origin == PlanOrigin.Code || system is null)
             return WorldCatalog.Local;
         var usual = plan with { World = Plan.UsualWorld(plan.System) };

@@ -44,7 +44,7 @@ public static class WorldSelector
         if (system?.Other is not null && !world.RunsTwoVersions)
             throw new PlanException(
                 $"two versions of {SystemName.Parse(plan.System).Name} need --world netns: the {plan.World} world runs one");
-        if (system?.ComposeNodes is not null && !world.HasContainers)
+        if (system?.ComposeNodes is not null && world is { HasContainers: false, IsStepped: false })
             throw new PlanException($"{system.Name} is started by a Compose file, which needs --world docker");
         if (system?.ComposeNodes is { } services && !plan.Nodes.SequenceEqual(services))
             throw new PlanException($"the nodes of {plan.System} are the services {string.Join(", ", services)}: name no others");
@@ -67,10 +67,13 @@ public static class WorldSelector
         {
             WorldCatalog.Ssh => await SshWorld.OpenAsync(plan, system, node, cancellationToken),
             WorldCatalog.Netns => await NetnsWorld.OpenAsync(plan, await SystemAsync(), programs.OtherLocated, cancellationToken),
-            WorldCatalog.Lockstep => await LockstepWorld.OpenAsync(plan, await SystemAsync(), cancellationToken),
+            WorldCatalog.Lockstep => await LockstepWorld.OpenAsync(plan, await SystemAsync(), Export(), cancellationToken),
             _ => await OpenLocalAsync(plan, await SystemAsync(), cancellationToken),
         };
         return world with { Node = node };
+
+        Func<Task<ExportedContainers>>? Export() =>
+            system is { NeedsImages: true } ? () => ContainerExport.OnceAsync(plan, system, cancellationToken) : null;
 
         async Task<SystemFactory> SystemAsync() => system ?? await SystemCatalog.ReferenceAsync(node);
     }

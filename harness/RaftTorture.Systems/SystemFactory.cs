@@ -47,6 +47,9 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>The services that are its nodes, if a Compose file starts it; otherwise null.</summary>
     internal ImmutableArray<string>? ComposeNodes { get; init; }
 
+    /// <summary>Whether its nodes can start only from an image or a Compose file.</summary>
+    internal bool NeedsImages { get; init; }
+
     /// <summary>The kind of a system that exists already, for one cluster. Only that cluster disposes it.</summary>
     public static SystemFactory Of(ISystem system) => new(system.Name, _ => system) { IsMadeAlready = true };
 

@@ -90,6 +90,9 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
 
     bool ISystem.AnswersWhenReady => Nodes.AnswersWhenReady;
 
+    /// <summary>Whether its target file has only an image.</summary>
+    internal bool NeedsImages => Container is null && DescribedSystem.NeedsImages(Described(null));
+
     internal bool HasRead => Read != NoRead;
 
     internal bool HasWrite => Write != NoWrite;
@@ -127,6 +130,7 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
         {
             Options = TargetFile is null ? [] : new TargetSource(TargetFile, null).ReadOptions(),
             Trace = target.Trace,
+            NeedsImages = NeedsImages,
             Warnings = target.Warnings,
             Checks = _ => target.Checks,
             Checkers = (run, directory) => DescribedSystem.CheckersOf(target, run, directory),

@@ -13,6 +13,9 @@ namespace RaftTorture.Worlds;
 /// <summary>Which faults are available for a system on a machine. Determined by tests before anything is started.</summary>
 internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> found)
 {
+    /// <summary>The faults that act on a node's disk.</summary>
+    public static readonly FaultKind[] DataFaults = [FaultKind.Power, FaultKind.Disk, FaultKind.Corruption];
+
     /// <summary>Creates the system for queries, and tests the fault families of a plan.</summary>
     /// <exception cref="PlanException">The system does not support the plan's workload.</exception>
     public static async Task<WorldAbilities> ProbeAsync(Plan plan, SystemFactory kind, IKernel kernel, CancellationToken cancellation)
@@ -64,6 +67,18 @@ internal sealed class WorldAbilities(IReadOnlyDictionary<FaultKind, Ability> fou
     public WorldAbilities WithoutFaketime(string why) =>
         Except(
             FaultKind.Clock, Faketime is null ? null : Ability.Missing($"it would need libfaketime, {why}", "leave it out of --nemesis"));
+
+    /// <summary>A copy without the faults that containers of others do not allow.</summary>
+    /// <param name="hasData">Whether it is known where the nodes keep their data.</param>
+    public WorldAbilities InContainers(bool hasData, bool isCompose)
+    {
+        var noData = Ability.Missing("it is not known where the nodes keep their data", "name that with 'data' in the target file");
+        var rest = hasData ? this : DataFaults.Aggregate(this, (abilities, kind) => abilities.Except(kind, noData));
+        return !isCompose ? rest : rest
+            .WithoutFaketime("which a Compose file does not load")
+            .Except(
+                FaultKind.Membership, Ability.Missing("a Compose file has no command by which a node joins", "leave it out of --nemesis"));
+    }
 
     /// <summary>Whether any of these families is available.</summary>
     public bool HasAny(params FaultKind[] kinds) => kinds.Any(kind => Of(kind) is { Works: true });

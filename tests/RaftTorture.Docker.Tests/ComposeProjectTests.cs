@@ -189,6 +189,30 @@ public sealed class ComposeProjectTests
         () => TargetYaml.Parse($"{fields}\nports: {{client: 1}}\nclient: [x]", "t.yaml"),
         Throws.TypeOf<Scenarios.Plans.PlanException>().With.Message.Contains(message));
 
+    [Test]
+    public void For_lockstep_only_the_nodes_stay_with_their_names_and_without_their_data()
+    {
+        var project = Load(Config);
+
+        Assert.That(project.KeepOnlyNodes(), Is.EqualTo(["proxy"]));
+        Assert.That(project.AliasesOf("a"), Is.EqualTo(["store-a"]));
+        Assert.That($"{project}", Does.Contain("/home/me/conf").And.Not.Contain("/home/me/a:").And.Not.Contain("8001"));
+    }
+
+    [TestCase("a: {depends_on: {db: {}}}, db: {}", "a depends on db")]
+    [TestCase("a: {depends_on: [b, db]}, db: {}", "a depends on db")]
+    [TestCase("a: {networks: {default: {ipv4_address: 198.18.9.2}}}", "a has a fixed address")]
+    [TestCase("a: {privileged: true}", "a is privileged")]
+    public void What_lockstep_lacks_is_refused_with_the_command_that_works(string services, string why) => Assert.That(
+        () => LoadWithVolumes(services).KeepOnlyNodes(),
+        Throws.TypeOf<Scenarios.Plans.PlanException>().With.Message.Contains(why).And.Message.Contains("`raft-torture run` works"));
+
+    [TestCase("a: {privileged: true}", 1)]
+    [TestCase("a: {volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']}", 1)]
+    [TestCase("a: {}", 0)]
+    public void A_service_that_can_write_without_a_mount_gets_a_notice(string services, int notices) =>
+        Assert.That(LoadWithVolumes(services).Notices.Count(notice => notice.Contains("checks only mounts")), Is.EqualTo(notices));
+
     private static ComposeProject LoadWithVolumes(string services) => Load($$"""
         services: { {{services}}, b: {} }
         volumes:

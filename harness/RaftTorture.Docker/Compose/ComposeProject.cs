@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using Docker.DotNet.Models;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
 using RaftTorture.Running.Clusters;
@@ -18,8 +19,11 @@ namespace RaftTorture.Docker.Compose;
 /// </remarks>
 internal sealed class ComposeProject
 {
+    private const string ServiceLabel = "com.docker.compose.service";
+
     private readonly ComposeModel _model;
     private readonly ComposeService[] _nodes;
+    private readonly Dictionary<string, string[]> _aliases = [];
 
     /// <summary>The networks between the nodes.</summary>
     private readonly string[] _shared;
@@ -40,7 +44,11 @@ internal sealed class ComposeProject
         LastingMount[] lasting = [.. LastingMounts.Find(model, cluster, dataPath)];
         if (Array.FindAll(lasting, mount => !cluster.Allows(mount)) is [_, ..] refused)
             throw new ClusterException(LastingMounts.Refusal(refused, cluster, dataPath));
-        Notices = [.. lasting.Select(mount => $"{mount}, which outlives the run: the next run finds there what this one leaves")];
+        Notices =
+        [
+            .. lasting.Select(mount => $"{mount}, which outlives the run: the next run finds there what this one leaves"),
+            .. LastingMounts.FindUnchecked(model),
+        ];
     }
 
     public ComposeProgram Program { get; }
@@ -61,6 +69,61 @@ internal sealed class ComposeProject
         return new ComposeProject(program, await program.ReadAsync(cluster.Files, cancellation), cluster, dataPath);
     }
 
+    /// <summary>The containers that Compose has created for a run, each with its service.</summary>
+    public static async Task<(string Service, string Id)[]> ListContainersAsync(
+        ContainerEngine engine, RunLabels labels, CancellationToken cancellation) =>
+    [
+        .. (await engine.Api.Containers.ListContainersAsync(new() { All = true, Filters = labels.Filter }, cancellation))
+            .Where(container => container.Labels.ContainsKey(ServiceLabel))
+            .Select(container => (container.Labels[ServiceLabel], container.ID)),
+    ];
+
+    /// <exception cref="ClusterException">The node has none.</exception>
+    public static string FindContainer((string Service, string Id)[] containers, string node) =>
+        Array.Find(containers, container => container.Service == node).Id
+        ?? throw new ClusterException($"Compose has made no container for {node}: if the service has a profile, set COMPOSE_PROFILES");
+
+    /// <summary>Runs a command of Compose. The project goes through standard input, because its variables may be secrets.</summary>
+    public Task<string> RunAsync(RunLabels labels, string[] command, CancellationToken cancellation) => Program.RunAsync(
+        ["--project-name", labels.Prefix, "--project-directory", Path.GetDirectoryName(Cluster.Files[0])!, "--file", "-"],
+        command,
+        $"{_model}",
+        cancellation);
+
+    /// <summary>For lockstep: removes the other services, and the nodes' networks, ports and data, which that world has itself.</summary>
+    /// <returns>The names of those services.</returns>
+    /// <exception cref="PlanException">The nodes need something that lockstep does not have.</exception>
+    public IReadOnlyList<string> KeepOnlyNodes()
+    {
+        if (_nodes.Select(WhyUnsteppable).OfType<string>().FirstOrDefault() is { } why)
+            throw ContainerExport.Unsteppable(why);
+        string[] others = [.. _model.Services.Select(service => service.Name).Except(Cluster.Nodes)];
+        foreach (var name in others)
+            _model.Root.Ensure("services").Children.Remove(name);
+        _model.Root.Children.Remove("networks");
+        foreach (var node in _nodes)
+        {
+            var aliases = node.Fields.Entries("networks").SelectMany(each => each.Fields.Items("aliases")).Select(name => $"{name}");
+            _aliases[node.Name] = [.. aliases.Append(node.Fields.Text("container_name")).Append(HostNameOf(node.Name)).OfType<string>()];
+            node.Fields.Children["volumes"] = new YamlSequenceNode(node.Mounts.Where(e => !e.IsAt(DataPath)).Select(mount => mount.Entry));
+            foreach (var field in (string[])["networks", "ports", "links"])
+                node.Fields.Children.Remove(field);
+            node.Fields.Set("network_mode", "none");
+        }
+
+        return others;
+    }
+
+    /// <summary>The names of a node besides that of its service. Known after <see cref="KeepOnlyNodes"/>.</summary>
+    public IReadOnlyList<string> AliasesOf(string node) => _aliases[node];
+
+    /// <summary>Null if the file names none.</summary>
+    public string? HostNameOf(string node) => FindService(node).Fields.Text("hostname");
+
+    /// <summary>Whether Compose may copy files into the container of a node.</summary>
+    public bool HasOwnFiles(string node) =>
+        (FindService(node).Fields.Find("configs") ?? FindService(node).Fields.Find("secrets")) is not null;
+
     /// <summary>The subnets that the file itself gives to networks which the run will create.</summary>
     public IEnumerable<(string Network, IPNetwork Subnet)> FixedSubnets =>
         from name in _model.Services.SelectMany(service => service.Networks).Distinct()
@@ -69,8 +132,8 @@ internal sealed class ComposeProject
         select (name, subnet);
 
     /// <summary>Gives the project the names and labels of a run, and each network without addresses a subnet.</summary>
-    /// <param name="freeSubnet">Returns another unused subnet at each call.</param>
-    public void Isolate(RunLabels labels, Func<string> freeSubnet)
+    /// <param name="freeSubnet">Returns another unused subnet at each call; null if no service has a network.</param>
+    public void Isolate(RunLabels labels, Func<string>? freeSubnet)
     {
         _model.Root.Children.Remove("name");
         RemoveReplacedVolumes();
@@ -86,7 +149,7 @@ internal sealed class ComposeProject
         }
 
         foreach (var network in networks.Select(each => each.Fields).Where(NeedsSubnet))
-            network.Ensure("ipam").Children["config"] = new YamlSequenceNode(new YamlMappingNode { { "subnet", freeSubnet() } });
+            network.Ensure("ipam").Children["config"] = new YamlSequenceNode(new YamlMappingNode { { "subnet", freeSubnet!() } });
     }
 
     /// <summary>
@@ -191,6 +254,22 @@ internal sealed class ComposeProject
         : _shared.Except(node.Networks).FirstOrDefault() is { } network
             ? $"{node.Name} is not in the network {network}, which other nodes share: a network must join all nodes, or at most one"
         : null;
+
+    private string? WhyUnsteppable(ComposeService node)
+    {
+        var needed = node.Fields.Entries("depends_on").Select(each => each.Name)
+            .Concat(node.Fields.Items("depends_on").Select(e => $"{e}"));
+        var volumes = _nodes.Except([node]).SelectMany(other => other.Mounts).Select(mount => mount.Source);
+        var shared = node.Mounts.FirstOrDefault(
+            e => e is { IsReadOnly: false, Source: not null } && !e.IsAt(DataPath) && volumes.Contains(e.Source));
+        return needed.Except(Cluster.Nodes).FirstOrDefault() is { } service ? $"{node.Name} depends on {service}, which is no node"
+            : node.Fields.Entries("networks").Any(network => network.Fields.Text("ipv4_address") is not null)
+                ? $"{node.Name} has a fixed address, but in lockstep nodes must find each other by name"
+            : node.Fields.Text("privileged") == "true" || node.Fields.Items("devices").Count > 0
+                ? $"{node.Name} is privileged, or has devices"
+            : shared is not null ? $"{node.Name} writes to {shared.Source}, which another node has mounted too"
+            : null;
+    }
 
     private string? WhyUnfit(string name) => _model.Network(name) switch
     {

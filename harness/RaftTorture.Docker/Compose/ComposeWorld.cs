@@ -16,8 +16,6 @@ namespace RaftTorture.Docker.Compose;
 /// </summary>
 internal sealed class ComposeWorld : ContainerWorld
 {
-    private const string ServiceLabel = "com.docker.compose.service";
-
     private readonly ContainerWorldOptions _options;
     private readonly ComposeProject _project;
     private readonly Lock _gate = new();
@@ -40,11 +38,8 @@ internal sealed class ComposeWorld : ContainerWorld
             if (_project.DataPath is not null)
                 await MakeDisksAsync(cancellation);
             Endpoints = await MakeNodesAsync(cancellation);
-            await ComposeAsync(["up", "--no-start"], cancellation);
-            var all = new ContainersListParameters { All = true, Filters = Labels.Filter };
-            _containers = [.. (await Engine.Api.Containers.ListContainersAsync(all, cancellation))
-                .Where(container => container.Labels.ContainsKey(ServiceLabel))
-                .Select(container => (container.Labels[ServiceLabel], container.ID))];
+            await _project.RunAsync(Labels, ["up", "--no-start"], cancellation);
+            _containers = await ComposeProject.ListContainersAsync(Engine, Labels, cancellation);
             if (_project.DataPath is not null)
                 await Task.WhenAll(_options.Nodes.Select(node => PrepareDataAsync(FindContainer(node), cancellation)));
         }
@@ -63,7 +58,7 @@ internal sealed class ComposeWorld : ContainerWorld
             if (ContainerOf(node.Node) is not null)
                 return await RestartAsync(node, log, cancellation);
             lock (_gate)
-                _starting ??= ComposeAsync(["up", "--detach", "--no-recreate"], cancellation);
+                _starting ??= _project.RunAsync(Labels, ["up", "--detach", "--no-recreate"], cancellation);
             await _starting;
             return await FollowAsync(node, FindContainer(node.Node), log, output: null, cancellation);
         }
@@ -147,13 +142,5 @@ internal sealed class ComposeWorld : ContainerWorld
         static bool Overlap(IPNetwork one, IPNetwork other) => one.Contains(other.BaseAddress) || other.Contains(one.BaseAddress);
     }
 
-    private string FindContainer(string node) => Array.Find(_containers, container => container.Service == node).Id
-        ?? throw new ClusterException($"Compose has made no container for {node}: if the service has a profile, set COMPOSE_PROFILES");
-
-    /// <summary>The project goes through standard input, because its variables may be secrets.</summary>
-    private Task<string> ComposeAsync(string[] command, CancellationToken cancellation) => _project.Program.RunAsync(
-        ["--project-name", Labels.Prefix, "--project-directory", Path.GetDirectoryName(_project.Cluster.Files[0])!, "--file", "-"],
-        command,
-        $"{_project}",
-        cancellation);
+    private string FindContainer(string node) => ComposeProject.FindContainer(_containers, node);
 }

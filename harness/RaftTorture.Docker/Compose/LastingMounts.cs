@@ -29,6 +29,15 @@ internal static class LastingMounts
             .Concat(service.Fields.Items("devices").Select(entry => FromDevice(service.Name, entry)))
             .OfType<LastingMount>());
 
+    /// <summary>A notice for each service that can change the machine without a writable mount.</summary>
+    public static IEnumerable<string> FindUnchecked(ComposeModel model) =>
+        from service in model.Services
+        let power = service.Fields.Text("privileged") == "true" ? "is privileged"
+            : service.Mounts.Any(mount => Path.GetFileName(mount.Source) is "docker.sock" or "podman.sock") ? "has the engine's socket"
+            : null
+        where power is not null
+        select $"{service.Name} {power}, so it can change files of the engine's machine: the harness checks only mounts";
+
     /// <summary>Whether the target file names it, or a directory that contains it.</summary>
     public static bool Allows(this ComposeCluster cluster, LastingMount mount) => cluster.AllowedWrites.Any(allowed =>
         allowed.Name == mount.Name || IsWithin(mount.Device ?? mount.Name, allowed.Path));

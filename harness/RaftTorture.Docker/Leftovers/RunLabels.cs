@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Linux.Processes;
+using RaftTorture.Worlds.Netns;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Docker.Leftovers;
@@ -14,6 +15,10 @@ internal sealed record RunLabels(string RunId, HarnessIdentity Harness)
     private const int LongestPrefix = 40;
 
     public static RunLabels OfOwn(string runId) => new(runId, HarnessIdentity.Own);
+
+    /// <summary>The labels of a new run of this harness.</summary>
+    public static RunLabels Create() =>
+        new($"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}", HarnessIdentity.Outermost);
 
     /// <summary>The beginning of all names. Names allow fewer characters than a run's id, so the labels identify the run.</summary>
     public string Prefix
@@ -49,6 +54,11 @@ internal sealed record HarnessIdentity(string Machine, ProcessIdentity Process)
 
     public static HarnessIdentity Own { get; } = new(OwnMachine(), ProcessIdentity.Own);
 
+    /// <summary>That of the process outside, if this one has its own PID namespace: nobody could tell when this one is dead.</summary>
+    public static HarnessIdentity Outermost => NetnsReexec.Owner is { } owner ? Parse($"{BootId}/{owner}") ?? Own : Own;
+
+    private static string BootId => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
+
     /// <summary>True only if that can be known from here. A harness on another machine or in a container is never called dead.</summary>
     public bool IsDead => Machine == Own.Machine && !Process.IsAlive;
 
@@ -61,13 +71,5 @@ internal sealed record HarnessIdentity(string Machine, ProcessIdentity Process)
             ? new HarnessIdentity(machine, new ProcessIdentity(pid, started))
             : null;
 
-    private static string OwnMachine()
-    {
-        if (!OperatingSystem.IsLinux())
-            return Environment.MachineName;
-        var boot = File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
-        // pid:[4026531836]
-        var space = new FileInfo("/proc/self/ns/pid").LinkTarget ?? "";
-        return $"{boot}/{new string([.. space.Where(char.IsAsciiDigit)])}";
-    }
+    private static string OwnMachine() => OperatingSystem.IsLinux() ? $"{BootId}/{NetnsReexec.PidNamespace}" : Environment.MachineName;
 }

@@ -124,6 +124,9 @@ internal static class ContainerUser
         return (uid, gid);
     }
 
+    /// <summary>The home directory of a user; the root if the image has no such user.</summary>
+    public static string HomeOf(int uid, string passwd) => Find(passwd, $"{uid}") is [_, _, _, _, _, var home, ..] ? home : "/";
+
     private static string[]? Find(string table, string key) =>
         table.Split('\n').Select(line => line.Split(':'))
             .FirstOrDefault(fields => fields.Length > 3 && (fields[0] == key || fields[2] == key));

@@ -110,7 +110,7 @@ internal sealed class Timekeeper : IDisposable
     private static string? Probe()
     {
         if (!OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64)
-            return "clocks can be held only on Linux on x86-64";
+            return "clocks can be controlled only on Linux on x86-64";
         try
         {
             using var keeper = new Timekeeper();

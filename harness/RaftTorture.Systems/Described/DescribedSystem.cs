@@ -43,6 +43,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public static SystemFactory KindOf(string name, TargetSource source)
     {
         var (target, options) = (source.Read(), source.ReadOptions());
+        var needsImages = NeedsImages(target);
         return new SystemFactory(name, setting => Create(TargetOf(setting.Plan), setting))
         {
             Title = target.Name,
@@ -54,10 +55,23 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             Trace = target.Trace,
             ComposeNodes = target.Containers.Compose?.Nodes,
             Checks = plan => TargetOf(plan).Checks,
-            Installation = plan => target.Image is not null && plan.Traits().HasContainers ? null : InstallationOf(TargetOf(plan)),
+            NeedsImages = needsImages,
+            Installation = plan => (plan.Traits().IsStepped ? needsImages : target.Image is not null && plan.Traits().HasContainers)
+                ? null
+                : InstallationOf(TargetOf(plan)),
         };
 
         TargetFile TargetOf(Plan plan) => options.IsEmpty ? target : source.Read(plan);
+    }
+
+    /// <summary>A command beside an image is for this machine too, if that has its program and its script.</summary>
+    public static bool NeedsImages(TargetFile target)
+    {
+        if (target.Image is null)
+            return target.Containers.Compose is not null;
+        var node = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
+        var files = NodeWords.Fill(target.Command, target, node, [node]).Take(2).Where((word, index) => index == 0 || word.StartsWith('/'));
+        return target.Command.IsEmpty || files.Any(file => ExternalProgram.Locate(file) is null);
     }
 
     /// <summary>The system of a file for one run.</summary>

@@ -19,7 +19,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     /// <summary>
     /// Every step would wait while idle threads of .NET spin, and while it compiles warm code again. That takes more than half of a trial.
     /// </summary>
-    private static readonly string[] QuietRuntime =
+    public static readonly string[] QuietRuntime =
         ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0", "DOTNET_TC_CallCountingDelayMs=FFFFFFF"];
 
     /// <summary>The processor time of a step.</summary>

@@ -9,6 +9,9 @@ namespace RaftTorture.Worlds.Netns;
 /// <summary>A network namespace for each node, and what connects them.</summary>
 internal interface INodeNetwork : IDisposable
 {
+    /// <summary>The variables that <see cref="Wrap"/> sets, as <c>NAME=value</c>, for a node that inherits none.</summary>
+    IEnumerable<string> Environment => [];
+
     IPAddress AddressOf(int index);
 
     /// <summary>The path of a node's namespace.</summary>

@@ -19,10 +19,23 @@ public static class NetnsReexec
     /// <summary>Holds the name of the original network namespace. This exposes a variable that was set by hand or inherited by another process.</summary>
     private const string Marker = "RAFTTORTURE_NETNS_OUTSIDE";
 
+    private const string OwnerVariable = "RAFTTORTURE_NETNS_OWNER";
+
     private const string OwnNetwork = "/proc/self/ns/net";
 
     /// <summary>Whether this process already runs in the new namespaces.</summary>
     public static bool IsInside => Environment.GetEnvironmentVariable(Marker) is { } outside && outside != NetworkName();
+
+    /// <summary>
+    /// The process outside with which this one ends: its PID namespace, its id and its start, with colons. Null if this one is not inside.
+    /// </summary>
+    public static string? Owner => IsInside ? Environment.GetEnvironmentVariable(OwnerVariable) : null;
+
+    /// <summary>Whether an ordinary user has made the namespaces. They have no other user then, and no loop devices.</summary>
+    public static bool IsWithoutRoot => File.ReadAllText("/proc/self/uid_map").Trim().EndsWith(" 1", StringComparison.Ordinal);
+
+    /// <summary>The number of the PID namespace of this process.</summary>
+    public static string PidNamespace => string.Concat((new FileInfo("/proc/self/ns/pid").LinkTarget ?? "").Where(char.IsAsciiDigit));
 
     /// <summary>Restarts the program in new namespaces and exits with its exit code. Returns only if the process is already inside.</summary>
     /// <param name="program">The name of the calling program. It must be safe to start it again with its own arguments, which is not true of a test
@@ -50,7 +63,11 @@ public static class NetnsReexec
     }
 
     /// <summary>Lets a process that is started in new namespaces see that it <see cref="IsInside"/>.</summary>
-    public static void Mark(ProcessStartInfo start) => start.Environment[Marker] = NetworkName();
+    public static void Mark(ProcessStartInfo start)
+    {
+        start.Environment[Marker] = NetworkName();
+        start.Environment[OwnerVariable] = $"{PidNamespace}:{Environment.ProcessId}:{ProcessIdentity.Own.Started}";
+    }
 
     /// <summary>Makes a harness that this one starts enter namespaces of its own, also if this one is inside some.</summary>
     public static void Detach(ProcessStartInfo start) => start.Environment.Remove(Marker);

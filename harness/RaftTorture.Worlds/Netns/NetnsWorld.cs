@@ -28,6 +28,7 @@ internal sealed class NetnsWorld : IWorld
     private readonly OwnKernel _kernel = new();
     private readonly ProcessLauncher _launcher = new();
     private readonly INodeNetwork _network;
+    private readonly ImageLauncher? _images;
     private readonly Dictionary<string, INodeDisk> _disks = [];
     private readonly ConcurrentBag<WorldProcess> _processes = [];
     private readonly ConcurrentQueue<string> _notices = new();
@@ -36,7 +37,8 @@ internal sealed class NetnsWorld : IWorld
     {
         _options = options;
         _network = options.Network?.Invoke(_kernel) ?? new NetnsNetwork(_kernel, options.Nodes);
-        Endpoints = [.. options.Nodes.Select((node, index) => new NodeEndpoint(node, _network.AddressOf(index), DataOf(node)))];
+        Endpoints = [.. options.Nodes.Select(EndpointOf)];
+        _images = options.Containers is { } containers ? new ImageLauncher(containers, Endpoints, DataOf) : null;
     }
 
     public IKernel Kernel => _kernel;
@@ -45,7 +47,7 @@ internal sealed class NetnsWorld : IWorld
 
     public ISteppedWorld? Steps => _network as ISteppedWorld;
 
-    public IReadOnlyList<string> Notices => [.. _notices];
+    public IReadOnlyList<string> Notices => [.. _options.Containers?.Notices ?? [], .. _notices];
 
     /// <summary>Tests which faults of the plan are available, in the namespaces that this process has entered.</summary>
     /// <param name="otherBinary">The reference node's program in another version; null if there is none.</param>
@@ -75,8 +77,8 @@ internal sealed class NetnsWorld : IWorld
     {
         foreach (var sentence in await KernelSweep.EndOfNetnsAsync(_kernel, cancellation))
             _notices.Enqueue(sentence);
-        foreach (var endpoint in Endpoints)
-            _disks[endpoint.Node] = _options.HasOwnDisks ? await MakeDiskAsync(endpoint.Node, cancellation) : MakeDirectory(endpoint.DataDirectory);
+        foreach (var node in _options.Nodes)
+            _disks[node] = _options.HasOwnDisks ? await MakeDiskAsync(node, cancellation) : MakeDirectory(DataOf(node));
         if (_options.Faketime is not null)
             await HideSharedMemoryAsync(cancellation);
         if (_options.ResolvesNames)
@@ -90,15 +92,17 @@ internal sealed class NetnsWorld : IWorld
     /// </remarks>
     public async Task<IWorldProcess> LaunchAsync(NodeEndpoint node, NodeLaunch launch, bool isOtherVersion, NodeLog log, CancellationToken cancellation)
     {
-        var program = isOtherVersion ? _options.OtherProgram ?? throw NoOther() : launch.InstalledProgram;
         var place = _network.NamespaceOf(node.Node);
         await _disks[node.Node].OpenAsync(cancellation);
         launch = WithFaketime(node.Node, launch);
-        string[] command =
-            ["setsid", .. _network.Wrap(node.Node, ["nsenter", $"--net={place}", "--", .. program, .. launch.Arguments])];
+        var (mount, program) = _images?.CommandOf(node.Node, launch, _network.Environment)
+            ?? ([], [.. isOtherVersion ? _options.OtherProgram ?? throw NoOther() : launch.InstalledProgram, .. launch.Arguments]);
+        string[] command = ["setsid", .. mount, .. _network.Wrap(node.Node, ["nsenter", $"--net={place}", "--", .. program])];
         command = _options.Watched?.Command(command) ?? command;
-        var started = await _launcher.StartAsync(node.Node, command, launch.Environment, launch.Directory);
-        var process = new WorldProcess(started, log, place, node.DataDirectory) { IsPidItsOwn = Steps is null };
+        var started = _images is null
+            ? await _launcher.StartAsync(node.Node, command, launch.Environment, launch.Directory)
+            : await _launcher.StartAsync(node.Node, command, environment: []);
+        var process = new WorldProcess(started, log, place, DataOf(node.Node)) { IsPidItsOwn = Steps is null };
         _processes.Add(process);
         _network.Started(node.Node, process.Pid);
         if (_options.Watched is { } watched)
@@ -128,6 +132,7 @@ internal sealed class NetnsWorld : IWorld
             await _kernel.DisposeAsync();
             await AllEndedAsync().WaitAsync(EndPatience);
             await _network.RemoveAsync();
+            _images?.Dispose();
         }
         finally
         {
@@ -135,6 +140,13 @@ internal sealed class NetnsWorld : IWorld
             _launcher.Dispose();
         }
     }
+
+    private NodeEndpoint EndpointOf(string node, int index) => _options.Containers is not { } containers
+        ? new(node, _network.AddressOf(index), DataOf(node))
+        : new(node, _network.AddressOf(index), containers.DataPath ?? "")
+        {
+            Shared = containers.Ports is { } ports ? new(ports[node], ImmutableSortedDictionary<string, string>.Empty) : null,
+        };
 
     /// <summary>Most nodes know each other by address, so a failure is only a notice.</summary>
     private void SetHostNames()
@@ -238,6 +250,9 @@ internal sealed record NetnsOptions
 
     /// <summary>Whether nodes can use each other's names as host names.</summary>
     public bool ResolvesNames { get; init; }
+
+    /// <summary>The images in which nodes run; null if they run in this machine's files.</summary>
+    public ExportedContainers? Containers { get; init; }
 
     /// <summary>Creates the network; null for a bridge.</summary>
     public Func<IKernel, INodeNetwork>? Network { get; init; }

@@ -83,6 +83,34 @@ public sealed class VendorClusterTests
         ];
     }
 
+    [TestCase("etcd-in-image.yaml", "n1")]
+    [TestCase("etcd-in-compose.yaml", "a")]
+    public async Task A_node_restarts_in_lockstep_in_the_containers_files_and_nothing_is_left(string file, string node)
+    {
+        Need.Namespaces();
+        var project = Directory.CreateTempSubdirectory("raft-torture-project-");
+        try
+        {
+            const string leader = "leader: {path: /metrics, when: {matches: '(?m)^etcd_server_is_leader 1'}}";
+            var target = Path.Combine(project.FullName, "target.yaml");
+            File.WriteAllText(target, $"{File.ReadAllText(Target(file)).Replace("{version}", _image)}\n{leader}\n");
+            File.Copy(Target("etcd-compose.yaml"), Path.Combine(project.FullName, "etcd-compose.yaml"));
+            using var run = TortureRun.StartFuzz(
+                ["env", $"ETCD_IMAGE={_image}"], "--system", target, "--episode", "catch-up/behind: power-cut at end");
+
+            var (exitCode, output, error) = await run.EndAsync();
+
+            Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
+            Assert.That(Directory.GetFiles($"{run.RunDirectory}/nodes/{node}/data", "*.wal", SearchOption.AllDirectories), Is.Not.Empty);
+            Assert.That(project.GetDirectories(), Is.Empty);
+            Assert.That(await ListAsync("container", $"-{run.Process.Id}"), Is.Empty);
+        }
+        finally
+        {
+            project.Delete(recursive: true);
+        }
+    }
+
     [Nightly]
     [TestCase("false", "partition,kill,pause,clock", ExitCode.Valid)]
     [TestCase("true", "partition", ExitCode.Invalid)]
