@@ -13,37 +13,41 @@ public static partial class CommandLine
 {
     private static readonly Example[] Examples =
     [
-        new("raft-torture run --mutant Q02 --time-limit 10", "Finds a known bug in the included five-node cluster."),
         new("raft-torture target new my-raft.yaml", "Starts the description of your own Raft, in any language."),
-        new("raft-torture run --system my-raft.yaml", "Tests it for a minute."),
+        new("raft-torture validate my-raft.yaml", "Tests it for ten minutes, and writes a page with the answer."),
+        new("raft-torture run --mutant Q02 --time-limit 10", "Finds a known bug in the included five-node cluster."),
     ];
 
     private static readonly (string Heading, NamedCommand[] Commands)[] Groups =
     [
-        ("Test real clusters",
+        ("Test your Raft",
         [
-            new("run", RunCommand.Create), new("rules", SweepCommands.CreateRules), new("fuzz", SweepCommands.CreateFuzz),
-            new("target", TargetCommand.Create), new("points", PointsCommand.Create), new("campaign", CampaignCommand.Create),
-            new("merge", MergeCommand.Create), new("shrink", ShrinkCommand.Create),
+            new("target", TargetCommand.Create), new("validate", ValidateCommand.Create),
         ]),
-        ("Check recordings",
+        ("Use one method",
         [
-            new("check", CheckCommand.Create), new("trace", TraceCommand.Create),
+            new("rules", SweepCommands.CreateRules), new("fuzz", SweepCommands.CreateFuzz), new("run", RunCommand.Create),
+            new("points", PointsCommand.Create), new("campaign", CampaignCommand.Create), new("merge", MergeCommand.Create),
+            new("shrink", ShrinkCommand.Create),
         ]),
         ("Show results",
         [
             new("report", ReportCommand.Create), new("list", ListCommand.Create), new("compare", CompareCommand.Create),
             new("serve", ServeCommand.Create),
         ]),
-        ("Simulate the included node",
+        ("Check recordings",
         [
-            new("sim", SimCommand.Create), new("replay", ReplayCommand.Create), new("cause", CauseCommand.Create),
-            new("explore", ExploreCommand.Create), new("mutants", MutantsCommand.Create),
+            new("check", CheckCommand.Create), new("trace", TraceCommand.Create),
         ]),
         ("Prepare and clean this machine",
         [
             new("doctor", DoctorCommand.Create), new("images", ImagesCommand.Create), new("clean", CleanCommand.Create),
             new("schema", SchemaCommand.Create), new("completion", CompletionCommand.Create),
+        ]),
+        ("Simulate the included node",
+        [
+            new("sim", SimCommand.Create), new("replay", ReplayCommand.Create), new("cause", CauseCommand.Create),
+            new("explore", ExploreCommand.Create), new("mutants", MutantsCommand.Create),
         ]),
     ];
 

@@ -80,7 +80,7 @@ internal static class NetnsProcess
     }
 
     /// <summary>Where the function is. One that uses variables of the test would find them without a value elsewhere.</summary>
-    private static Type TypeOf(Delegate makeSystem)
+    public static Type TypeOf(Delegate makeSystem)
     {
         const BindingFlags own = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
         if (makeSystem.Target?.GetType().GetFields(own) is { Length: > 0 } used)

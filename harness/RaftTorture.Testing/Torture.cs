@@ -18,6 +18,20 @@ public static class Torture
 {
     private const string Own = "own";
 
+    /// <summary>Keeps the runs that were not valid.</summary>
+    internal static string Store => Path.Combine(Path.GetTempPath(), "raft-torture-tests");
+
+    /// <summary>Tests a system by the rules of Raft, by fuzzing and by paced runs, as <c>raft-torture validate</c> does.</summary>
+    /// <param name="makeSystem">Makes the system under test. Other processes call it, so it must use no variables of the test.</param>
+    /// <param name="budget">For all methods together, rounded up to minutes.</param>
+    /// <param name="plan">Has the first seed, and what the paced runs do. Null for seed 1 and the defaults.</param>
+    /// <param name="interrupt">Ends it early. The verdict is then not valid.</param>
+    /// <returns>The verdict. Unless it is valid, its summary has the story of each finding, and the report is an attachment.</returns>
+    /// <exception cref="PlanException">The plan is wrong, or the function uses variables of the test.</exception>
+    public static Task<Verdict> ValidateAsync(
+        Func<ISystem> makeSystem, TimeSpan budget, Plan? plan = null, CancellationToken interrupt = default) =>
+        TestValidation.RunAsync(makeSystem, plan ?? new Plan { Seed = 1 }, budget, interrupt);
+
     /// <summary>Runs a plan against a system.</summary>
     /// <param name="system">The system under test. It is disposed with its cluster.</param>
     /// <param name="plan">The plan. The same seed repeats the schedule. The variable <c>RAFTTORTURE_SEED</c> replaces it.</param>
@@ -160,8 +174,7 @@ public static class Torture
     {
         PlanValidation.Demand(plan);
         var test = CallingTest.Find();
-        var store = Path.Combine(Path.GetTempPath(), "raft-torture-tests");
-        var directory = new Lazy<RunDirectory>(() => RunDirectory.Create(store, plan.Name, DateTimeOffset.UtcNow));
+        var directory = new Lazy<RunDirectory>(() => RunDirectory.Create(Store, plan.Name, DateTimeOffset.UtcNow));
         RunRecord record;
         try
         {

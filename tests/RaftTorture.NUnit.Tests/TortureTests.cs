@@ -54,6 +54,18 @@ public sealed class TortureTests
         Assert.That(verdict.Parts.Select(part => part.Checker), Is.EqualTo(["first-read"]));
     }
 
+    [Test, Nightly]
+    public async Task A_validation_finds_a_client_that_never_sees_a_value()
+    {
+        BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
+
+        var verdict = await Torture.ValidateAsync(
+            () => Raft(read: (_, _, _) => Task.FromResult<string?>(null), reportsLeader: true), TimeSpan.FromMinutes(1));
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid), verdict.Summary);
+        Assert.That(File.ReadAllText(Torture.Attachments(verdict).Single()), Does.Contain("seen by"));
+    }
+
     [Test, Slow]
     public async Task Episodes_are_run_in_the_lockstep_world()
     {

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
@@ -19,12 +20,11 @@ internal static class CampaignResultWriter
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public static int Write(CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error)
     {
-        var campaigns = trend is null
+        // A validation that has tested nothing would say that all findings are gone.
+        var campaigns = trend is null || outcome.Answer?.FailedCheck is not null
             ? []
             : TrendFile.Add(trend, TrendPoint.Of(outcome, DateTimeOffset.UtcNow), line => Failure.Say(line, error));
-        Print(outcome, directory, $"files in {directory}", output);
-        foreach (var life in FindingLife.Of(campaigns).Where(life => life.IsNews))
-            output.WriteLine(VisibleText.Of(life.Words));
+        Print(outcome, FindingLife.Of(campaigns), directory, isComplete: true, output);
         Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), error);
         foreach (var (name, text) in CampaignFiles.Of(outcome, campaigns))
         {
@@ -56,17 +56,27 @@ internal static class CampaignResultWriter
     {
         var page = CampaignPage.Render(outcome, [], isComplete: false);
         Try(() => AtomicFile.Write(Path.Combine(directory, CampaignPage.FileName), page), error);
-        Print(outcome, directory, "interrupted, run the same command again to resume", output);
+        Print(outcome, [], directory, isComplete: false, output);
         return outcome.Validity == Validity.Invalid ? ExitCode.Invalid : ExitCode.Unknown;
     }
 
     /// <summary>One line if the campaign is valid. Its files have the rest, such as the bugs of controls.</summary>
-    private static void Print(CampaignSummary outcome, string directory, string rest, TextWriter output)
+    private static void Print(
+        CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, bool isComplete, TextWriter output)
     {
+        if (outcome.Answer is not null)
+        {
+            ValidationText.Write(Terminal.Open(output), outcome, lives, RunConclusion.Shown(directory), isComplete);
+            return;
+        }
+
+        var rest = isComplete ? $"files in {directory}" : "interrupted, run the same command again to resume";
         var verdict = $"{VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}";
         if (outcome.Validity != Validity.Valid)
             PrintDetails(outcome, directory, output);
         output.WriteLine(VisibleText.Of($"{verdict}: {outcome.Plan.Name}: {outcome.Summary}; {rest}"));
+        foreach (var life in lives.Where(life => life.IsNews))
+            output.WriteLine(VisibleText.Of(life.Words));
     }
 
     private static void PrintDetails(CampaignSummary outcome, string directory, TextWriter output)

@@ -5,6 +5,7 @@ using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 
 namespace RaftTorture.Cli.Commands;
@@ -93,7 +94,9 @@ public sealed class PointsCommand
         {
             // Stored sweeps are found by this name, so only a system with the path of a program has its label.
             Name = $"points-{(system.Versions.Any(SystemName.IsPath) ? system.Label : Path.GetFileNameWithoutExtension(plan.System))}",
-            World = parsed.GetResult("--world") is null ? UsualWorld : plan.World,
+            World = parsed.GetResult("--world") is not null ? plan.World
+                : SystemCatalog.Find(plan) is not { NeedsImages: true } ? UsualWorld
+                : throw new PlanException("points needs nodes that are processes of this machine, not an image: use fuzz"),
         };
     }
 

@@ -88,7 +88,7 @@ public static class RunCommand
             var pool = JobPool.For(plan.World, count == 1 ? 1 : parsed.GetValue(jobs), console.Profile.Out.Writer.WriteLine);
             foreach (var note in resolved.Notes)
                 console.Profile.Out.Writer.WriteLine(note);
-            return await RunBatchAsync(run, count, pool, console, problems);
+            return await RunBatchAsync(run, count, pool, count == 1 ? parsed.GetValue(jobs) : null, console, problems);
         });
         return command;
     }
@@ -97,7 +97,9 @@ public static class RunCommand
         count > 0 ? count : throw new PlanException($"--test-count {count} runs nothing: give 1 or more");
 
     /// <summary>A run that cannot be completed does not end the batch, and does not hide what other runs found.</summary>
-    private static async Task<int> RunBatchAsync(TestRun first, int testCount, JobPool jobs, IAnsiConsole console, RunProblems problems)
+    /// <param name="trials">How many trials of a sweep run at once; null for its default.</param>
+    private static async Task<int> RunBatchAsync(
+        TestRun first, int testCount, JobPool jobs, int? trials, IAnsiConsole console, RunProblems problems)
     {
         using var interrupt = new Interrupt();
         var codes = new List<int>();
@@ -110,7 +112,7 @@ public static class RunCommand
                 var (show, record) = jobs.Limit > 1
                     ? await RunChildAsync(each.Run, console, problems, interrupt.Token)
                     : await RunConclusion.AwaitAsync(
-                        () => RunHereAsync(each.Run, console, interrupt.Token), console, problems, interrupt.Token);
+                        () => RunHereAsync(each.Run, trials, console, interrupt.Token), console, problems, interrupt.Token);
                 return (show, interrupt.Token.IsCancellationRequested ? Overload.None : record.ToOverload());
             },
             (_, show) => codes.Add(show()));
@@ -145,10 +147,10 @@ public static class RunCommand
     }
 
     /// <summary>Runs in this process, and shows the progress.</summary>
-    private static async Task<TestRunResult> RunHereAsync(TestRun run, IAnsiConsole console, CancellationToken interrupt)
+    private static async Task<TestRunResult> RunHereAsync(TestRun run, int? trials, IAnsiConsole console, CancellationToken interrupt)
     {
         if (run.Plan.Traits().IsStepped)
-            return await SweepProgress.RunAsync(run, jobs: null, console, interrupt);
+            return await SweepProgress.RunAsync(run, trials, console, interrupt);
         var output = console.Profile.Out.Writer;
         var started = new TaskCompletionSource<RunMeter>(TaskCreationOptions.RunContinuationsAsynchronously);
         var held = new ConcurrentQueue<Action>();

@@ -101,7 +101,7 @@ public static class TargetCommand
             var output = parsed.InvocationConfiguration.Output;
             new HelpPage(output, Terminal.WidthOf(output)).WriteList("Systems", rows);
             output.WriteLine();
-            output.WriteLine($"Test one: {OwnProgram.Name} run --system tiny-raft --node-count 3 --rate 50");
+            output.WriteLine($"Test one: {OwnProgram.Name} validate tiny-raft");
             return ExitCode.Valid;
         });
         return command;
@@ -128,7 +128,7 @@ public static class TargetCommand
         var world = new Option<string?>("--world")
         {
             HelpName = "NAME",
-            Description = "Where the nodes run: netns, docker, ssh, local. Default: netns; docker for a Compose file.",
+            Description = "Where the nodes run: netns, docker, ssh, local. Default: netns; docker for an image or a Compose file.",
         };
         var command = new DocumentedCommand("check", "Start a cluster, do each operation once, kill and restart its nodes, and print what is wrong.")
         {
@@ -136,12 +136,16 @@ public static class TargetCommand
             new Example("raft-torture target check my-raft.yaml", "Tests my-raft.yaml in network namespaces."),
             { "Options", world },
         };
+        PlanOption[] options =
+            [.. PlanOptions.Create().Where(e => e.Option.Name is "--system-option" or "--node-arg" or "--snapshot-threshold")];
+        command.Add("Options", options.Select(each => each.Option));
         var hosts = new HostOptions(command);
         command.SetAction(async parsed =>
         {
             var plan = SmokeTestPlan with { System = parsed.GetRequiredValue(path), World = WorldCatalog.Netns };
-            if (SystemCatalog.ComposeNodesOf(plan) is { } services)
-                plan = plan with { Nodes = services, World = WorldCatalog.Docker };
+            plan = options.Aggregate(plan, (rest, option) => option.Apply(parsed, rest));
+            if (SystemCatalog.Find(plan) is { NeedsImages: true } system)
+                plan = plan with { Nodes = system.ComposeNodes ?? plan.Nodes, World = WorldCatalog.Docker };
             plan = hosts.Apply(parsed, plan with { World = parsed.GetValue(world) ?? plan.World });
             WorldSelector.Enter(ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine));
             using var interrupt = new Interrupt();
@@ -193,11 +197,10 @@ public static class TargetCommand
             isRight = wrong == 0;
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
-            var rules = plan.Traits().NeedsNamespaces
-                ? $" Test each rule of Raft with `{OwnProgram.Name} rules --system {RepeatCommand.Quoted(plan.System)}`."
-                : "";
+            var isUsual = plan.World == (system is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
+            var next = isUsual ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
             output.WriteLine(isRight
-                ? $"The description is right. Test the system with `{run}`.{rules}"
+                ? $"The description is right. Test the system with `{next}`."
                 : $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong. Correct {plan.System}, or the system.");
             return isRight ? Validity.Valid : Validity.Invalid;
         }

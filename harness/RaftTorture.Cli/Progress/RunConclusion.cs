@@ -49,10 +49,33 @@ internal static class RunConclusion
     }
 }
 
-/// <summary>The progress of a sweep in lockstep: one line, which a terminal redraws.</summary>
+/// <summary>One line, which a terminal redraws. Disposal erases it.</summary>
+/// <param name="interval">A log that is no terminal gets a line only so often, and whenever the state changes.</param>
+internal sealed class ProgressLine(IAnsiConsole console, TimeSpan interval) : IDisposable
+{
+    private readonly bool _isLive = console.Profile.Capabilities is { Ansi: true, Interactive: true };
+    private long _last = TimeProvider.System.GetTimestamp();
+    private string _state = "";
+
+    public void Show(string line, string state = "")
+    {
+        if (_isLive)
+        {
+            console.Profile.Out.Writer.Write($"\r\e[K{line[..Math.Min(line.Length, console.Profile.Width - 1)]}");
+        }
+        else if (state != _state || TimeProvider.System.GetElapsedTime(_last) > interval)
+        {
+            console.Profile.Out.Writer.WriteLine(line);
+            (_last, _state) = (TimeProvider.System.GetTimestamp(), state);
+        }
+    }
+
+    public void Dispose() => console.Profile.Out.Writer.Write(_isLive ? "\r\e[K" : "");
+}
+
+/// <summary>The progress of a sweep in lockstep.</summary>
 internal static class SweepProgress
 {
-    /// <summary>A log that is no terminal gets a line only so often.</summary>
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>Runs the sweep of a plan, or the one trial that it names.</summary>
@@ -60,40 +83,19 @@ internal static class SweepProgress
     public static async Task<TestRunResult> RunAsync(TestRun run, int? jobs, IAnsiConsole console, CancellationToken interrupt)
     {
         var output = console.Profile.Out.Writer;
-        var isLive = console.Profile.Capabilities is { Ansi: true, Interactive: true };
-        var lastLine = TimeProvider.System.GetTimestamp();
         run = run with { Observe = Announce };
         if (!Sweep.IsFor(run.Plan))
             return await run.RunAsync(interrupt);
         var sweep = Sweep.For(run);
-        (sweep.Jobs, sweep.Progress) = (jobs, Show);
-        try
-        {
-            return await sweep.RunAsync(interrupt);
-        }
-        finally
-        {
-            output.Write(isLive ? "\r\e[K" : "");
-        }
+        using var progress = new ProgressLine(console, LineInterval);
+        (sweep.Jobs, sweep.Progress) = (jobs, line => progress.Show(line));
+        return await sweep.RunAsync(interrupt);
 
         IRunObserver Announce(RunDirectory directory)
         {
             var subject = run.Plan.IsFuzz ? "running episodes" : "testing rules of Raft";
             output.WriteLine($"{subject} one step at a time, files in {RunConclusion.Shown(directory.Path)}");
             return new NoObserver();
-        }
-
-        void Show(string line)
-        {
-            if (isLive)
-            {
-                output.Write($"\r\e[K{line[..Math.Min(line.Length, console.Profile.Width - 1)]}");
-            }
-            else if (TimeProvider.System.GetElapsedTime(lastLine) > LineInterval)
-            {
-                output.WriteLine(line);
-                lastLine = TimeProvider.System.GetTimestamp();
-            }
         }
     }
 }

@@ -18,7 +18,7 @@ public sealed class CampaignRun(
     /// <summary>
     /// The share of the budget for running cases. The rest is for shrinking failures, and for repeating those that cannot be shrunk.
     /// </summary>
-    private const double RunShare = 0.8;
+    internal const double RunShare = 0.8;
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
 
@@ -93,7 +93,11 @@ internal sealed class FailureTriage(
         var journal = directory.Journal();
         var shrunk = journal.Stories.Select(story => story.Case).ToHashSet();
         var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Mistakes; // Without shrunk runs, each signature is a bug of its own.
-        FoundBug[] open = [.. bugs.Where(bug => !shrunk.Contains(bug.First.Number)).OrderBy(bug => bug.IsControl)];
+        FoundBug[] open =
+        [
+            .. bugs.Where(bug => !shrunk.Contains(bug.First.Number) && bug.First.Method is null or Method.Run)
+                .OrderBy(bug => bug.IsControl),
+        ];
         foreach (var (index, bug) in open.Index().TakeWhile(_ => !interrupt.IsCancellationRequested))
         {
             report($"examining {bug.First}: {bug.Signature}");
@@ -106,10 +110,11 @@ internal sealed class FailureTriage(
         }
     }
 
+    /// <summary>A validation repeats nothing: its answer has no rates.</summary>
     private Task RerunAsync(
         ICaseRunner runner, FoundBug bug, JsonLineWriter<CaseResult> journal, Func<TimeSpan> timeLeft, CancellationToken interrupt) =>
         runner.Jobs.ForEachAsync(
-            Enumerable.Repeat(bug.First, plan.Reruns).Skip(bug.Seen[0].Reruns.Count)
+            Enumerable.Repeat(bug.First, bug.First.Method is null ? plan.Reruns : 0).Skip(bug.Seen[0].Reruns.Count)
                 .TakeWhile(_ => timeLeft() > TimeSpan.Zero && !interrupt.IsCancellationRequested),
             each => runner.PlayAsync(each, interrupt),
             (_, again) =>

@@ -24,20 +24,51 @@ namespace RaftTorture.Engine.Campaigns;
 public sealed class RealCases(
     CampaignPlan plan, CampaignDirectory directory, string[] program, Func<string, string[]> flagsOf, JobPool jobs) : ICaseRunner
 {
+    /// <summary>The flags that say what the nodes are, and not what a run does with them. Each takes a value.</summary>
+    private static readonly string[] SystemFlagNames =
+    [
+        "--node-arg", "--system-option", "--mutant", "--snapshot-threshold", "--node-binary", "--other-node-binary", "--node-image",
+        "--other-node-image",
+    ];
+
     public JobPool Jobs => jobs;
+
+    /// <summary>Those of the flags of <c>run</c> that say what the nodes are, with their values.</summary>
+    /// <param name="more">Further flags with a value that are to stay.</param>
+    internal static IEnumerable<string> SystemFlags(IEnumerable<string> runFlags, params string[] more)
+    {
+        var isValue = false;
+        foreach (var word in runFlags)
+        {
+            var isFlag = !isValue && SystemFlagNames.Concat(more).Contains(word.Split('=')[0]);
+            if (isFlag || isValue || word == "--trace")
+                yield return word;
+            isValue = isFlag && !word.Contains('=');
+        }
+    }
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
         var files = RunDirectory.CreateNext(directory.In("runs"), NameOf(each));
-        var run = each.Known is { Plan: { } shrunk } known
-            ? await ChildRun.RunAsync([.. program, "run", .. known.Flags], ReplayPlan(each, shrunk), files, interrupt)
-            : await ChildRun.RunAsync([.. program, .. Arguments(each)], plan: null, files, interrupt);
+        var run = await RunAsync(each, files, interrupt);
         if (run.IsRefused && each.Known is null) // The plan of a known finding may be outdated, which must not end the campaign.
             throw new PlanException($"{each} cannot be run: {run.Problem}");
-        var result = ResultOf(each, run, files) with { Seconds = run.Seconds };
+        return Conclude(ResultOf(each, run, files), run, interrupt);
+    }
+
+    /// <summary>Of an interrupted run, only a certain failure counts.</summary>
+    internal static (CaseResult? Result, Overload Overload) Conclude(CaseResult result, ChildRun run, CancellationToken interrupt)
+    {
+        result = result with { Seconds = run.Seconds };
         return !interrupt.IsCancellationRequested ? (result, run.Record.ToOverload())
             : (result.Validity == Validity.Invalid && run.Record.ToOverload() != Overload.MayHaveDecided ? result : null, Overload.None);
     }
+
+    internal Task<ChildRun> RunAsync(CampaignCase each, RunDirectory files, CancellationToken interrupt) =>
+        each.Known is { Plan: { } shrunk }
+            ? ChildRun.RunAsync(
+                [.. program, "run", .. flagsOf(each.System), .. SystemFlags(plan.RunFlags)], ReplayPlan(each, shrunk), files, interrupt)
+            : ChildRun.RunAsync([.. program, .. Arguments(each)], plan: null, files, interrupt);
 
     /// <summary>That takes minutes, so controls are not shrunk, and nothing is if the plan asks for no reruns.</summary>
     public async Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
@@ -60,11 +91,16 @@ public sealed class RealCases(
         };
     }
 
-    private static string NameOf(CampaignCase each) => $"case-{each.Number}";
+    /// <summary>The folder of a case below <c>runs</c>.</summary>
+    public static string NameOf(CampaignCase each) => $"case-{each.Number}";
 
-    /// <summary>The system is named as in this campaign, because its files may have moved since the plan was written.</summary>
-    private static Plan ReplayPlan(CampaignCase each, string yaml) =>
-        PlanYaml.Parse(yaml) is var shrunk && shrunk.System == Plan.ReferenceSystem ? shrunk : shrunk with { System = each.System };
+    /// <summary>Without the options of the system, because this campaign has today's, and those may have cured the finding.</summary>
+    private static Plan ReplayPlan(CampaignCase each, string yaml) => PlanYaml.Parse(yaml) with
+    {
+        NodeArguments = [],
+        SystemOptions = [],
+        SnapshotThreshold = new Plan { Seed = each.Seed }.SnapshotThreshold,
+    };
 
     private IEnumerable<string> Arguments(CampaignCase each) =>
     [
@@ -73,20 +109,22 @@ public sealed class RealCases(
         .. each.NodesIn(plan) is { } nodes && SystemCatalog.ComposeNodesOf(new Plan { Seed = 0, System = each.System }) is null
             ? ["--node-count", $"{nodes}"]
             : Array.Empty<string>(),
+        .. each.TimeLimitSeconds is { } seconds ? ["--time-limit", $"{seconds}"] : Array.Empty<string>(),
         .. plan.RunFlags,
     ];
 
-    private static CaseResult ResultOf(CampaignCase each, ChildRun run, RunDirectory files) =>
-        run is { Problem: null, Record: { } record }
-            ? new(each.Number, record.Verdict.Validity)
-            {
-                Signature = record.Verdict.Validity == Validity.Invalid ? RunVerdict.SignatureOf(record.Verdict) : null,
-                Cause = record.Incidents.FirstOrDefault()?.Cause,
-                Coverage = record.Coverage.IsEmpty ? null : record.Coverage,
-                Sentence = $"{Headline.Create(record)}",
-                Faults = record.Receipts.Count(receipt => receipt is { IsHeal: false, Confirmed: true }),
-                Operations = record.History.Count(e => e.Type == EventType.Invoke && !e.Process.IsNemesis),
-                Directory = $"runs/{NameOf(each)}/{Path.GetFileName(files.Path)}",
-            }
-            : new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = run.Problem! };
+    internal static CaseResult ResultOf(CampaignCase each, ChildRun run, RunDirectory files) => run is { Problem: null, Record: { } record }
+        ? ResultOf(each, record, files)
+        : new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = run.Problem! };
+
+    internal static CaseResult ResultOf(CampaignCase each, RunRecord run, RunDirectory files) => new(each.Number, run.Verdict.Validity)
+    {
+        Signature = run.Verdict.Validity == Validity.Invalid ? RunVerdict.SignatureOf(run.Verdict) : null,
+        Cause = run.Incidents.FirstOrDefault()?.Cause,
+        Coverage = run.Coverage.IsEmpty ? null : run.Coverage,
+        Sentence = $"{Headline.Create(run)}",
+        Faults = run.Receipts.Count(receipt => receipt is { IsHeal: false, Confirmed: true }),
+        Operations = run.History.Count(e => e.Type == EventType.Invoke && !e.Process.IsNemesis),
+        Directory = $"runs/{NameOf(each)}/{Path.GetFileName(files.Path)}",
+    };
 }

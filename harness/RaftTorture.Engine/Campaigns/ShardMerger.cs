@@ -28,8 +28,7 @@ public static class ShardMerger
 
     private static CampaignResults SeenFrom(string target, CampaignDirectory part, CampaignResults journal) => journal with
     {
-        Results = [.. journal.Results.Select(result =>
-            result.Directory is null ? result : result with { Directory = Path.GetRelativePath(target, part.In(result.Directory)) })],
+        Results = [.. journal.Results.Select(result => result.WithPaths(path => Path.GetRelativePath(target, part.In(path))))],
     };
 
     private static void Demand(CampaignDirectory part, CampaignIdentity first, Action<string> notice)

@@ -12,6 +12,7 @@ namespace RaftTorture.Engine.Jobs;
 public sealed record ChildRun(string Errors, double Seconds)
 {
     private const string Setpriv = "/usr/bin/setpriv";
+    private const int MaxOutputLines = 200;
 
     /// <summary>What it has recorded; null if it ended without a verdict, for example because it was killed.</summary>
     public RunRecord? Record { get; private init; }
@@ -31,9 +32,12 @@ public sealed record ChildRun(string Errors, double Seconds)
         : ExitCode == Engine.ExitCode.InternalError || Record is null ? $"the run ended with exit code {ProcessExitCode}: {LastError}"
         : null;
 
+    /// <summary>The last lines of its standard output.</summary>
+    public IReadOnlyList<string> Output { get; private init; } = [];
+
     private int ProcessExitCode { get; init; }
 
-    private string LastError => Errors.TrimEnd().Split('\n')[^1].Trim();
+    internal string LastError => Errors.TrimEnd().Split('\n')[^1].Trim();
 
     /// <summary>Runs a plan. Its directory is removed if the run never began.</summary>
     /// <param name="command">The program, <c>run</c>, and the flags that are not in the plan.</param>
@@ -46,13 +50,15 @@ public sealed record ChildRun(string Errors, double Seconds)
             directory.WritePlan(plan);
         string[] where = ["--out", directory.Path, .. plan is null ? [] : (string[])["--plan", directory.Plan]];
         var dashes = command.TakeWhile(word => word != "--").Count();
-        var start = StartOf([.. command[..dashes], .. where, .. command[dashes..]]);
-        var run = await Task.Factory.StartNew(
-            () => Run(start, interrupt), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var run = await RunAsync([.. command[..dashes], .. where, .. command[dashes..]], interrupt);
         if (!File.Exists(directory.Log))
             Directory.Delete(directory.Path, recursive: true);
         return run with { Record = File.Exists(directory.ResultsFile) ? RunDirectory.Load(directory.Path) : null };
     }
+
+    /// <summary>Runs another command than <c>run</c>. It has no record.</summary>
+    public static Task<ChildRun> RunAsync(string[] command, CancellationToken interrupt) => Task.Factory.StartNew(
+        () => Run(StartOf(command), interrupt), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>
     /// Has its own thread: on Linux the child gets a signal when this thread ends, so that it does not outlive a killed parent.
@@ -66,11 +72,19 @@ public sealed record ChildRun(string Errors, double Seconds)
             if (!OperatingSystem.IsWindows()) // There Ctrl-C reaches every process of the console.
                 Signal.Terminate.SendTo(process.Id);
         });
-        process.OutputDataReceived += (_, _) => { }; // The run directory has all of it.
+        var output = new Queue<string>();
+        process.OutputDataReceived += (_, line) =>
+        {
+            if (line.Data is null)
+                return;
+            output.Enqueue(line.Data);
+            if (output.Count > MaxOutputLines)
+                output.Dequeue();
+        };
         process.BeginOutputReadLine();
         var error = process.StandardError.ReadToEnd();
         process.WaitForExit();
-        return new ChildRun(error, watch.Elapsed.TotalSeconds) { ProcessExitCode = process.ExitCode };
+        return new ChildRun(error, watch.Elapsed.TotalSeconds) { ProcessExitCode = process.ExitCode, Output = [.. output] };
     }
 
     private static ProcessStartInfo StartOf(string[] command)

@@ -50,6 +50,13 @@ public sealed class PointSweep
         return new PointSweep(begun, template, output);
     }
 
+    /// <summary>The results of all sweeps in a store that has nothing else, each with the full path of its run.</summary>
+    internal static IEnumerable<PointResult> ResultsIn(string store) =>
+        from folder in Directory.Exists(store) ? Directory.EnumerateDirectories(store) : []
+        from sweep in Directory.EnumerateDirectories(folder)
+        from result in JsonLines.Read<PointResult>(Path.Combine(sweep, ResultsFile), notice: null)
+        select result with { Directory = Path.Combine(sweep, "runs", result.Directory) };
+
     /// <returns>Valid only if the nodes flush under load, enough strikes were played, and all of these were valid.</returns>
     public async Task<Validity> PlayAsync(PointSweepOptions options, CancellationToken interrupt)
     {

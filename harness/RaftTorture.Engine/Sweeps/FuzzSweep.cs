@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Rules;
+using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Fuzz;
 using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Systems;
+using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Sweeps;
 
@@ -30,6 +33,34 @@ internal sealed class FuzzSweep : Sweep
     private protected override string Tally =>
         $"{_search.Episodes} episodes, {Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
         + $"{_search.Findings.Count} {(_search.Findings.Count == 1 ? "finding" : "findings")}";
+
+    private protected override IEnumerable<string> Findings =>
+        _kept.Select(each => EpisodeCause.Find(each.Value.Record.Verdict, each.Key.Failure.Episodes[^1]).Id).Distinct();
+
+    private protected override IEnumerable<Unlock> Lacks
+    {
+        get
+        {
+            if (_abilities is not { } has)
+                return [];
+            var system = Template.System ?? SystemCatalog.Find(Plan);
+            var (isDescribed, restarts) = (system?.Title is not null, has.WhyNoRestart is null);
+            (Unlock Unlock, bool IsMissing)[] all =
+            [
+                (Unlock.Leader, !has.ReportsLeader),
+                (Unlock.Root, restarts && NetnsReexec.IsWithoutRoot),
+                (Unlock.Data, restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
+                (Unlock.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
+                (Unlock.Term, has.ReportsLeader && Habits is { IsMeasured: true, HasTerms: false }),
+                (Unlock.Members, !has.CanChangeMembers && system?.ComposeNodes is null),
+                (Unlock.Threshold, Habits.SnapshotEntries == 0),
+                (Unlock.Snapshot, !has.CanSnapshot),
+                (Unlock.Transfer, !has.CanTransfer),
+                (Unlock.Cas, !has.HasCas),
+            ];
+            return all.Where(each => each.IsMissing).Select(each => each.Unlock);
+        }
+    }
 
     private IEnumerable<AccidentTally> Accidents => _search.Tallies.SelectMany(tally => tally.Accidents);
 
@@ -143,7 +174,11 @@ internal sealed class FuzzSweep : Sweep
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
             : tried > 0 ? (FuzzState.Passed, counts)
             : (FuzzState.NotTested, tally.WhyNot ?? whyNotRun);
-        return new FuzzRow(tally.Activity.Id, state, why) { Trials = tally.Episodes };
+        return new FuzzRow(tally.Activity.Id, state, why)
+        {
+            Trials = tally.Episodes,
+            Accidents = tally.Accidents.ToDictionary(each => each.Accident.Name, each => each.Tried.Count),
+        };
     }
 
     private IEnumerable<string> Gaps()

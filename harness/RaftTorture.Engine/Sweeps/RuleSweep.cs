@@ -2,6 +2,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Sweeps;
 
@@ -22,13 +23,18 @@ internal sealed class RuleSweep : Sweep
     public RuleSweep(TestRun template) : base(template)
     {
         _tallies = [.. Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true).Select(rule => new RuleTally(rule))];
-        foreach (var tally in _tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length))
-            tally.Settle(new RuleOutcome(RuleState.Untestable, $"needs {tally.Rule.NodeCount} nodes"));
+        var services = (template.System is { } system ? system.ComposeNodes : SystemCatalog.ComposeNodesOf(Plan))?.Length;
+        var but = services is null ? "" : $", but the Compose file has {services}";
+        foreach (var tally in _tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length || tally.Rule.NodeCount < services))
+            tally.Settle(new RuleOutcome(RuleState.Untestable, $"needs {tally.Rule.NodeCount} nodes{but}"));
     }
 
     private protected override bool HasFinding => _failedRestart is not null || _tallies.Any(tally => tally.HasFinding);
 
     private protected override string Tally => $"{Count(RuleState.Held)} of {_tallies.Length} rules held, {Count(RuleState.Broken)} broken";
+
+    private protected override IEnumerable<string> Findings =>
+        _tallies.Where(tally => tally.HasFinding).Select(tally => tally.Rule.Name).Append(_failedRestart?.Name).OfType<string>();
 
     private protected override SweepTrial? Next()
     {

@@ -6,6 +6,7 @@ using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
+using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
@@ -19,6 +20,9 @@ namespace RaftTorture.Engine.Sweeps;
 /// </remarks>
 public abstract class Sweep
 {
+    /// <summary>While a sweep runs, this file of its directory has a line with its counts, and then the name of each finding.</summary>
+    internal const string ProgressFile = "progress.txt";
+
     /// <summary>So many trials may fail before one has measured the system. A start that fails counts twice.</summary>
     private const int MaxFailedMeasurements = 3;
 
@@ -56,6 +60,14 @@ public abstract class Sweep
     /// <summary>What has been found so far, in a few words.</summary>
     private protected abstract string Tally { get; }
 
+    /// <summary>The names of the findings so far.</summary>
+    private protected abstract IEnumerable<string> Findings { get; }
+
+    /// <summary>What would let the system be tested further, as far as this sweep can tell.</summary>
+    private protected virtual IEnumerable<Unlock> Lacks => [];
+
+    private protected Habits Habits => _habits;
+
     private bool IsStopped => Plan.StopAtViolation && HasFinding;
 
     /// <summary>Whether a plan is one of many trials, and no single run.</summary>
@@ -83,7 +95,7 @@ public abstract class Sweep
 
         string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
             : IsStopped ? "stopped at the first finding"
-            : "the time was up (raise --time-limit)";
+            : "the time limit was reached";
 
         async Task WorkAsync()
         {
@@ -162,6 +174,7 @@ public abstract class Sweep
             var line = $"{trial.Name} after {result.Record.Phases[^1].TimeNs / 1e9:0.0} s: {trial.Add(result, whyStopped())}";
             var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
             File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n");
+            AtomicFile.Write(Path.Combine(_directory.Value.Path, ProgressFile), string.Join('\n', Findings.Prepend(Tally)));
             Progress($"{_watch.Elapsed.TotalSeconds:0} s, trial {++_trials}: {Tally}");
         }
 
@@ -181,12 +194,15 @@ public abstract class Sweep
     {
         var environment = (_first?.Record.Environment ?? [])
             .Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart or RunRecord.Lateness));
+        if (string.Join(',', Lacks.Select(unlock => unlock.Id)) is { Length: > 0 } lacks)
+            environment = environment.Append(new(Unlock.EnvironmentName, lacks));
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
             verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first)] },
             [.. environment, new(RepeatCommand.EnvironmentName, Template.Repeat)]);
         var directory = _directory.Value;
         directory.WriteResults(record);
+        File.Delete(Path.Combine(directory.Path, ProgressFile));
         ArtifactWriter.Write(directory, record, Template.WritesReport(verdict.Validity), Template.Program is not null, Template.Warn);
         return new TestRunResult(record, directory, StartFailure: null);
     }

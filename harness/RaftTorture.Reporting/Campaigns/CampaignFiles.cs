@@ -26,7 +26,8 @@ public static class CampaignFiles
             ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, [])),
             ("results.sarif", SarifLog.Render(trials)),
             .. lives.Count == 0 ? Array.Empty<(string, string)>() : [(FindingLife.FileName, FindingLife.Json(lives))],
-            (RunExports.Summary, CampaignMarkdown.Render(outcome, lives)),
+            (RunExports.Summary,
+                outcome.Answer is null ? CampaignMarkdown.Render(outcome, lives) : ValidationText.Markdown(outcome, lives)),
             (CampaignPage.FileName, CampaignPage.Render(outcome, trend)),
             (Results, CampaignJson.Render(outcome)),
         ];
@@ -66,7 +67,7 @@ public static class CampaignMarkdown
 /// <summary>The result of a campaign as test cases: one for each system, and one for each bug. Bugs of control systems are expected, and have none.</summary>
 public static class CampaignTrials
 {
-    public static IReadOnlyList<Trial> Of(CampaignSummary outcome) =>
+    public static IReadOnlyList<Trial> Of(CampaignSummary outcome) => outcome.Answer is not null ? ValidationText.TestCases(outcome) :
     [
         .. outcome.Systems.Select(system => OfSystem(system, outcome.Plan.Name)),
         .. outcome.Mistakes.Where(foundBug => !foundBug.IsControl).Select(foundBug => OfMistake(foundBug, outcome.Plan.Name)),

@@ -26,7 +26,9 @@ public static class CampaignJson
             [.. outcome.Reservations],
             [.. outcome.Systems.Select(system =>
                 new SystemEntry(system.World, system.System, system.IsControl, system.Asked, system.Played, system.Valid, system.Invalid, system.Unknown, system.HarnessFailures))],
-            [.. outcome.Mistakes.Select(EntryOf)]),
+            [.. outcome.Mistakes.Select(EntryOf)],
+            outcome.Answer is null ? null : [.. ValidationText.Tested(outcome.Answer).Select(each => $"{each.Method.Word()}: {each.Text}")],
+            outcome.Answer?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray()),
         Options) + "\n";
 
     private static MistakeEntry EntryOf(FoundBug foundBug) => new(
@@ -42,10 +44,14 @@ public static class CampaignJson
         foundBug.Story?.Size,
         foundBug.Story?.IsSmallest,
         foundBug.Story?.Rate?.ToString(),
-        foundBug.Cause);
+        foundBug.Cause,
+        foundBug.Result.Sighting is null ? null : ValidationText.CommandOf(foundBug));
 
     private sealed record Document(
-        string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes);
+        string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes,
+        string[]? Tested, GapEntry[]? Untested);
+
+    private sealed record GapEntry(string Title, string Gain, IReadOnlyList<string> Names);
 
     private sealed record SystemEntry(string World, string System, bool IsControl, int Asked, int Played, int Valid, int Invalid, int Unknown, int HarnessFailures);
 
@@ -62,5 +68,6 @@ public static class CampaignJson
         string? StorySize,
         bool? StoryIsSmallest,
         string? StoryRate,
-        LikelyCause? Cause);
+        LikelyCause? Cause,
+        string? Repeat);
 }

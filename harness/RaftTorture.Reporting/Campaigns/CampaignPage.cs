@@ -16,7 +16,9 @@ public static class CampaignPage
     /// <param name="isComplete">False while it runs, and if it was interrupted. It is not valid then.</param>
     public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete = true)
     {
-        var validity = isComplete || outcome.Validity == Validity.Invalid ? outcome.Validity : Validity.Unknown;
+        if (outcome.Answer is not null)
+            return ValidationPage.Render(outcome, trend, isComplete);
+        var validity = ValidityOf(outcome, isComplete);
         var lives = FindingLife.Of(trend);
         var findings = FindingsSection.Render(outcome, lives);
         (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];
@@ -31,6 +33,10 @@ public static class CampaignPage
                 TrendSection.Render(trend, lives),
             ]));
     }
+
+    /// <summary>Of an incomplete campaign, only the findings are certain.</summary>
+    internal static Validity ValidityOf(CampaignSummary outcome, bool isComplete) =>
+        isComplete || outcome.Validity == Validity.Invalid ? outcome.Validity : Validity.Unknown;
 
     /// <summary>A link to the report of a run, or to its results if there are no reports; only the text if it has no files.</summary>
     internal static Html RunLink(CampaignPlan plan, CaseResult result, string text)

@@ -70,6 +70,10 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "unexpected-state", "A node met a state that its code does not expect. Its log has the details.",
             "A node ends only by a fault."),
         NoElection = new("no-election", "Elections do not end with a leader.", "A connected majority elects a leader (§5.2).");
+
+    /// <returns>Null if there is no such mistake.</returns>
+    public static Mistake? Find(string id) =>
+        typeof(Mistake).GetFields().Select(field => field.GetValue(null)).OfType<Mistake>().FirstOrDefault(mistake => mistake.Id == id);
 }
 
 /// <summary>A mistake that fits a failure.</summary>

@@ -10,6 +10,7 @@ namespace RaftTorture.Reporting.Rules;
 public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 {
     private const string Checker = "fuzz", EpisodeFact = "episode", CauseFact = "likely cause", RepeatedFact = "repeated";
+    private const string AccidentFact = "steps hit by ";
 
     /// <summary>Of a finding: the episode that fails.</summary>
     public string? Episode { get; init; }
@@ -19,6 +20,9 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 
     /// <summary>Of a finding: how often it was seen.</summary>
     public string? Repeated { get; init; }
+
+    /// <summary>Of an activity: for each accident that is possible in it, the steps at which it was seen to hit.</summary>
+    public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
 
     public override string Name => Id;
 
@@ -73,7 +77,7 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         FuzzRow[] rows = [.. findings, .. activities];
         return new Verdict(Checker, ValidityOf(rows, areNamed), summary + string.Join(", ", words))
         {
-            Parts = [.. rows.Select(e => e.ToVerdict(e.State, (EpisodeFact, e.Episode), (CauseFact, e.Cause), (RepeatedFact, e.Repeated)))],
+            Parts = [.. rows.Select(row => row.ToVerdict(row.State, row.OwnFacts()))],
         };
     }
 
@@ -85,7 +89,15 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         Episode = Fact(part, EpisodeFact),
         Cause = Fact(part, CauseFact),
         Repeated = Fact(part, RepeatedFact),
+        Accidents = part.Facts.Where(fact => fact.Key.StartsWith(AccidentFact, StringComparison.Ordinal))
+            .ToDictionary(fact => fact.Key[AccidentFact.Length..], fact => Number(part, fact.Key)),
     };
+
+    private (string, string?)[] OwnFacts() =>
+    [
+        (EpisodeFact, Episode), (CauseFact, Cause), (RepeatedFact, Repeated),
+        .. Accidents.Select(accident => ($"{AccidentFact}{accident.Key}", $"{accident.Value}")),
+    ];
 }
 
 public enum FuzzState

@@ -72,7 +72,7 @@ internal static class RulesSummary
             .Append($"  {trial}{VisibleText.Sentence(why)}\n"));
     }
 
-    private static void WriteStory(IAnsiConsole console, IReadOnlyList<string> sentences)
+    public static void WriteStory(IAnsiConsole console, IReadOnlyList<string> sentences)
     {
         if (sentences.Count == 0)
             return;

@@ -59,7 +59,7 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
     ];
 
     /// <summary>The situations that were built in a table, and beside it those that were not.</summary>
-    public Html Render() => Html.Of(
+    public Html Render(bool namesOtherRules = true) => Html.Of(
         $"""
         <div class="columns situations">
           <table><thead><tr><th>situation</th><th>{Verb}</th><th>tests the rules</th></tr></thead>
@@ -67,7 +67,7 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
           <table><thead><tr><th>not built</th><th>why, and how to get it</th></tr></thead>
             <tbody>{Missing().Select(missing => Html.Of($"<tr><td>{missing.Names}</td><td>{missing.Why}</td></tr>"))}</tbody></table>
         </div>
-        {(OtherRules() is { } others ? Html.Of($"<p class=\"untested\">The rules {others}.</p>") : Html.Empty)}
+        {(namesOtherRules && OtherRules() is { } others ? Html.Of($"<p class=\"untested\">The rules {others}.</p>") : Html.Empty)}
         """);
 
     private static int Count(SituationCoverage situation) => situation.Built ?? situation.Begun;

@@ -20,12 +20,23 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The finding of an earlier campaign that it runs again; null for a new seed.</summary>
     public KnownFinding? Known { get; init; }
 
+    /// <summary>Null unless the campaign is a <see cref="Validation"/>. The world is that of its paced runs, for all methods.</summary>
+    public Method? Method { get; init; }
+
+    /// <summary>Of a case with a method, as it is run; null before that.</summary>
+    public int? TimeLimitSeconds { get; init; }
+
+    /// <summary>Of a sweep of rules, as it is run: those that earlier ones have left undecided; null for all.</summary>
+    public IReadOnlyList<string>? Rules { get; init; }
+
     /// <summary>
     /// All cases, grouped by world. Seeds are the outer loop, so that every system has had the same number of runs whenever the time is up.
     /// Known findings come first, so that the time limit never makes one look gone.
     /// </summary>
     public static IReadOnlyList<CampaignCase> Of(CampaignPlan plan)
     {
+        if (plan.Methods is not null)
+            return [.. Validation.Cases(plan).Select((each, number) => each with { Number = number })];
         var cases =
             from world in plan.Worlds
             from seed in Enumerable.Range(0, plan.Seeds)
@@ -49,7 +60,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
 
     /// <summary>The number of nodes, which varies with the seed if the nemesis is paced; null if the flags of the plan decide it.</summary>
     public int? NodesIn(CampaignPlan plan) =>
-        Nemesis?.Split(',', StringSplitOptions.TrimEntries).Contains(PlanDefaults.Paced) is true
+        (Method == Campaigns.Method.Run || Nemesis?.Split(',', StringSplitOptions.TrimEntries).Contains(PlanDefaults.Paced) is true)
         && !plan.RunFlags.Any(flag => flag.Split('=')[0] is "--node-count" or "--nodes" or "--nodes-file" or "--node" or "-n" or "--plan")
             ? (Known is null ? NodesInTurn(Seed - plan.FirstSeed).Length : Known.Nodes)
             : null;
@@ -66,6 +77,6 @@ public sealed record CampaignCase(int Number, string World, string System, strin
         plan.Workloads.DefaultIfEmpty().SelectMany(workload => plan.Nemeses.DefaultIfEmpty().Select(nemesis => (workload, nemesis)));
 
     public override string ToString() =>
-        $"{World} {System}{(Workload is null ? "" : $" {Workload}")}{(Nemesis is null ? "" : $" {Nemesis}")} seed {Seed}"
+        string.Join(' ', new[] { Method?.Word() ?? World, System, Workload, Nemesis, $"seed {Seed}" }.OfType<string>())
         + (Known is null ? "" : " (a known finding)");
 }

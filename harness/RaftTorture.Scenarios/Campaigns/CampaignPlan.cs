@@ -60,6 +60,11 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
 
+    /// <summary>Those of a <see cref="Validation"/>; null for any other campaign. A file cannot name them.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<Method>? Methods { get; init; }
+
     /// <summary>Has what this plan does not name: the defaults of its runs and the next seeds, or what it began with.</summary>
     internal CampaignPlan? Defaults { get; init; }
 
@@ -122,8 +127,12 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>The text of the shrunk plan; null if the case itself runs again.</summary>
     public string? Plan { get; init; }
 
-    /// <summary>See <see cref="ShrunkFailure.Flags"/>.</summary>
+    /// <summary>See <see cref="Sighting.ReplayFlags"/>. Those of a shrunk plan are ignored, because the campaign has today's.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
+
+    /// <summary>See <see cref="CampaignCase.Method"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Method? Method { get; init; }
 
     public static KnownFinding Create(FoundBug bug, CampaignPlan plan)
     {
@@ -134,7 +143,8 @@ public sealed record KnownFinding(string World, string System, string Signature,
             Nemesis = first.Nemesis,
             Nodes = first.NodesIn(plan),
             Plan = shrunk?.Plan ?? first.Known?.Plan,
-            Flags = shrunk?.Flags ?? first.Known?.Flags ?? [],
+            Flags = bug.Result.Sighting?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
+            Method = first.Method,
         };
     }
 }

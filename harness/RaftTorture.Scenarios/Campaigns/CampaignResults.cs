@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Plans;
 
@@ -52,6 +53,22 @@ public sealed record CaseResult(int Case, Validity Validity)
 
     /// <summary>The run's directory, relative to the campaign's; null if the seed alone repeats the run.</summary>
     public string? Directory { get; init; }
+
+    /// <summary>Null unless the campaign is a <see cref="Validation"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CaseDetails? Details { get; init; }
+
+    /// <summary>Of a result in a finding of a validation; otherwise null.</summary>
+    [JsonIgnore]
+    public Sighting? Sighting => Details?.Sightings is [var only] ? only : null;
+
+    /// <summary>The same with all its paths changed.</summary>
+    public CaseResult WithPaths(Func<string, string> change) => this with
+    {
+        Directory = Directory is null ? null : change(Directory),
+        Details = Details is null ? null
+            : Details with { Sightings = [.. Details.Sightings.Select(seen => seen with { Directory = change(seen.Directory) })] },
+    };
 }
 
 /// <summary>A failure after shrinking.</summary>

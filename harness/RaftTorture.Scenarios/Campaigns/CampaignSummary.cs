@@ -26,19 +26,24 @@ public sealed record CampaignSummary(
             .OrderBy(system => plan.Worlds.IndexOf(system.Key.World))
             .ThenBy(system => plan.Systems.AddRange(plan.Controls).IndexOf(system.Key.System))
             .ToArray();
+        var answer = plan.Methods is null ? null : new ValidationAnswer(plan, shard, all, journal);
         return new CampaignSummary(
             plan,
             shard,
             [.. systems.Select(system => SystemCount.Of(system.Key.World, system.Key.System, plan.IsControl(system.Key.System), [.. system]))],
-            [.. systems.SelectMany(system => FoundBug.Among([.. system], journal, plan.IsControl(system.Key.System)))],
+            answer?.Findings ?? [.. systems.SelectMany(system => FoundBug.Among([.. system], journal, plan.IsControl(system.Key.System)))],
             missingShards)
         {
             Cases = all,
+            Answer = answer,
         };
     }
 
     /// <summary>All cases of the shard, in the campaign's order. The result is null if the case has not run.</summary>
     public IReadOnlyList<(CampaignCase Case, CaseResult? Result)> Cases { get; private init; } = [];
+
+    /// <summary>Null unless the campaign is a <see cref="Validation"/>.</summary>
+    public ValidationAnswer? Answer { get; private init; }
 
     /// <summary>
     /// Invalid if a system that should be correct has an invalid run. Otherwise unknown if a run is unknown, a control was not found, a shard is
@@ -57,6 +62,8 @@ public sealed record CampaignSummary(
     {
         get
         {
+            if (Answer is not null)
+                return Answer.Summary;
             var played = Systems.Where(system => !system.IsControl).Sum(system => system.Played);
             var found = Mistakes.Count(foundBug => !foundBug.IsControl) switch { 0 => "nothing", 1 => "1 bug", var many => $"{many} bugs" };
             var controls = Mistakes.Where(foundBug => foundBug.IsControl).Select(foundBug => foundBug.First.System).Distinct().Count();
@@ -70,6 +77,9 @@ public sealed record CampaignSummary(
     /// also be found in another shard only.
     /// </summary>
     public IEnumerable<string> Reservations =>
+        [.. Answer?.Reservations ?? ReservationsOfRuns, .. MissingShards.Select(shard => $"shard {shard} is missing or incomplete")];
+
+    private IEnumerable<string> ReservationsOfRuns =>
     [
         .. Systems.Where(system => system.Unknown > 0 && !(system.IsControl && system.Invalid > 0))
             .Select(system => $"{system.Name}: {system.Words}; the first without a verdict is {system.FirstUnknown}"),
@@ -79,6 +89,5 @@ public sealed record CampaignSummary(
         .. Systems.Sum(system => system.Played) == 0 && Systems.All(system => system.IsControl)
             ? ["no run was played"]
             : Array.Empty<string>(),
-        .. MissingShards.Select(shard => $"shard {shard} is missing or incomplete"),
     ];
 }

@@ -21,7 +21,7 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     public LikelyCause? Cause => Seen.Select(seen => seen.Cause).FirstOrDefault(cause => cause is not null);
 
     /// <summary>Names it in trends and files. One cause may show by another signature each night.</summary>
-    public string Id => Cause is null ? Signature : $"likely cause {Cause.Id}";
+    public string Id => Cause is null || First.Method is not null ? Signature : $"likely cause {Cause.Id}";
 
     /// <summary>The seeds of all failures, in order.</summary>
     public IReadOnlyList<long> Seeds => [.. Seen.SelectMany(failureGroup => failureGroup.Seeds).Order()];

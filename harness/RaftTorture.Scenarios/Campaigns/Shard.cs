@@ -10,7 +10,8 @@ public sealed record Shard(int Index, int Count)
 {
     public static readonly Shard Whole = new(1, 1);
 
-    public bool Has(CampaignCase each) => each.Turn % Count == Index - 1;
+    /// <summary>Every shard checks the description.</summary>
+    public bool Has(CampaignCase each) => each.Method == Method.Check || each.Turn % Count == Index - 1;
 
     /// <summary>
     /// Reads <c>index/count</c>. The index counts from 1, or from 0 as some schedulers do: the last of four is <c>4/4</c> or <c>0/4</c>.

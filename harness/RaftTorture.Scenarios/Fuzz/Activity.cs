@@ -110,7 +110,7 @@ public sealed record Activity(string Name, string Start, string Description)
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
 
     /// <summary>The command of the operator that it needs; null for none.</summary>
-    private string? Command { get; init; }
+    internal string? Command { get; init; }
 
     /// <param name="names">Each is <see cref="Any"/>, a name, or a name with a starting state.</param>
     public static IEnumerable<Activity> Select(IReadOnlyCollection<string> names) =>

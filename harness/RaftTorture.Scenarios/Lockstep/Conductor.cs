@@ -108,7 +108,7 @@ internal sealed class Conductor
     /// <summary>Moves a node's clock as a pause would: its timers fire only after it has taken the next input.</summary>
     public void Jump(Member node, long ns)
     {
-        NotBuiltException.Need(Abilities.OwnsClocks, "a pause, but this machine cannot hold the nodes' clocks");
+        NotBuiltException.Need(Abilities.OwnsClocks, "a pause, but this machine cannot control the nodes' clocks");
         PassTime(node, ns, MoveKind.Jump);
         Cluster.Nodes.Jump(node.Name, ns);
     }

@@ -214,7 +214,7 @@ internal sealed class Deadline(Conductor c)
             var symptom = IsCatchUp ? Symptoms.Behind : nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader;
             if (c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
             {
-                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with nothing held";
+                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered";
                 throw new FindingException(Workloads.LivenessVerdict.Name, message) { Symptom = symptom };
             }
 

@@ -83,7 +83,7 @@ internal static class VoteScenarios
         }
 
         var hasArrived = c.Unpark().Contains(vote);
-        c.Say($"{candidate} runs for term {candidate.Term}. Its requests are held, and the answer of term {term} arrives.");
+        c.Say($"{candidate} runs for term {candidate.Term}. Its requests are delayed, and the answer of term {term} arrives.");
         var nextTerm = candidate.Term;
         trial.Forbid(WinsItsTerm(c, candidate, nextTerm), $"{candidate} leads term {nextTerm}, although no node has heard its request");
         Need(hasArrived, "a late vote, but a candidate closes its connection before the next term");
@@ -153,7 +153,7 @@ internal static class VoteScenarios
     {
         var (c, term) = (trial.Conductor, candidate.Term);
         Require(c.Drive(candidate, [voter], () => candidate.Leads) && candidate.Term == term, $"{candidate} did not win term {term}");
-        c.Say($"{voter} votes for it, and {candidate} leads term {term}. Its first messages are held.");
+        c.Say($"{voter} votes for it, and {candidate} leads term {term}. Its first messages are delayed.");
         trial.Observe(candidate.Leads, $"{voter} elected {candidate} for term {term}");
     }
 

@@ -60,6 +60,8 @@ internal sealed class TortureRun : IDisposable
 
     public static TortureRun StartRules(string[] under, params string[] flags) => new(null, flags, under, "rules");
 
+    public static TortureRun StartValidate(params string[] flags) => new(null, flags, null, "validate");
+
     public static TortureRun StartFuzz(string[] under, params string[] flags) => new(null, flags, under, "fuzz");
 
     /// <summary>The same command on nodes that are a mutant.</summary>

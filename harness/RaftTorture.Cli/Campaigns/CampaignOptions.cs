@@ -1,0 +1,94 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using RaftTorture.Cli.Commands;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Mutants;
+using RaftTorture.Raft;
+using RaftTorture.Replica;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Simulation.Runs;
+
+namespace RaftTorture.Cli.Campaigns;
+
+/// <summary>What <c>campaign</c> and <c>validate</c> share: the options for directory, shard and trend, and the way through them.</summary>
+internal sealed class CampaignOptions
+{
+    /// <summary>For schedulers such as Docker Swarm, which can number their tasks only in an environment variable.</summary>
+    private const string ShardVariable = "RAFTTORTURE_SHARD";
+
+    /// <summary>The assemblies that decide how a seed is played.</summary>
+    private static readonly Type[] Deciding =
+    [
+        typeof(RaftCore), typeof(ReplicaHooks), typeof(SimulatedRun), typeof(Mutant), typeof(Plan), typeof(TestRun),
+        typeof(CampaignOptions),
+    ];
+
+    public Option<string> Store { get; } = CommonOptions.Store();
+
+    public Option<int?> Jobs { get; } = CommonOptions.Jobs();
+
+    public Option<string?> Trend { get; } = CommonOptions.Trend("trend.jsonl beside the campaigns of this name in the store");
+
+    public Option<string?> Out { get; } = new("--out")
+    {
+        HelpName = "DIR",
+        Description = "The campaign's directory. Default: the last one in the store if it is not finished, else a new one.",
+    };
+
+    public Option<string?> Part { get; } = new("--shard")
+    {
+        HelpName = "K/N",
+        Description = $"Run only a part: 2/4 is the second of four. `raft-torture merge` joins the results. "
+            + $"Default: ${ShardVariable}, or everything.",
+    };
+
+    public Option<bool> DefersVerdict { get; } = new("--defer-verdict")
+    {
+        Description = "Exit with 0 when the campaign is complete, whatever it found, and leave the verdict to `merge`. "
+            + "For schedulers, which start a failed task again.",
+    };
+
+    /// <summary>The same sources, built in the same place, have the same name.</summary>
+    private static string BuildName =>
+        Convert.ToHexStringLower(SHA256.HashData([.. Deciding.SelectMany(type => type.Module.ModuleVersionId.ToByteArray())])[..8]);
+
+    /// <summary>Opens the directory of a campaign, runs what it lacks, and writes the result.</summary>
+    /// <param name="isBisection">Whether it is one of several that must have the same seeds.</param>
+    /// <param name="playAsync">Runs the cases, and returns whether the campaign is complete.</param>
+    /// <returns>One of <see cref="ExitCode"/>.</returns>
+    public async Task<int> RunAsync(
+        ParseResult parsed, CampaignPlan plan, bool isBisection, Func<CampaignDirectory, CancellationToken, Task<bool>> playAsync)
+    {
+        var part = parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
+        var shard = string.IsNullOrEmpty(part) ? Shard.Whole : Shard.Parse(part);
+
+        // Shards have no common history, and must agree on their seeds. So must the versions of a bisection.
+        var isWhole = shard == Shard.Whole && !isBisection;
+        var trend = parsed.GetValue(Trend) ?? (isWhole && parsed.GetValue(Out) is null
+            ? Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(Store), plan.Name, TrendFile.DefaultName))
+            : null); // A part of a campaign would say that findings of other parts are gone.
+        var identity = new CampaignIdentity(isWhole && trend is not null ? TrendFile.Continue(trend, plan) : plan, BuildName, shard);
+        var directory = parsed.GetValue(Out) is { } path
+            ? CampaignDirectory.At(isBisection ? Path.Combine(path, plan.Name) : path, identity)
+            : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), plan.Name, identity, DateTimeOffset.UtcNow);
+        using var claim = directory.Claim();
+        plan = directory.Identity.Plan;
+        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+        var before = directory.Journal(notice => Failure.Say(notice, error)).Results.Count;
+        var resumed = before > 0 ? $", resumed after {before} runs" : "";
+        var seeds = (shard == Shard.Whole ? "" : $", shard {shard}") + (plan.FirstSeed == 1 ? "" : $", from seed {plan.FirstSeed}")
+            + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
+        error.WriteLine(plan.Methods is null
+            ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
+            : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
+        using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
+        var isComplete = directory.IsFinished || await playAsync(directory, interrupt.Token);
+        var outcome = CampaignSummary.Of(plan, shard, directory.Journal());
+        if (!isComplete)
+            return CampaignResultWriter.TellInterrupted(outcome, directory.Path, output, error);
+        var exitCode = CampaignResultWriter.Write(outcome, directory.Path, trend, output, error);
+        return !parsed.GetValue(DefersVerdict) ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
+    }
+}

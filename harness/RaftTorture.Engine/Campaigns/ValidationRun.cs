@@ -1,0 +1,119 @@
+using System.Diagnostics;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Campaigns;
+
+namespace RaftTorture.Engine.Campaigns;
+
+/// <summary>Runs the remaining cases of a <see cref="Validation"/> in order, and fits each into the rest of the budget.</summary>
+/// <remarks>A sweep uses all cores, and runs alone. Paced runs mostly wait, and go side by side.</remarks>
+/// <param name="report">Receives the messages of shrinking, one line each.</param>
+public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runner, Action<string> report)
+{
+    /// <summary>A sweep needs about so long to measure the system and to begin. A paced run needs it besides its faults.</summary>
+    private const int OverheadSeconds = 15;
+
+    private const int RoundsBetweenRules = 3;
+
+    private readonly CampaignPlan _plan = directory.Identity.Plan;
+    private readonly SafeCaseRunner _runner = new(runner);
+    private readonly Stopwatch _watch = Stopwatch.StartNew();
+    private readonly List<CaseResult> _results = [.. directory.Journal().Results];
+    private CampaignSummary? _summary;
+    private TimeSpan _before;
+
+    /// <summary>The case that has begun last; null before the first, and while findings are shrunk.</summary>
+    public CampaignCase? Current { get; private set; }
+
+    /// <summary>How much of the budget is used, also before an interruption.</summary>
+    public TimeSpan Elapsed => _before + (Clock?.Invoke() ?? _watch.Elapsed);
+
+    /// <summary>Of the cases that have ended.</summary>
+    public IReadOnlyList<FoundBug> Findings => _summary?.Mistakes ?? [];
+
+    /// <summary>For tests; null for the real time since the start.</summary>
+    internal Func<TimeSpan>? Clock { get; init; }
+
+    private bool StopsAtFinding => _plan.RunFlags.Contains(Validation.StopFlag);
+
+    private TimeSpan Budget => TimeSpan.FromMinutes(_plan.BudgetMinutes);
+
+    /// <summary>A finding that only paced runs have met needs time to be shrunk.</summary>
+    private int SecondsLeft =>
+        (int)((Budget * (Findings.Any(finding => finding.First.Method == Method.Run) ? CampaignRun.RunShare : 1)) - Elapsed).TotalSeconds;
+
+    /// <inheritdoc cref="CampaignRun.PlayAsync"/>
+    public async Task<bool> PlayAsync(CancellationToken interrupt)
+    {
+        _before = TimeSpan.FromSeconds(_results.Max(result => result.Details?.SpentSeconds) ?? 0);
+        Summarize();
+        var open = new Queue<CampaignCase>(_summary!.Cases.Where(each => each.Result is null).Select(each => each.Case));
+        using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
+        {
+            while (open.TryPeek(out var next) && !IsOver())
+            {
+                if (next.Method == Method.Run)
+                    await _runner.Jobs.ForEachAsync(Runs(), each => _runner.PlayAsync(each, interrupt), (_, result) => Record(result));
+                else if (Fit(open.Dequeue()) is { } sweep)
+                    Record((await _runner.PlayAsync(sweep, interrupt)).Result);
+            }
+
+            void Record(CaseResult? result)
+            {
+                if (result is null)
+                    return;
+                _results.Add(result with { Details = (result.Details ?? new()) with { SpentSeconds = Elapsed.TotalSeconds } });
+                journal.Append(_results[^1]);
+                Summarize();
+            }
+        }
+
+        Current = null;
+        var triage = new FailureTriage(_plan, directory.Identity.Shard, directory, _ => _runner, report);
+        if (!StopsAtFinding)
+            await triage.ExamineAsync(() => Budget - Elapsed, interrupt);
+        return !interrupt.IsCancellationRequested;
+
+        bool IsOver() =>
+            interrupt.IsCancellationRequested || _summary!.Answer!.FailedCheck is not null || (StopsAtFinding && Findings.Count > 0);
+
+        IEnumerable<CampaignCase> Runs()
+        {
+            while (open.TryPeek(out var next) && next.Method == Method.Run && !IsOver())
+            {
+                if (Fit(open.Dequeue()) is { } run)
+                    yield return run;
+            }
+        }
+    }
+
+    private void Summarize() => _summary = CampaignSummary.Of(_plan, directory.Identity.Shard, new CampaignResults(_results, [], []));
+
+    /// <summary>The first case of each method and the known findings always run, so that a slow method cannot crowd them out.</summary>
+    /// <returns>The case with its time limit; null if it is skipped.</returns>
+    private CampaignCase? Fit(CampaignCase each)
+    {
+        var (method, answer) = (each.Method!.Value, _summary!.Answer!);
+        var limit = Validation.TimeLimitSeconds(_plan, method);
+        var isFirst = answer.ResultsOf(method).Count == 0 && Current is not { Method: Method.Run, Known: null };
+        if (answer.LeftOut.Any(left => left.Method == method) || (each.Known is { } known && HasShown(known)))
+            return null;
+        if (each.Known is null && !isFirst)
+        {
+            var isRun = method == Method.Run;
+            if (SecondsLeft < OverheadSeconds + (isRun ? limit : OverheadSeconds))
+                return null;
+            limit = isRun ? limit : Math.Min(limit, SecondsLeft);
+        }
+
+        if (method != Method.Rules || each.Known is not null || isFirst)
+            return Current = each with { TimeLimitSeconds = limit };
+
+        // Rules hardly depend on the seed. So they come again only to decide the rest, and all of them after some other sweeps.
+        var isDue = answer.ResultsOf(Method.Fuzz).Count % RoundsBetweenRules == 0;
+        string[] undecided = [.. answer.Rules.Where(rule => rule.IsUndecided).Select(rule => rule.Name)];
+        return undecided.Length > 0 || isDue ? Current = each with { TimeLimitSeconds = limit, Rules = isDue ? null : undecided } : null;
+
+        bool HasShown(KnownFinding finding) => _summary.Cases.Any(e => e.Case.Known == finding && e.Result?.Validity == Validity.Invalid);
+    }
+}

@@ -1,0 +1,140 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Page;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Scenarios.Fuzz;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary><c>report.html</c> of a validation. Folded, it has a line for each finding, each method, and each thing to unlock.</summary>
+internal static class ValidationPage
+{
+    /// <inheritdoc cref="CampaignPage.Render"/>
+    public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete)
+    {
+        var (answer, plan, lives) = (outcome.Answer!, outcome.Plan, FindingLife.Of(trend));
+        var validity = CampaignPage.ValidityOf(outcome, isComplete);
+        var notes = isComplete ? ValidationText.Undecided(outcome, isComplete) : ["It is still running, or the same command resumes it."];
+        var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
+        var time = trend is [.., var last] ? $" · {last.Time}" : "";
+        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · validate", [], Html.Of(
+            $"""
+            <div class="answer">
+            <header class="verdict {VerdictWords.Word(validity)}">
+              <p class="eyebrow">{plan.Systems[0]} · {plan.BudgetMinutes} min from seed {plan.FirstSeed}{shard}{time}</p>
+              <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
+              <p class="sentence">{answer.Summary}</p>
+              {notes.Select(line => Html.Of($"<p class=\"moment\">{line}</p>"))}
+            </header>
+            {Section("Check of the description", FailedCheck(answer))}
+            {Section("Findings", [.. answer.Findings.Select(each => Finding(each, lives)), .. ValidationText.Gone(lives).Select(Gone)])}
+            {Section("Tested", [.. ValidationText.Tested(answer).Select(each => Tested(outcome, each.Method, each.Text))])}
+            {Section("Not tested, the largest gain first", Gaps(answer))}
+            {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
+            </div>
+            """));
+    }
+
+    private static Html Section(string heading, Html[] parts) =>
+        parts.Length == 0 ? Html.Empty : Html.Of($"<section><h2>{heading}</h2>\n{parts}</section>\n");
+
+    private static Html Fold(Html summary, Html content) =>
+        Html.Of($"<details class=\"more\"><summary>{summary}</summary><div>{content}</div></details>\n");
+
+    private static Html Link(string directory, string text) =>
+        Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{CampaignPage.FileName}")}">{text}</a>""");
+
+    private static Html[] FailedCheck(ValidationAnswer answer) => answer.FailedCheck?.Details?.Items is [_, ..] lines
+        ? [Html.Of($"<pre class=\"tail\">{lines.Select(line => Html.Of($"{line.Why}\n"))}</pre>")]
+        : [];
+
+    private static Html Finding(FoundBug finding, IReadOnlyList<FindingLife> lives)
+    {
+        var (seen, all) = (finding.Result.Sighting!, finding.Seen.SelectMany(group => group.Runs).ToList());
+        var status = lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? FindingsSection.Status(life) : Html.Empty;
+        var methods = string.Join(", ", all.Select(each => each.Case.Method!.Value).Distinct().Order().Select(Validation.Word));
+        var places = all.DistinctBy(each => each.Result.Sighting!.Where).Select(each =>
+            Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(each.Result.Directory!, each.Result.Sighting!.Where)}</li>"));
+        return Fold(Html.Of($"{status} <b class=\"invalid\">{ValidationText.Title(finding)}</b> <small>seen by {methods}</small>"), Html.Of(
+            $"""
+            <ol>{seen.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
+            {(seen.Cause.Rule == "" ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
+            {(finding.Story is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FoundBugText.Remarks(story)}.</p>") : Html.Empty)}
+            <p class="hint">To show it again{(finding.Story is null ? "" : ", in the directory of this page")}:</p>
+            <pre class="command" tabindex="0"><code>{ValidationText.CommandOf(finding)}</code></pre>
+            <p class="hint">Diagrams, histories and logs:</p>
+            <ul>{places}</ul>
+            """));
+    }
+
+    private static Html Gone(FindingLife life) =>
+        Html.Of($"<p class=\"line\">{FindingsSection.Status(life)} {ValidationText.GoneWords(life)}</p>\n");
+
+    private static Html Tested(CampaignSummary outcome, Method method, string text)
+    {
+        var answer = outcome.Answer!;
+        var reports =
+            from each in outcome.Cases
+            where each.Case.Method == method && each is { Case.Known: null, Result.Directory: not null }
+            select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} seed {each.Case.Seed}");
+        var items = method == Method.Rules ? answer.Rules : answer.Strikes;
+        var table = method switch
+        {
+            Method.Fuzz => Matrix(answer.Activities),
+            Method.Run => TestedSituations.Sum(answer.Situations).Render(namesOtherRules: false),
+            _ => Html.Of($"<table class=\"rules\"><tbody>{items.Select(Row)}</tbody></table>"),
+        };
+        return Fold(Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"), Html.Of($"{table}<p class=\"moment-links\">{reports}</p>"));
+    }
+
+    private static Html Row(TestedItem item) => Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Result(item)}<td>{item.Why}</td></tr>\n");
+
+    private static Html Result(TestedItem item) =>
+        Html.Of($"<td class=\"{VerdictWords.Word(item.Validity)}\">{VerdictWords.Symbol(item.Validity)}</td>");
+
+    private static Html Matrix(IReadOnlyList<TestedItem> activities)
+    {
+        var tried = activities.Where(item => item.Validity != Validity.Unknown).ToList();
+        var accidents = Accident.All.Select(each => each.Name).Intersect(tried.SelectMany(item => item.Accidents.Keys)).ToList();
+        return Html.Of(
+            $"""
+            <div class="scroll" tabindex="0" role="region" aria-label="Activities by accidents"><table class="hits">
+              <thead><tr><td></td><td></td>{accidents.Select(name => Html.Of($"<th scope=\"col\"><span>{name}</span></th>"))}</tr></thead>
+              <tbody>{tried.Select(Hits)}</tbody>
+            </table></div>
+            <p class="hint">How often each accident was seen to hit a step of each activity. Empty: it cannot happen there.</p>
+            """);
+
+        Html Hits(TestedItem item) =>
+            Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Result(item)}{accidents.Select(e => Cell(item, e))}</tr>\n");
+
+        static Html Cell(TestedItem item, string accident) =>
+            item.Accidents.TryGetValue(accident, out var hits) ? Html.Of($"<td>{hits}</td>") : Html.Of($"<td></td>");
+    }
+
+    private static Html[] Gaps(ValidationAnswer answer)
+    {
+        var rest = answer.Gaps.Where(gap => !gap.IsMajor).ToList();
+        var rows = rest.Select(gap => Html.Of($"<tr><td>{(gap.Names.Count == 0 ? gap.Gain : Names(gap))}</td><td>{gap.Title}</td></tr>\n"));
+        var more = Html.Of($"{rest.Sum(gap => Math.Max(1, gap.Names.Count))} more, for other reasons");
+        var table = Html.Of(
+            $"""
+            <table class="situations"><tbody>{rows}</tbody></table>
+            <p class="hint">These flags are those of the command run. A larger budget brings more runs.</p>
+            """);
+        return
+        [
+            .. answer.Gaps.Where(gap => gap.IsMajor).Select(Major),
+            .. rest.Count == 0 ? Array.Empty<Html>() : [Fold(more, table)],
+        ];
+
+        static Html Major(Gap gap)
+        {
+            var line = Html.Of($"{gap.Title.TrimEnd('.')}: <span class=\"muted\">{gap.Gain}</span>");
+            return gap.Names.Count == 0 ? Html.Of($"<p class=\"line\">{line}</p>\n") : Fold(line, Html.Of($"<p>{Names(gap)}</p>"));
+        }
+
+        static string Names(Gap gap) => string.Join(", ", gap.Names);
+    }
+}

@@ -1,0 +1,190 @@
+using System.Text;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Rules;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Scenarios.Campaigns;
+using Spectre.Console;
+using static RaftTorture.Reporting.Terminal.ConsoleSummary;
+using static RaftTorture.Scenarios.Campaigns.ValidationAnswer;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>The answer of a validation in words: for the terminal, the summary of a CI job, and <c>junit.xml</c>.</summary>
+public static class ValidationText
+{
+    /// <summary>Further findings have only their last sentence on the terminal.</summary>
+    private const int MaxStories = 3;
+
+    private const int MaxPlaces = 3, MaxTitleLength = 160;
+
+    /// <summary>A line for each method that has run.</summary>
+    public static IEnumerable<(Method Method, string Text)> Tested(ValidationAnswer answer)
+    {
+        if (answer.Rules.Count > 0)
+            yield return (Method.Rules, $"{Passed(answer.Rules)} rules of Raft held{Failed(answer.Rules, "broken")}");
+        if (answer.Activities.Count > 0)
+        {
+            var hits = answer.Activities.SelectMany(item => item.Accidents).Where(each => each.Value > 0).ToList();
+            yield return (Method.Fuzz, $"{Passed(answer.Activities)} activities passed{Failed(answer.Activities, "failed")}; "
+                + $"{Count(hits.DistinctBy(each => each.Key).Count(), "accident")} hit them {Count(hits.Sum(each => each.Value), "time")}");
+        }
+
+        if (answer.ResultsOf(Method.Run) is [_, ..] runs)
+        {
+            var situations = answer.Situations.GroupBy(each => each.Name).ToList();
+            var sizes = runs.Select(run => run.Details?.Nodes).OfType<int>().Distinct().Order().ToList();
+            yield return (Method.Run, $"{Count(runs.Count, "run")}{(sizes.Count == 0 ? "" : $" of {string.Join(", ", sizes)} nodes")} "
+                + $"built {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
+                + $"{Count(runs.Where(run => run.Validity != Validity.Unknown).Sum(run => run.Operations), "operation")} checked");
+        }
+
+        if (answer.Strikes.Count > 0)
+            yield return (Method.Points, $"{Passed(answer.Strikes)} crashes at calls of the disk passed{Failed(answer.Strikes, "failed")}");
+
+        static string Passed(IReadOnlyList<TestedItem> items) => $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
+
+        static string Failed(IReadOnlyList<TestedItem> items, string word) =>
+            items.Count(item => item.Validity == Validity.Invalid) is > 0 and var count ? $", {count} {word}" : "";
+    }
+
+    /// <param name="directory">That of the campaign, as the user can type it.</param>
+    /// <param name="isComplete">False if it was interrupted.</param>
+    public static void Write(
+        IAnsiConsole console, CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, bool isComplete)
+    {
+        var answer = outcome.Answer!;
+        foreach (var line in answer.FailedCheck?.Details?.Items ?? [])
+            console.Profile.Out.Writer.WriteLine(VisibleText.Of(line.Why));
+        foreach (var (n, finding) in answer.Findings.Index())
+        {
+            var seen = finding.Result.Sighting!;
+            console.Write(new Text($"\n✗ {VisibleText.Of(Title(finding))}{Status(finding, lives)}\n", StyleOf(Validity.Invalid)));
+            RulesSummary.WriteStory(console, n < MaxStories ? seen.Story : [seen.Story[^1]]);
+            WriteRows(console, [("seen by", Places(finding))]);
+            WriteFact(console, "repeat", CommandOf(finding, directory));
+        }
+
+        WriteSection(console, "Gone", Gone(lives).Select(life => ("-", GoneWords(life))));
+        WriteSection(console, "Tested", Tested(answer).Select(each => (each.Method.Word(), each.Text)));
+        WriteSection(console, "Not tested, the largest gain first", GapLines(answer).Select(line => ("-", line)));
+        var validity = CampaignPage.ValidityOf(outcome, isComplete);
+        WriteSection(console, "Undecided", Undecided(outcome, isComplete).Select(line => ("-", line)));
+        console.WriteLine();
+        WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));
+        console.Write(new Paragraph()
+            .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
+            .Append($"  {answer.Summary}{(isComplete ? "" : "; interrupted, the same command resumes")}\n"));
+    }
+
+    /// <summary><c>summary.md</c>.</summary>
+    public static string Markdown(CampaignSummary outcome, IReadOnlyList<FindingLife> lives)
+    {
+        var (answer, validity) = (outcome.Answer!, outcome.Validity);
+        var text = new StringBuilder($"### {VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}: ")
+            .Append($"{MarkdownText.Of(outcome.Plan.Systems[0])}\n\n{MarkdownText.Of(answer.Summary)}\n");
+        if (answer.FailedCheck?.Details?.Items is [_, ..] lines)
+            text.Append($"\n{MarkdownText.Fenced("", string.Join('\n', lines.Select(line => line.Why)))}");
+        foreach (var finding in answer.Findings)
+        {
+            text.Append($"\n#### ✗ {MarkdownText.Of(Title(finding) + Status(finding, lives))}\n\n")
+                .Append(MarkdownText.Fenced("", Details(finding)));
+        }
+
+        Section("Gone", Gone(lives).Select(GoneWords));
+        Section("Tested", Tested(answer).Select(each => $"{each.Method.Word()}: {each.Text}"));
+        Section("Not tested, the largest gain first", GapLines(answer));
+        Section("Undecided", Undecided(outcome, isComplete: true));
+        return text.ToString();
+
+        void Section(string heading, IEnumerable<string> items) =>
+            text.AppendJoin("", items.Select((item, n) => $"{(n == 0 ? $"\n**{heading}**\n\n" : "")}- {MarkdownText.Of(item)}\n"));
+    }
+
+    /// <summary>A failure for each finding, and an error for each reservation. What failed with a finding is not listed again.</summary>
+    internal static IReadOnlyList<Trial> TestCases(CampaignSummary outcome)
+    {
+        var (answer, name) = (outcome.Answer!, outcome.Plan.Name);
+        (Method Method, IReadOnlyList<TestedItem> Items)[] items =
+            [(Method.Rules, answer.Rules), (Method.Fuzz, answer.Activities), (Method.Points, answer.Strikes)];
+        return
+        [
+            .. answer.Findings.Select(finding => new Trial(name, finding.Id, Validity.Invalid, finding.Id, Title(finding))
+            {
+                Details = Details(finding),
+                File = $"{finding.Result.Directory}/history.jsonl",
+            }),
+            .. outcome.Reservations.Select(
+                (why, n) => Create(name, $"undecided {n + 1}", Validity.Unknown, why) with { IsSkipped = false }),
+            .. answer.LeftOut.Select(each => Create(name, each.Method.Word(), Validity.Unknown, each.Why)),
+            .. from each in items
+               from item in each.Items
+               where item.Validity != Validity.Invalid
+               select Create($"{name}.{each.Method.Word()}", item.Name, item.Validity, item.Why),
+            .. from each in outcome.Cases
+               where each is { Case: { Method: Method.Run, Known: null }, Result.Validity: not Validity.Invalid }
+               select Create($"{name}.run", $"seed {each.Case.Seed}", each.Result!.Validity, each.Result.Sentence),
+        ];
+
+        static Trial Create(string group, string test, Validity validity, string message) =>
+            new(group, test, validity, "undecided", message) { IsSkipped = validity == Validity.Unknown, File = CampaignFiles.Results };
+    }
+
+    internal static string Title(FoundBug finding) => VisibleText.Of(finding.Cause!.Sentence, MaxTitleLength);
+
+    /// <summary>Such as "rules (durable-vote, own-vote); run (seed 3)".</summary>
+    internal static string Places(FoundBug finding) => string.Join("; ",
+        from each in finding.Seen.SelectMany(seen => seen.Runs)
+        group each.Result.Sighting!.Where by each.Case.Method!.Value into method
+        orderby method.Key
+        let places = method.Distinct().ToList()
+        let more = places.Count > MaxPlaces ? $", {places.Count - MaxPlaces} more" : ""
+        select $"{method.Key.Word()} ({string.Join(", ", places.Take(MaxPlaces))}{more})");
+
+    /// <inheritdoc cref="FoundBugText.CommandOf"/>
+    internal static string CommandOf(FoundBug finding, string? directory = null) =>
+        finding.Story is null ? finding.Result.Sighting!.Repeat : FoundBugText.CommandOf(finding, directory);
+
+    internal static IEnumerable<FindingLife> Gone(IReadOnlyList<FindingLife> lives) =>
+        lives.Where(life => life is { IsNews: true, Stage: FindingTrend.Gone });
+
+    internal static string GoneWords(FindingLife life) => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, did not show again";
+
+    /// <summary>Beside a finding they do not matter, because the verdict is certain.</summary>
+    internal static IEnumerable<string> Undecided(CampaignSummary outcome, bool isComplete) =>
+        isComplete && outcome.Validity == Validity.Unknown && outcome.Answer!.FailedCheck?.Details?.Items is not [_, ..]
+            ? outcome.Reservations
+            : [];
+
+    private static string Details(FoundBug finding) => string.Join('\n', [
+        .. finding.Result.Sighting!.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
+        "", $"seen by: {Places(finding)}", $"repeat: {CommandOf(finding)}",
+    ]);
+
+    private static string Status(FoundBug finding, IReadOnlyList<FindingLife> lives) =>
+        lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]" : "";
+
+    private static IEnumerable<string> GapLines(ValidationAnswer answer)
+    {
+        var rest = answer.Gaps.Where(gap => !gap.IsMajor).Sum(gap => Math.Max(1, gap.Names.Count));
+        return answer.Gaps.Where(gap => gap.IsMajor).Select(gap => $"{gap.Title.TrimEnd('.')}: {gap.Gain}")
+            .Concat(rest == 0 ? [] : [$"{rest} more, whose reasons are in the report"]);
+    }
+
+    private static void WriteSection(IAnsiConsole console, string heading, IEnumerable<(string Name, string Text)> rows)
+    {
+        if (rows.ToList() is not [_, ..] all)
+            return;
+        console.Write(new Text($"\n{heading}\n", new Style(decoration: Decoration.Bold)));
+        WriteRows(console, all);
+    }
+
+    private static void WriteRows(IAnsiConsole console, IEnumerable<(string Name, string Text)> rows)
+    {
+        var grid = new Grid().AddColumn(new GridColumn().NoWrap().PadLeft(2).PadRight(1)).AddColumn();
+        foreach (var (name, text) in rows)
+            grid.AddRow(new Text(name.Length > 1 ? name.PadRight(8) : name, new Style(decoration: Decoration.Dim)), Words(text));
+        console.Write(grid);
+    }
+}

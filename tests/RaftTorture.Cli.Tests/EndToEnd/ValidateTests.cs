@@ -1,0 +1,49 @@
+using System.Xml.Linq;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.Cli.Tests.EndToEnd;
+
+/// <summary><c>raft-torture validate</c> with real processes. <c>ValidationTests</c> has the schedule and the answer.</summary>
+public class ValidateTests : SweepFixture
+{
+    [Test, Slow]
+    public async Task A_forgotten_vote_is_one_finding_in_every_file()
+    {
+        var system = TinyRaft(("self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None"));
+        using var run = TortureRun.StartValidate(system, "--budget", "20", "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output + error);
+        Assert.That(output, Does.Contain("1 finding").And.Contain("both lead term").And.Match(@"rules .*--rule \w+-vote"));
+        var files = Path.Combine(run.Store, "copy-validate", "latest");
+        Assert.That(XDocument.Load(Path.Combine(files, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(1));
+        Assert.That(File.ReadAllText(Path.Combine(files, "report.html")), Does.Contain("both lead term"));
+    }
+
+    [Test]
+    public async Task A_wrong_description_is_shown_blames_nobody_and_stays_out_of_the_trend()
+    {
+        var system = TinyRaft(("def main():", "def main():\n    raise SystemExit('no such setting')"));
+        using var run = TortureRun.StartValidate(system);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+        Assert.That(output, Does.Contain("no such setting").And.Contain("nothing was tested"));
+        Assert.That(Path.Combine(run.Store, "copy-validate", "trend.jsonl"), Does.Not.Exist);
+    }
+
+    [TestCase("--budget=0", "out of range")]
+    [TestCase("--world=lockstep", "is not for validate")]
+    [TestCase("--system-option=no=1", "has no option")]
+    public async Task A_wrong_flag_is_refused_before_anything_is_written(string flag, string message)
+    {
+        using var run = TortureRun.StartValidate("tiny-raft", flag);
+
+        var (exitCode, _, error) = await run.EndAsync();
+
+        Assert.That((exitCode, Directory.GetFileSystemEntries(run.Store).Length), Is.EqualTo((ExitCode.BadArguments, 0)));
+        Assert.That(error, Does.Contain(message));
+    }
+}

@@ -1,0 +1,284 @@
+using System.Xml.Linq;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Rules;
+using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Engine.Tests.Campaigns;
+
+/// <summary>A validation whose cases take their whole time limit on a clock of the test, and show what the test says.</summary>
+public class ValidationTests
+{
+    private static readonly TestedItem Held = new("one-vote", Validity.Valid, "seen");
+    private static readonly TestedItem Passed = new("catch-up/behind", Validity.Valid, "seen");
+
+    private DirectoryInfo _folder = null!;
+    private List<CampaignCase> _played = null!;
+    private CampaignPlan _plan = null!;
+
+    [SetUp]
+    public void Create() => (_folder, _played, _plan) = (Directory.CreateTempSubdirectory("raft-torture-validation-"), [], PlanOf(10));
+
+    [TearDown]
+    public void Remove() => _folder.Delete(recursive: true);
+
+    [Test]
+    public async Task A_sound_system_gets_each_method_within_the_budget_and_is_valid()
+    {
+        var outcome = await PlayAsync(_ => null);
+
+        Assert.That(_played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That(_played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
+        Assert.That(
+            (outcome.Validity, outcome.Summary), Is.EqualTo((Validity.Valid, "no finding; 1 rule held, 1 activity passed, 2 runs valid")));
+    }
+
+    [Test]
+    public async Task Hours_bring_new_seeds_other_sizes_and_points()
+    {
+        _plan = PlanOf(240);
+
+        await PlayAsync(_ => null);
+
+        var runs = _played.FindAll(each => each.Method == Method.Run);
+        Assert.That(runs.Select(each => each.Seed), Is.Unique);
+        Assert.That(runs.Select(each => each.NodesIn(_plan)).Distinct(), Is.EquivalentTo([3, 4, 5]));
+        Assert.That(
+            _played.Where(each => each.Method == Method.Fuzz).Select(each => each.Seed).ToList(), Is.Unique.And.Count.GreaterThan(3));
+        Assert.That(_played.Count(each => each.Method == Method.Points), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task A_mistake_that_three_methods_meet_is_one_finding_with_the_shortest_story()
+    {
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Broken("own-vote", "a", "b"), Broken("durable-vote", "c", "d", "e")),
+            Method.Fuzz => Found(each, Seen("forgotten-vote", "durable-vote")),
+            Method.Run => Found(each, Seen("forgotten-own-vote", "own-vote")),
+            _ => null,
+        });
+
+        var finding = outcome.Mistakes.Single();
+        Assert.That((outcome.Validity, finding.Id), Is.EqualTo((Validity.Invalid, "durable-vote")));
+        Assert.That(finding.Result.Sighting!.Story, Is.EqualTo(["c", "d", "e"]));
+        Assert.That(XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(1));
+        Assert.That(FileOf(outcome, "report.html"), Does.Contain("seen by rules, fuzz, run"));
+    }
+
+    [Test]
+    public async Task Different_mistakes_are_different_findings_and_an_early_failure_joins_one()
+    {
+        var early = Sightings.FromRule(new RuleRow(Rule.Find("figure-8")!, new(RuleState.FailedEarlier, "no write succeeded")), "sweep");
+
+        var outcome = await PlayAsync(each =>
+            each.Method == Method.Rules ? Found(each, early, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
+
+        Assert.That(outcome.Mistakes.Select(finding => finding.Id), Is.EquivalentTo(["durable-vote", "deposed-read"]));
+    }
+
+    [Test]
+    public async Task Crashes_are_told_apart_by_their_error_whatever_its_numbers()
+    {
+        var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Found(
+            each, Crash("late-snapshot", "panic: entry 17 not found"), Crash("figure-8", "panic: entry 203 not found"),
+            Crash("majority", "panic: nil")));
+
+        Assert.That(outcome.Mistakes.Select(finding => finding.Id), Is.EquivalentTo(["crash-panic-entry-not-found", "crash-panic-nil"]));
+
+        static Sighting Crash(string rule, string error) => Sightings.FromRule(
+            new RuleRow(Rule.Find(rule)!, new(RuleState.Broken, $"node n1 ended by itself; its log ends: started | {error}")), "sweep");
+    }
+
+    [Test]
+    public async Task After_a_wrong_description_nothing_is_tested_and_the_verdict_is_unknown()
+    {
+        var outcome = await PlayAsync(each => new(each.Number, Validity.Unknown) { Sentence = "no node starts" });
+
+        Assert.That(_played.Select(each => each.Method), Is.EqualTo([Method.Check]));
+        Assert.That(
+            (outcome.Validity, outcome.Reservations.Single()),
+            Is.EqualTo((Validity.Unknown, "the check of the description has failed: no node starts")));
+    }
+
+    [Test]
+    public async Task A_method_that_cannot_run_is_tried_once_and_named()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? ValidationCases.LeftOut(each, "needs 3 nodes") : null);
+
+        Assert.That(_played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
+        Assert.That((outcome.Validity, outcome.Answer!.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
+        Assert.That(outcome.Summary, Does.EndWith("left out: fuzz"));
+    }
+
+    [Test]
+    public async Task Without_any_method_that_can_run_the_verdict_is_unknown()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? null : ValidationCases.LeftOut(each, "no"));
+
+        Assert.That((outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "nothing was tested")));
+    }
+
+    [TestCase(true, Validity.Valid)]
+    [TestCase(false, Validity.Unknown)]
+    public async Task An_undecided_rule_is_tried_again_alone_and_decides_the_verdict(bool holdsThen, Validity expected)
+    {
+        _plan = PlanOf(60);
+
+        var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Tested(
+            each, Held, new("figure-8", holdsThen && each.Rules is not null ? Validity.Valid : Validity.Unknown, "the time was up")));
+
+        Assert.That(_played.Where(each => each.Method == Method.Rules).ElementAt(1).Rules, Is.EqualTo(["figure-8"]));
+        Assert.That(outcome.Validity, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task Runs_that_are_all_undecided_make_the_verdict_unknown()
+    {
+        var outcome = await PlayAsync(
+            each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Sentence = "no kill" } : null);
+
+        Assert.That(
+            (outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "run was undecided in 2 of 2: no kill")));
+    }
+
+    [Test]
+    public async Task What_is_missing_is_named_with_what_it_unlocks_and_root_comes_first()
+    {
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Tested(each, Held, Needs("durable-entry"), Needs("old-reply")),
+            Method.Fuzz => new(each.Number, Validity.Valid)
+            {
+                Details = new() { Items = [Passed, Needs("transfer/equal"), Needs("transfer/behind")], Lacks = ["transfer", "root"] },
+            },
+            _ => null,
+        });
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(
+            outcome.Answer!.Gaps.Where(gap => gap.Names.Count > 0).Select(gap => $"{gap.Title}: {string.Join(' ', gap.Names)}"),
+            Is.EqualTo([
+                "Run as root: durable-entry", "Describe 'transfer' under 'operator' in the target file: transfer/equal transfer/behind",
+                "needs more: old-reply",
+            ]));
+
+        static TestedItem Needs(string name) => new(name, Validity.Unknown, "needs more") { IsSkipped = true };
+    }
+
+    [Test]
+    public async Task A_resumed_validation_repeats_nothing_and_has_only_the_rest_of_its_budget()
+    {
+        Assert.That(() => PlayAsync(each => each.Method == Method.Fuzz ? throw new OperationCanceledException() : null), Throws.Exception);
+        _played.Clear();
+
+        await PlayAsync(_ => null);
+
+        Assert.That(_played[0].Method, Is.EqualTo(Method.Fuzz));
+        Assert.That(_played.Sum(each => each.TimeLimitSeconds), Is.InRange(360, 390));
+    }
+
+    [TestCase(true, FindingTrend.Ongoing)]
+    [TestCase(false, FindingTrend.Gone)]
+    public async Task The_next_night_has_new_seeds_and_tries_the_finding_first(bool showsAgain, FindingTrend expected)
+    {
+        var trend = Path.Combine(_folder.FullName, "trend.jsonl");
+        var first = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
+        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        var seeds = _played.ConvertAll(each => each.Seed);
+        (_plan, _played) = (TrendFile.Continue(trend, _plan), []);
+
+        var second = await PlayAsync(
+            each => each.Known is not null && showsAgain ? Found(each, Broken("durable-vote", "a")) : null, "second");
+
+        Assert.That(_played[1].Known!.Flags, Is.EqualTo(["--rule", "durable-vote"]));
+        Assert.That(_played.Where(each => each.Known is null).Select(each => each.Seed), Has.All.GreaterThan(seeds.Max()));
+        var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
+        Assert.That(FindingLife.Of(nights).Single().Stage, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task Shards_each_check_the_description_and_share_no_other_case()
+    {
+        foreach (var index in new[] { 1, 2 })
+        {
+            var part = await PlayAsync(_ => null, $"part-{index}", new Shard(index, 2));
+            File.WriteAllText(Path.Combine(_folder.FullName, $"part-{index}", "results.json"), FileOf(part, "results.json"));
+        }
+
+        var merged = ShardMerger.Merge([.. _folder.GetDirectories().Select(part => part.FullName)], _folder.FullName, Assert.Fail);
+
+        Assert.That(_played.Count(each => each.Method == Method.Check), Is.EqualTo(2));
+        Assert.That(_played.Where(each => each.Method != Method.Check).Select(each => each.Number), Is.Unique);
+        Assert.That(merged.Validity, Is.EqualTo(Validity.Valid));
+    }
+
+    [Test]
+    public async Task The_words_of_a_node_stay_text()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("majority", "<script>\e[2J")) : null);
+
+        Assert.That(FileOf(outcome, "report.html"), Does.Contain("&lt;script&gt;").And.Not.Contain("<script>"));
+        Assert.That(FileOf(outcome, "summary.md").Any(letter => letter == '\e'), Is.False);
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "a shell stands in for the program")]
+    public async Task A_shrunk_plan_runs_again_with_the_flags_that_describe_the_nodes_today()
+    {
+        var plan = new CampaignPlan { RunFlags = ["--time-limit=30", "--node-arg", "--rate", "--nemesis", "kill", "--node-arg=cured"] };
+        var directory = CampaignDirectory.At(_folder.FullName, new(plan, "", Shard.Whole));
+        var seen = Path.Combine(_folder.FullName, "seen");
+        string[] program = ["sh", "-c", """echo "$@" > "$0"; for last; do :; done; cat "$last" >> "$0" """, seen];
+        const string shrunk = "seed: 1\nnode-arguments: [broken]\nscenario: [kill leader]";
+        var known = new KnownFinding("local", "my.yaml", "stale read", 1) { Plan = shrunk };
+
+        await new RealCases(plan, directory, program, _ => [], new(1, _ => { }))
+            .PlayAsync(new(0, "local", "my.yaml", null, null, 1) { Known = known }, CancellationToken.None);
+
+        Assert.That(File.ReadAllText(seen), Does.StartWith("run --node-arg --rate --node-arg=cured --out"));
+        Assert.That(File.ReadAllText(seen), Does.Contain("kill leader").And.Not.Contain("broken"));
+    }
+
+    private static CampaignPlan PlanOf(int minutes) => Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>());
+
+    private static string FileOf(CampaignSummary outcome, string name) =>
+        CampaignFiles.Of(outcome, []).Single(file => file.Name == name).Text;
+
+    private static Sighting Broken(string rule, params string[] story) =>
+        Sightings.FromRule(new RuleRow(Rule.Find(rule)!, new(RuleState.Broken, "two lead")) { Story = story }, "sweep");
+
+    private static Sighting Seen(string cause, string explainedBy) =>
+        new("seed 1", new LikelyCause(cause, "A guess.", "", ""), ["seen"], "run", "again") { ExplainedBy = [explainedBy] };
+
+    private static CaseResult Found(CampaignCase each, params Sighting[] sightings) =>
+        new(each.Number, Validity.Invalid) { Details = new() { Sightings = sightings } };
+
+    private static CaseResult Tested(CampaignCase each, params TestedItem[] items) =>
+        new(each.Number, items.Max(item => item.Validity)) { Details = new() { Items = items } };
+
+    /// <param name="play">Returns null for a case that finds nothing.</param>
+    private async Task<CampaignSummary> PlayAsync(Func<CampaignCase, CaseResult?> play, string name = "first", Shard? shard = null)
+    {
+        var directory = CampaignDirectory.At(Path.Combine(_folder.FullName, name), new(_plan, "", shard ?? Shard.Whole));
+        var seconds = 0;
+        var player = new ScriptedPlayer((each, _) =>
+        {
+            _played.Add(each);
+            var result = play(each) ?? each.Method switch
+            {
+                Method.Rules => Tested(each, Held),
+                Method.Fuzz => Tested(each, Passed),
+                _ => ScriptedPlayer.Valid(each),
+            };
+            seconds += each.Method == Method.Check ? 0 : each.TimeLimitSeconds!.Value;
+            return result with { Seconds = seconds };
+        });
+        var run = new ValidationRun(directory, player, _ => { }) { Clock = () => TimeSpan.FromSeconds(seconds) };
+        await run.PlayAsync(CancellationToken.None);
+        return CampaignSummary.Of(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
+    }
+}
