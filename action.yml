@@ -1,12 +1,18 @@
 name: RaftTorture
-description: Injects faults into a Raft cluster, in one run or in a campaign, and checks whether it stayed linearizable.
+description: Tests a Raft implementation by its rules, by fuzzing and by runs with faults, and gives one answer.
 branding:
   icon: zap
   color: red
 inputs:
+  system:
+    description: A target file, or a shipped system, for `raft-torture validate`. Its trend is kept from one job to the next.
+    default: ""
+  budget:
+    description: Minutes for the validation of `system`.
+    default: "10"
   arguments:
-    description: "What raft-torture is to do, as on a command line: `run --system my-raft.yaml --world docker`, or `campaign plan.yaml`."
-    default: run
+    description: "With `system`, further flags of `validate`. Otherwise any command, such as `campaign plan.yaml`; `run` if empty."
+    default: ""
   store:
     description: The folder for the evidence, in the workspace.
     default: raft-torture-store
@@ -54,13 +60,35 @@ runs:
     - if: ${{ runner.os == 'Linux' && runner.environment == 'github-hosted' && !job.container.id }}
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/.ci/action" prepare-kernel
+    - id: trend
+      if: ${{ inputs.system != '' }}
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.ci/action" trend
+      env:
+        SYSTEM: ${{ inputs.system }}
+        JOB_INDEX: ${{ strategy.job-index }}
+    - if: ${{ inputs.system != '' }}
+      uses: actions/cache/restore@v5
+      with:
+        path: ${{ steps.trend.outputs.path }}
+        key: ${{ steps.trend.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ steps.trend.outputs.key }}-
     - id: torture
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/.ci/action" run
       env:
+        SYSTEM: ${{ inputs.system }}
+        BUDGET: ${{ inputs.budget }}
+        TREND: ${{ steps.trend.outputs.path }}
         ARGUMENTS: ${{ inputs.arguments }}
         AS_ROOT: ${{ inputs.sudo }}
         RAFTTORTURE_STORE: ${{ inputs.store }}
+    # Whatever the verdict: the next night must know what this one has found.
+    - if: ${{ always() && steps.trend.outputs.path != '' }}
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ steps.trend.outputs.path }}
+        key: ${{ steps.trend.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
     - id: evidence
       if: ${{ always() }}
       shell: bash

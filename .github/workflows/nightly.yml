@@ -1,4 +1,5 @@
-# Every night: all tests at their full size, simulated seeds in four shards, real clusters by workload, and the Rafts of others.
+# Every night: all tests at their full size, validations of sound Rafts, simulated seeds in four shards, real clusters by workload,
+# and the Rafts of others.
 # The evidence is kept, and the trend goes on from the night before.
 name: nightly
 on:
@@ -12,6 +13,23 @@ jobs:
     uses: ./.github/workflows/ci.yml
     with:
       nightly: true
+
+  validate:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [reference, tiny-raft]
+    steps:
+      - uses: actions/checkout@v6
+      - uses: ./
+        with:
+          system: ${{ matrix.system }}
+          budget: 60
+          arguments: --world netns
+          sudo: true
+          artifact: validate-${{ matrix.system }}
 
   simulated:
     runs-on: ubuntu-latest

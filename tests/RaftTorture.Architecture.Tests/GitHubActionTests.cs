@@ -32,6 +32,34 @@ public sealed class GitHubActionTests
         Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")), Is.EqualTo("<run><a b><$(id)>"));
     }
 
+    [Test]
+    public void A_system_is_validated_with_its_trend_and_further_flags()
+    {
+        Run(Release, "step download", "mkdir kept", "SYSTEM='my raft.yaml' BUDGET=5 TREND=kept ARGUMENTS='--rate 50' step run");
+
+        Assert.That(
+            File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")),
+            Is.EqualTo("<validate><my raft.yaml><--budget><5><--trend><kept/trend.jsonl><--rate><50>"));
+    }
+
+    [Test]
+    public void Without_a_system_and_arguments_the_command_is_run()
+    {
+        Run(Release, "step download", "SYSTEM= TREND= ARGUMENTS= step run");
+
+        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "store/arguments")), Is.EqualTo("<run>"));
+    }
+
+    [Test]
+    public void A_job_finds_its_trend_again_and_another_system_has_another()
+    {
+        var (_, outputs) = Run(
+            "export GITHUB_WORKFLOW=w GITHUB_JOB=j", "SYSTEM=a step trend", "SYSTEM=a step trend", "SYSTEM=b step trend");
+
+        var keys = outputs.Split('\n').Where(line => line.StartsWith("key=", StringComparison.Ordinal)).ToList();
+        Assert.That(keys.Select(key => key == keys[0]), Is.EqualTo(new[] { true, true, false }));
+    }
+
     [TestCase(@"run \\\n  --seed 1 \\\n")]
     [TestCase(@"run \\ --seed 1")]
     public void A_backslash_at_the_end_of_a_line_continues_the_arguments(string arguments)
