@@ -95,7 +95,8 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
     {
         var (method, answer) = (each.Method!.Value, _summary!.Answer!);
         var limit = Validation.TimeLimitSeconds(_plan, method);
-        var isFirst = answer.ResultsOf(method).Count == 0 && Current is not { Method: Method.Run, Known: null };
+        var hasBegun = Current is { Known: null } current && current.Method == method;
+        var isFirst = answer.ResultsOf(method).Count == 0 && !hasBegun;
         if (answer.LeftOut.Any(left => left.Method == method) || (each.Known is { } known && HasShown(known)))
             return null;
         if (each.Known is null && !isFirst)
