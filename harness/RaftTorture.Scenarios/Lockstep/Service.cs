@@ -194,6 +194,9 @@ internal sealed class Deadline(Conductor c)
 
     private readonly long _startNs = c.Cluster.ElapsedNs;
 
+    /// <summary>Those before the wait. A leader that refuses at once gets one with each tick, which must not put off the limit.</summary>
+    private readonly int _writes = c.Clients.Writes - c.EarlierWrites;
+
     public long TickedNs { get; private set; }
 
     /// <summary>Whether the cluster serves, and a follower is awaited.</summary>
@@ -207,7 +210,7 @@ internal sealed class Deadline(Conductor c)
         var habits = c.Habits;
 
         // A leader may go back in a follower's log by one entry a heartbeat.
-        var repairNs = (c.Clients.Writes - c.EarlierWrites) * habits.HeartbeatNs;
+        var repairNs = _writes * habits.HeartbeatNs;
         var limitNs = Math.Max(c.LivenessNs, (habits.IsMeasured ? 15 : 200) * habits.ElectionNs) + repairNs;
         if (TickedNs > limitNs)
         {

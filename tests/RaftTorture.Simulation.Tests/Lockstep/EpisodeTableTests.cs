@@ -108,6 +108,26 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
+    public void A_wait_for_service_ends_although_each_tick_brings_a_write()
+    {
+        var habits = Plain.Measure();
+        var cluster = new MemoryCluster(Plain, Episode.NodeCount, seed: 2);
+        var c = new Conductor(cluster, new Plan { Seed = 1, LivenessSeconds = 1 }, habits with { HeartbeatNs = 2 * habits.TickNs });
+        var deadline = new Deadline(c);
+
+        Assert.That(WriteAndTick, Throws.TypeOf<FindingException>());
+
+        void WriteAndTick()
+        {
+            for (var tick = 0; tick < habits.Ticks(elections: 100); tick++)
+            {
+                c.Clients.Abandon(c.Clients.Write(c.All[0], "k"));
+                deadline.Tick([c.All[0]], () => "no write succeeded");
+            }
+        }
+    }
+
+    [Test]
     public void Every_accident_of_an_activity_is_tried_once_before_any_twice_and_then_some_are_combined()
     {
         var given = new List<Episode>();
