@@ -120,9 +120,16 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
         }
 
         var container = new ExportedContainer(root, [.. config.Entrypoint ?? []], [.. config.Cmd ?? []], []);
-        var mounts = new List<(string, string)>();
+        var mounts = new List<(string Copy, string Target)>();
         foreach (var mount in (created.Mounts ?? []).Where(mount => mount.Type != "tmpfs" && mount.Destination.TrimEnd('/') != dataPath))
             mounts.Add((await CopyAsync(created.ID, mount), mount.Destination));
+        var inMemory = (created.Mounts ?? []).Where(mount => mount.Type == "tmpfs").Select(mount => mount.Destination);
+        foreach (var target in inMemory.Union(created.HostConfig?.Tmpfs?.Keys ?? []))
+        {
+            mounts.Add((ExportedContainers.NewPath(), target));
+            await RunAsync(["mkdir", "--mode=1777", mounts[^1].Copy], input: null, cancellation);
+        }
+
         var passwd = Read("/etc/passwd");
         var user = ContainerUser.Resolve(string.IsNullOrEmpty(config.User) ? "0" : config.User, passwd, Read("/etc/group"));
         return container with

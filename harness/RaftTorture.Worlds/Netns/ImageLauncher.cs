@@ -18,6 +18,10 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
     private const string Capabilities =
         "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,+setpcap,+setfcap,+net_bind_service,+net_raw,+sys_chroot";
 
+    /// <summary>A link in a mounted copy or on the disk is not known in advance, and might lead to the machine's own files.</summary>
+    private const string DemandNoLinks =
+        """no_links() { [ "$(realpath -m "$1")" = "${1%/}" ] || { echo "$2 is behind a symbolic link in a mount" >&2; exit 126; }; }""";
+
     private static readonly string[] Devices = ["null", "zero", "full", "random", "urandom"];
 
     private readonly string _directory = ExportedContainers.NewPath();
@@ -46,7 +50,7 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
             : (uid, gid) == (0, 0) ? []
             : [$"--map-user={uid}", $"--map-group={gid}"];
         var lines = Script(node, container, launch, layer, isNew).Select(words => string.Join(' ', words.Select(Quote)));
-        var script = string.Join('\n', lines);
+        var script = string.Join('\n', lines.Prepend(DemandNoLinks));
         return (
             ["unshare", "--mount", "--uts", "--propagation=slave", "sh", "-ec", $"{script}\nexec \"$@\"", "sh"],
             [
@@ -99,12 +103,17 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
         var outerFirst = binds.Select(bind => bind with { Target = Inside(bind.Target) }).OrderBy(bind => bind.Target.Length);
         foreach (var (source, target, isFile) in outerFirst)
         {
-            if (isFile && !source.StartsWith("/dev/", StringComparison.Ordinal))
+            var isDevice = isFile && source.StartsWith("/dev/", StringComparison.Ordinal);
+            if (!isDevice)
+                yield return ["no_links", target, target[root.Length..]];
+            if (isFile && !isDevice)
                 yield return ["install", "-D", "/dev/null", target];
             yield return ["mount", "--bind", .. isFile ? [] : (string[])["-o", "X-mount.mkdir"], source, target];
         }
 
-        yield return ["mkdir", "-p", Inside(launch.Directory ?? container.WorkingDirectory), Inside("/proc"), Inside("/sys")];
+        var directory = launch.Directory ?? container.WorkingDirectory;
+        yield return ["no_links", Inside(directory), directory];
+        yield return ["mkdir", "-p", Inside(directory), Inside("/proc"), Inside("/sys")];
         yield return ["mount", "-t", "proc", "proc", Inside("/proc")];
         yield return ["mount", "--bind", "-o", "ro,nosuid,nodev,noexec", Inside("/proc/sys"), Inside("/proc/sys")];
         yield return ["mount", "--rbind", "-o", "ro,nosuid,nodev,noexec", "/sys", Inside("/sys")];
