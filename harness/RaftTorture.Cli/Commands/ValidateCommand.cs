@@ -105,7 +105,8 @@ public sealed class ValidateCommand
         var jobs = JobPool.For(plan.Worlds[0], maxJobs, _ => { });
         var cases = new ValidationCases(plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, jobs, maxJobs);
         var run = new ValidationRun(directory, cases, _ => { });
-        using var line = new ProgressLine(Terminal.Open(parsed.InvocationConfiguration.Error), TimeSpan.FromMinutes(1));
+        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+        using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
         var playing = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
         while (await Task.WhenAny(playing, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != playing)
         {

@@ -62,8 +62,8 @@ public static partial class Sightings
     public static Sighting FromRun(RunRecord run, string where, string signature, string directory)
     {
         var (headline, incident) = (Headline.Create(run), run.Incidents.FirstOrDefault());
-        var title = FindingLife.TitleOf(signature);
-        var cause = incident?.Cause ?? new(Slug(title), $"{char.ToUpperInvariant(title[0])}{title[1..]}.", headline.Lead, "");
+        var title = incident?.Title ?? headline.Lead;
+        var cause = incident?.Cause ?? new(Slug(FindingLife.TitleOf(signature)), $"In a run: {title}", headline.Lead, "");
         var seen = new Sighting(where, cause, [.. incident?.Story ?? [], $"Finding: {headline}"], directory, RepeatCommand.For(run))
         {
             ExplainedBy = [.. WithOrigins(Mistake.Find(cause.Id)?.Rules ?? [])],
@@ -75,14 +75,22 @@ public static partial class Sightings
     private static IEnumerable<string> WithOrigins(IEnumerable<string> names) =>
         names.Select(Rule.Find).OfType<Rule>().SelectMany(rule => WithOrigins(rule.FollowsFrom).Prepend(rule.Name)).Distinct();
 
-    /// <summary>Methods guess different causes for one crash, but the node logs the same error.</summary>
-    private static Sighting WithError(Sighting seen, Verdict failed) => Headline.Create(failed, plan: null).ErrorLine is not { } error
-        ? seen
-        : seen with
+    /// <summary>
+    /// Methods guess different causes for one crash, but the node logs the same error. At its start, that error is another bug's.
+    /// </summary>
+    private static Sighting WithError(Sighting seen, Verdict failed)
+    {
+        if (Headline.Create(failed, plan: null).ErrorLine is not { } error)
+            return seen;
+        var (kind, sentence) = seen.Cause.Id == Rule.Restart.Name || seen.Cause.Id == Mistake.UnreadableData.Id
+            ? ("no restart", "A node did not start again")
+            : ("crash", "A node ended by itself");
+        return seen with
         {
-            Cause = seen.Cause with { Id = Slug($"crash {error}"), Sentence = $"A node ended by itself: {error}" },
-            ExplainedBy = [.. seen.ExplainedBy.Except([Sighting.Any]).Prepend(seen.Cause.Id).Where(id => Rule.Find(id) is not null)],
+            Cause = seen.Cause with { Id = Slug($"{kind} {error}"), Sentence = $"{sentence}: {error}" },
+            ExplainedBy = [.. seen.ExplainedBy.Prepend(seen.Cause.Id).Where(id => Rule.Find(id) is not null)],
         };
+    }
 
     /// <summary>The words without digits, because times, indexes, addresses and names of nodes differ each time.</summary>
     private static string Slug(string text)

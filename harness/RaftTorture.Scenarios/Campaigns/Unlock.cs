@@ -98,7 +98,8 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     private static Gap Create(string title, Item[] items, string? besides)
     {
         var counts = items.CountBy(item => item.Kind).Select(kind => ValidationAnswer.Count(kind.Value, kind.Key.One, kind.Key.Many));
-        return new(title, string.Join(", ", counts.Prepend(besides).OfType<string>()), [.. items.Select(item => item.Name)]);
+        string?[] gains = [items.Length == 0 ? null : string.Join(", ", counts), besides];
+        return new(title, string.Join("; ", gains.OfType<string>()), [.. items.Select(item => item.Name)]);
     }
 
     private static IEnumerable<Item> Untested(ValidationAnswer answer) =>

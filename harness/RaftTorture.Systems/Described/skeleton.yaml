@@ -1,7 +1,7 @@
 # Describes your Raft system for raft-torture: how to start a node, and how to read and write.
 #
 #   raft-torture target check my-raft.yaml      starts one cluster, tries each operation once, and reports problems
-#   raft-torture run --system my-raft.yaml      tests it with faults
+#   raft-torture validate my-raft.yaml          tests it for ten minutes, and gives one answer
 #
 # Texts in this file can contain these placeholders. Put such texts in quotes.
 #   {node} {number}     the node's name, such as n1, and its number, such as 1
@@ -41,7 +41,7 @@ ports: {client: 8000, peer: 8001}
 # install: apt-get install my-raft            # shown if the program is missing
 # version-command: [my-raft, --version]       # its first line is recorded as the version that ran
 
-# For --world docker: an existing image. Without it, an image is built from the program installed here and these files.
+# An existing image in which the nodes run. Without it, --world docker builds one from the program installed here and these files.
 # image: my-raft:latest
 # arguments: [--id, "{node}"]                 # instead of `command`: arguments for the image's entry point
 # user: "1000"                                # by default that of the image

@@ -85,12 +85,14 @@ public class ValidationTests
     {
         var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Found(
             each, Crash("late-snapshot", "panic: entry 17 not found"), Crash("figure-8", "panic: entry 203 not found"),
-            Crash("majority", "panic: nil")));
+            Crash("majority", "panic: nil"), Crash("restart", "panic: nil")));
 
-        Assert.That(outcome.Mistakes.Select(finding => finding.Id), Is.EquivalentTo(["crash-panic-entry-not-found", "crash-panic-nil"]));
+        Assert.That(
+            outcome.Mistakes.Select(finding => finding.Id),
+            Is.EquivalentTo(["crash-panic-entry-not-found", "crash-panic-nil", "no-restart-panic-nil"]));
 
         static Sighting Crash(string rule, string error) => Sightings.FromRule(
-            new RuleRow(Rule.Find(rule)!, new(RuleState.Broken, $"node n1 ended by itself; its log ends: started | {error}")), "sweep");
+            new RuleRow(Rule.Find(rule) ?? Rule.Restart, new(RuleState.Broken, $"n1 ended; its log ends: started | {error}")), "sweep");
     }
 
     [Test]
