@@ -7,7 +7,8 @@ namespace RaftTorture.Worlds;
 /// <summary>Helpers for faults that end and restart nodes.</summary>
 internal static class NodeTermination
 {
-    private static readonly TimeSpan DeathPatience = TimeSpan.FromSeconds(5);
+    /// <summary>An engine reports the end of a container only after it has cleaned up, which can take several seconds.</summary>
+    public static readonly TimeSpan DeathPatience = TimeSpan.FromSeconds(10);
 
     /// <summary>Kills the running process of a node, if there is one, and waits for its end.</summary>
     /// <returns>False if it is still running after a while.</returns>

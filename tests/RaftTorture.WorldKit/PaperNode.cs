@@ -31,6 +31,9 @@ internal sealed class PaperNode : IWorldNode, IStarter
     /// <summary>It answers though it is dead, as another in its place does.</summary>
     public bool IsGhost { get; set; }
 
+    /// <summary>Whether a kill ends the process at once. Otherwise the test ends it.</summary>
+    public bool EndsAtOnce { get; init; } = true;
+
     public bool IsRunning => Process is { IsAlive: true, IsPaused: false };
 
     public INodeApi Api => throw new NotSupportedException();
@@ -43,7 +46,7 @@ internal sealed class PaperNode : IWorldNode, IStarter
 
     public Task SendAsync(Signal signal, CancellationToken cancellation)
     {
-        if (signal == Signal.Kill)
+        if (signal == Signal.Kill && EndsAtOnce)
             Process.End(128 + 9);
         return Task.CompletedTask;
     }

@@ -34,8 +34,6 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
     /// <summary>For tests; null for the real time since the start.</summary>
     internal Func<TimeSpan>? Clock { get; init; }
 
-    private bool StopsAtFinding => _plan.RunFlags.Contains(Validation.StopFlag);
-
     private TimeSpan Budget => TimeSpan.FromMinutes(_plan.BudgetMinutes);
 
     /// <summary>A finding that only paced runs have met needs time to be shrunk.</summary>
@@ -70,12 +68,11 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
 
         Current = null;
         var triage = new FailureTriage(_plan, directory.Identity.Shard, directory, _ => _runner, report);
-        if (!StopsAtFinding)
+        if (!_summary!.Answer!.HasStopped)
             await triage.ExamineAsync(() => Budget - Elapsed, interrupt);
         return !interrupt.IsCancellationRequested;
 
-        bool IsOver() =>
-            interrupt.IsCancellationRequested || _summary!.Answer!.FailedCheck is not null || (StopsAtFinding && Findings.Count > 0);
+        bool IsOver() => interrupt.IsCancellationRequested || _summary!.Answer is { FailedCheck: not null } or { HasStopped: true };
 
         IEnumerable<CampaignCase> Runs()
         {

@@ -67,6 +67,8 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         var undecided = answer.ResultsOf(Method.Run).Where(result => result.Validity == Validity.Unknown).ToList();
         return answer.FailedCheck is not null ? [] :
         [
+            .. !answer.HasStopped ? Array.Empty<Gap>()
+                : [new($"Leave out {Validation.StopFlag}", "everything after the first finding", []) { IsMajor = true }],
             .. answer.LeftOut.Select(each => new Gap(each.Why, $"all of {each.Method.Word()}", []) { IsMajor = true }),
             .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
                 .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),

@@ -40,6 +40,9 @@ public sealed class ValidationAnswer
     /// <summary>The check of the description, if that has failed. Nothing else has run then.</summary>
     public CaseResult? FailedCheck => _results[Method.Check].FirstOrDefault(result => result.Validity != Validity.Valid);
 
+    /// <summary>Whether a finding has ended the validation, as the user had asked.</summary>
+    public bool HasStopped => _plan.RunFlags.Contains(Validation.StopFlag) && Findings.Count > 0;
+
     public bool HasPoints => _plan.Methods!.Contains(Method.Points);
 
     /// <summary>The methods that could not run, each with the reason.</summary>

@@ -11,7 +11,7 @@ namespace RaftTorture.Worlds.Faults;
 internal sealed class KillInjector(
     Func<INode, CancellationToken, Task<TimeSpan>> start, Func<INode, CancellationToken, Task<TimeSpan>>? becomeReady = null)
 {
-    private static readonly TimeSpan DeathPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
 
     public KillInjector(IStarter starter)
         : this(
@@ -56,10 +56,12 @@ internal sealed class KillInjector(
     {
         if (node.Process is not { IsAlive: true } process)
             return await CombinedFaultEffect.OfDeadAsync(node, "already down", cancellation);
-        await node.SendAsync(Signal.Kill, cancellation);
-        await Task.WhenAny(process.Ended, Task.Delay(DeathPatience, cancellation));
-        if (process.IsAlive)
-            return new FaultEffect(false, $"{node.Id} (pid {process.Pid}) is still running {DeathPatience.TotalSeconds} s after SIGKILL");
+        if (!await node.KillAsync(cancellation))
+        {
+            var seconds = NodeTermination.DeathPatience.TotalSeconds;
+            return new FaultEffect(false, $"{node.Id} (pid {process.Pid}) is still running {seconds} s after SIGKILL");
+        }
+
         var answers = await node.IsHealthyAsync(cancellation);
         return new FaultEffect(!answers, $"{node.Id} (pid {process.Pid}) ended with code {await process.Ended}{(answers ? ", but something still answers at its address" : "")}");
     }
@@ -71,8 +73,7 @@ internal sealed class KillInjector(
         var state = process.IsPaused ? "paused" : await node.IsHealthyAsync(cancellation) ? "and answers" : null;
         if (state is null)
         {
-            await Task.WhenAny(process.Ended, Task.Delay(DeathPatience, cancellation));
-            if (!process.IsAlive)
+            if (await process.IsOverWithinAsync(EndPatience, cancellation))
                 return null;
         }
 

@@ -117,6 +117,17 @@ public class ValidationTests
     }
 
     [Test]
+    public async Task A_stop_at_the_first_finding_is_the_first_reason_for_what_was_not_tested()
+    {
+        _plan = _plan with { RunFlags = [Validation.StopFlag] };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
+
+        Assert.That(_played.Select(each => each.Method), Is.EqualTo([Method.Check, Method.Rules]));
+        Assert.That(outcome.Answer!.Gaps[0].Title, Is.EqualTo("Leave out --stop-at-violation"));
+    }
+
+    [Test]
     public async Task Without_any_method_that_can_run_the_verdict_is_unknown()
     {
         var outcome = await PlayAsync(each => each.Method == Method.Check ? null : ValidationCases.LeftOut(each, "no"));

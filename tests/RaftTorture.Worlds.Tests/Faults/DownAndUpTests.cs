@@ -24,6 +24,16 @@ public sealed class DownAndUpTests
         Assert.That(killed.Confirmed, Is.EqualTo(!answers), killed.Evidence);
     }
 
+    [Test]
+    public async Task A_kill_is_confirmed_although_the_engine_reports_the_end_seconds_later()
+    {
+        var node = new PaperNode { EndsAtOnce = false };
+        var killing = KillInjector.KillAsync([node], default);
+        await Task.Delay(TimeSpan.FromSeconds(2.5));
+        node.Process.End(137);
+        Assert.That((await killing).Confirmed);
+    }
+
     [TestCase(true)]
     [TestCase(false)]
     public async Task A_node_that_is_down_is_killed_and_paused_unless_it_answers(bool answers)
