@@ -130,6 +130,7 @@ public static class TargetCommand
             HelpName = "NAME",
             Description = "Where the nodes run: netns, docker, ssh, local. Default: netns; docker for an image or a Compose file.",
         };
+        var logs = new Option<string?>("--logs") { Hidden = true, Description = "The folder in which validate keeps a failed check." };
         var command = new DocumentedCommand("check", "Start a cluster, do each operation once, kill and restart its nodes, and print what is wrong.")
         {
             path,
@@ -139,6 +140,7 @@ public static class TargetCommand
         PlanOption[] options =
             [.. PlanOptions.Create().Where(e => e.Option.Name is "--system-option" or "--node-arg" or "--snapshot-threshold")];
         command.Add("Options", options.Select(each => each.Option));
+        command.Options.Add(logs);
         var hosts = new HostOptions(command);
         command.SetAction(async parsed =>
         {
@@ -150,7 +152,10 @@ public static class TargetCommand
             WorldSelector.Enter(ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine));
             using var interrupt = new Interrupt();
             var problems = new RunProblems(parsed.InvocationConfiguration.Error);
-            return problems.ExitCodeOf(await TestAsync(plan, problems, parsed.InvocationConfiguration.Output, interrupt.Token));
+            var directory = new Lazy<RunDirectory>(() => parsed.GetValue(logs) is { } folder
+                ? RunDirectory.At(Path.Combine(folder, Path.GetRandomFileName()))
+                : RunDirectory.CreateTemporary("raft-torture-target-"));
+            return problems.ExitCodeOf(await TestAsync(plan, directory, problems, parsed.InvocationConfiguration.Output, interrupt.Token));
         });
         return command;
     }
@@ -175,9 +180,9 @@ public static class TargetCommand
             });
     }
 
-    private static async Task<Validity> TestAsync(Plan plan, RunProblems problems, TextWriter output, CancellationToken interrupt)
+    private static async Task<Validity> TestAsync(
+        Plan plan, Lazy<RunDirectory> directory, RunProblems problems, TextWriter output, CancellationToken interrupt)
     {
-        var directory = new Lazy<RunDirectory>(() => RunDirectory.CreateTemporary("raft-torture-target-"));
         var (wrong, isRight) = (0, false);
         string? lastRun = null;
         var remedies = new HashSet<string>();

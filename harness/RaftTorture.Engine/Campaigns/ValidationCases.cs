@@ -140,7 +140,7 @@ public sealed class ValidationCases(
 
     private async Task<CaseResult> CheckAsync(CampaignCase each, CancellationToken interrupt)
     {
-        string[] flags = [.. RealCases.SystemFlags(plan.RunFlags), "--world", each.World];
+        string[] flags = [.. RealCases.SystemFlags(plan.RunFlags), "--world", each.World, "--logs", directory.In("runs")];
         var run = await ChildRun.RunAsync([.. program, "target", "check", each.System, .. flags], interrupt);
         if (run.ExitCode == ExitCode.Valid)
             return new(each.Number, Validity.Valid) { Seconds = run.Seconds };

@@ -45,7 +45,8 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
     {
         _before = TimeSpan.FromSeconds(_results.Max(result => result.Details?.SpentSeconds) ?? 0);
         Summarize();
-        var open = new Queue<CampaignCase>(_summary!.Cases.Where(each => each.Result is null).Select(each => each.Case));
+        var open = new Queue<CampaignCase>(
+            _summary!.Cases.Where(each => each.Result is null or { Details.IsInterrupted: true }).Select(each => each.Case));
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
             while (open.TryPeek(out var next) && !IsOver())
@@ -53,7 +54,7 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
                 if (next.Method == Method.Run)
                     await _runner.Jobs.ForEachAsync(Runs(), each => _runner.PlayAsync(each, interrupt), (_, result) => Record(result));
                 else if (Fit(open.Dequeue()) is { } sweep)
-                    Record((await _runner.PlayAsync(sweep, interrupt)).Result);
+                    Record(WithEarlierFindings((await _runner.PlayAsync(sweep, interrupt)).Result, interrupt.IsCancellationRequested));
             }
 
             void Record(CaseResult? result)
@@ -82,6 +83,23 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
                     yield return run;
             }
         }
+    }
+
+    /// <summary>Keeps what the same sweep had found before an interruption, because it need not show again.</summary>
+    private CaseResult? WithEarlierFindings(CaseResult? result, bool isInterrupted)
+    {
+        if (result?.Details is not { } details)
+            return result;
+        var earlier = _results.FindLast(each => each.Case == result.Case)?.Details?.Sightings ?? [];
+        return result with
+        {
+            Validity = earlier.Count > 0 ? Validity.Invalid : result.Validity,
+            Details = details with
+            {
+                Sightings = [.. details.Sightings, .. earlier.ExceptBy(details.Sightings.Select(seen => seen.Where), seen => seen.Where)],
+                IsInterrupted = isInterrupted,
+            },
+        };
     }
 
     private void Summarize() => _summary = CampaignSummary.Of(_plan, directory.Identity.Shard, new CampaignResults(_results, [], []));

@@ -16,8 +16,8 @@ public sealed record CampaignResults(IReadOnlyList<CaseResult> Results, IReadOnl
         [.. parts.SelectMany(part => part.Stories)]);
 
     /// <summary>The result of each case, by its number.</summary>
-    internal IReadOnlyDictionary<int, CaseResult> Verdicts() =>
-        Results.GroupBy(result => result.Case).ToDictionary(same => same.Key, same => same.MaxBy(result => result.Validity)!);
+    internal IReadOnlyDictionary<int, CaseResult> Verdicts() => Results.GroupBy(result => result.Case)
+        .ToDictionary(same => same.Key, same => same.MaxBy(result => (result.Validity, result.Details?.SpentSeconds))!);
 }
 
 /// <summary>The result of a case: one line of the campaign's journal.</summary>

@@ -96,6 +96,9 @@ public sealed record CaseDetails
     /// <summary>How much of the budget was used when it ended. A resumed validation goes on from there.</summary>
     public double SpentSeconds { get; init; }
 
+    /// <summary>Whether it is a sweep that was interrupted after a finding. A resumed validation runs it again.</summary>
+    public bool IsInterrupted { get; init; }
+
     /// <summary>Whether its method cannot run here, or not with this system. The sentence of the result says why.</summary>
     public bool IsLeftOut { get; init; }
 

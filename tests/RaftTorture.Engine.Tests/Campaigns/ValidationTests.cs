@@ -194,6 +194,25 @@ public class ValidationTests
         Assert.That(_played.Sum(each => each.TimeLimitSeconds), Is.InRange(360, 390));
     }
 
+    [Test]
+    public async Task A_sweep_that_was_interrupted_after_a_finding_runs_again_and_keeps_it()
+    {
+        using var interrupt = new CancellationTokenSource();
+        await PlayAsync(each => each.Method == Method.Rules ? Interrupted(each) : null, interrupt: interrupt.Token);
+        _played.Clear();
+
+        var outcome = await PlayAsync(_ => null);
+
+        Assert.That(_played[0].Method, Is.EqualTo(Method.Rules));
+        Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule held"));
+
+        CaseResult Interrupted(CampaignCase each)
+        {
+            interrupt.Cancel();
+            return Found(each, Broken("durable-vote", "a"));
+        }
+    }
+
     [TestCase(true, FindingTrend.Ongoing)]
     [TestCase(false, FindingTrend.Gone)]
     public async Task The_next_night_has_new_seeds_and_tries_the_finding_first(bool showsAgain, FindingTrend expected)
@@ -274,7 +293,8 @@ public class ValidationTests
         new(each.Number, items.Max(item => item.Validity)) { Details = new() { Items = items } };
 
     /// <param name="play">Returns null for a case that finds nothing.</param>
-    private async Task<CampaignSummary> PlayAsync(Func<CampaignCase, CaseResult?> play, string name = "first", Shard? shard = null)
+    private async Task<CampaignSummary> PlayAsync(
+        Func<CampaignCase, CaseResult?> play, string name = "first", Shard? shard = null, CancellationToken interrupt = default)
     {
         var directory = CampaignDirectory.At(Path.Combine(_folder.FullName, name), new(_plan, "", shard ?? Shard.Whole));
         var seconds = 0;
@@ -291,7 +311,7 @@ public class ValidationTests
             return result with { Seconds = seconds };
         });
         var run = new ValidationRun(directory, player, _ => { }) { Clock = () => TimeSpan.FromSeconds(seconds) };
-        await run.PlayAsync(CancellationToken.None);
+        await run.PlayAsync(interrupt);
         return CampaignSummary.Of(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
     }
 }
