@@ -153,7 +153,7 @@ public static class TargetCommand
             using var interrupt = new Interrupt();
             var problems = new RunProblems(parsed.InvocationConfiguration.Error);
             var directory = new Lazy<RunDirectory>(() => parsed.GetValue(logs) is { } folder
-                ? RunDirectory.At(Path.Combine(folder, Path.GetRandomFileName()))
+                ? RunDirectory.At(Path.Combine(folder, $"check-{Guid.NewGuid():N}"))
                 : RunDirectory.CreateTemporary("raft-torture-target-"));
             return problems.ExitCodeOf(await TestAsync(plan, directory, problems, parsed.InvocationConfiguration.Output, interrupt.Token));
         });

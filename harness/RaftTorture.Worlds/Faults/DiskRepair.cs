@@ -62,10 +62,20 @@ internal sealed class DiskRepair(IKernel kernel, Func<NodeEndpoint, INodeDisk> d
 
     private async Task<IWorldProcess> RestartIfEndedAsync(IWorldNode node, CancellationToken cancellation)
     {
-        if (node.Process is { IsAlive: true })
-            await starter.BecomeReadyAsync(node, cancellation);
-        else
-            await starter.StartAsync(node, StartHow.Again, cancellation);
+        if (node.Process is { IsAlive: true } process)
+        {
+            try
+            {
+                await starter.BecomeReadyAsync(node, cancellation);
+                return process;
+            }
+            catch (ClusterException) when (process is { IsAlive: false, IsEndExpected: true })
+            {
+                // The fault has ended it, but that was seen only now. An engine reports the end of a container late.
+            }
+        }
+
+        await starter.StartAsync(node, StartHow.Again, cancellation);
         return node.Process!;
     }
 

@@ -55,6 +55,25 @@ public sealed class DiskBreakerTests
         Assert.That((effect.Confirmed, node.Process.IsEndExpected), Is.EqualTo((isThere, isThere)), effect.Evidence);
     }
 
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task A_node_whose_end_is_seen_during_the_repair_is_started_again_if_the_fault_allowed_that_end(bool isEndExpected)
+    {
+        var node = new PaperNode();
+        var first = node.Process;
+        first.IsEndExpected = isEndExpected;
+        node.Serves = () =>
+        {
+            first.End(1);
+            return node.Process != first;
+        };
+        var kernel = new ScriptedKernel(request => request is ProbeDisk probe ? Sight(probe, UsualMs) : null);
+
+        var effect = await new DiskRepair(kernel, _ => new PaperDisk(), node).MendAsync(node, default);
+
+        Assert.That(effect.Confirmed, Is.EqualTo(isEndExpected), effect.Evidence);
+    }
+
     /// <param name="worstMs">What one of the first blocks takes.</param>
     /// <param name="laterMs">What every block takes after the lever was pulled.</param>
     private static Task<FaultEffect> BreakAsync(Fault.BreakDisk harm, double worstMs, double laterMs, PaperNode node, bool isThere)
