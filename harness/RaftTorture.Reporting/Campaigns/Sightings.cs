@@ -80,8 +80,9 @@ public static partial class Sightings
     /// </summary>
     private static Sighting WithError(Sighting seen, Verdict failed)
     {
-        if (Headline.Create(failed, plan: null).ErrorLine is not { } error)
+        if (Headline.Create(failed, plan: null).ErrorLine is not { } line)
             return seen;
+        var error = TimeAndDirectories().Replace(line, "");
         var (kind, sentence) = seen.Cause.Id == Rule.Restart.Name || seen.Cause.Id == Mistake.UnreadableData.Id
             ? ("no restart", "A node did not start again")
             : ("crash", "A node ended by itself");
@@ -98,6 +99,10 @@ public static partial class Sightings
         var slug = string.Join('-', Words().Matches(text).Select(word => word.Value).Where(word => !word.Any(char.IsDigit)));
         return slug[..Math.Min(slug.Length, MaxIdLength)].ToLowerInvariant();
     }
+
+    /// <summary>A time at the beginning of a line, and the directories of absolute paths, which differ from trial to trial.</summary>
+    [GeneratedRegex(@"^\[?\d{4}[-/][\d/:.,TZ +-]+\]?\s|(?<![\w./:-])/(?:[^\s/]+/)+", RegexOptions.CultureInvariant)]
+    private static partial Regex TimeAndDirectories();
 
     [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.CultureInvariant)]
     private static partial Regex Words();

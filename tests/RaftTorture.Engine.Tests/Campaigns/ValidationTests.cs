@@ -81,15 +81,18 @@ public class ValidationTests
     }
 
     [Test]
-    public async Task Crashes_are_told_apart_by_their_error_whatever_its_numbers()
+    public async Task Crashes_are_told_apart_by_their_error_whatever_its_numbers_and_directories()
     {
         var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Found(
             each, Crash("late-snapshot", "panic: entry 17 not found"), Crash("figure-8", "panic: entry 203 not found"),
-            Crash("majority", "panic: nil"), Crash("restart", "panic: nil")));
+            Crash("majority", "panic: nil"), Crash("restart", "panic: nil"),
+            Crash("one-vote", "2030-01-02T03:04:05.678Z fatal: /store/trials/one-vote/data/log is damaged"),
+            Crash("own-vote", "2030/01/02 03:04:06 fatal: /store/runs/data/log is damaged")));
 
         Assert.That(
             outcome.Mistakes.Select(finding => finding.Id),
-            Is.EquivalentTo(["crash-panic-entry-not-found", "crash-panic-nil", "no-restart-panic-nil"]));
+            Is.EquivalentTo(["crash-panic-entry-not-found", "crash-panic-nil", "no-restart-panic-nil", "crash-fatal-log-is-damaged"]));
+        Assert.That(outcome.Mistakes[^1].Result.Cause!.Sentence, Is.EqualTo("A node ended by itself: fatal: log is damaged"));
 
         static Sighting Crash(string rule, string error) => Sightings.FromRule(
             new RuleRow(Rule.Find(rule) ?? Rule.Restart, new(RuleState.Broken, $"n1 ended; its log ends: started | {error}")), "sweep");
