@@ -278,6 +278,21 @@ public class ValidationTests
         Assert.That(File.ReadAllText(seen), Does.Contain("kill leader").And.Not.Contain("broken"));
     }
 
+    [TestCase("etcd", 1, Validity.Valid)]
+    [TestCase("etcd", 254, Validity.Unknown)]
+    [TestCase("my.yaml", 1, Validity.Unknown)]
+    [Platform("Linux", Reason = "a shell stands in for the program")]
+    public async Task A_wrong_step_of_the_check_ends_a_validation_only_if_the_description_is_not_shipped(
+        string system, int code, Validity expected)
+    {
+        var directory = CampaignDirectory.At(_folder.FullName, new(_plan, "", Shard.Whole));
+        var cases = new ValidationCases(_plan, directory, ["sh", "-c", $"exit {code}"], _ => [], new(1, _ => { }), maxJobs: null);
+
+        var (result, _) = await cases.PlayAsync(new(0, "netns", system, null, null, 1) { Method = Method.Check }, CancellationToken.None);
+
+        Assert.That(result!.Validity, Is.EqualTo(expected));
+    }
+
     private static CampaignPlan PlanOf(int minutes) => Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>());
 
     private static string FileOf(CampaignSummary outcome, string name) =>
