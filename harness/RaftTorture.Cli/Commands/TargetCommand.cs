@@ -130,17 +130,20 @@ public static class TargetCommand
             HelpName = "NAME",
             Description = "Where the nodes run: netns, docker, ssh, local. Default: netns; docker for an image or a Compose file.",
         };
-        var logs = new Option<string?>("--logs") { Hidden = true, Description = "The folder in which validate keeps a failed check." };
+        var logs = new Option<string?>("--logs")
+        {
+            HelpName = "DIR",
+            Description = "Keep the logs of a failed check in a new folder below DIR. Default: the directory for temporary files.",
+        };
         var command = new DocumentedCommand("check", "Start a cluster, do each operation once, kill and restart its nodes, and print what is wrong.")
         {
             path,
             new Example("raft-torture target check my-raft.yaml", "Tests my-raft.yaml in network namespaces."),
-            { "Options", world },
+            { "Options", world, logs },
         };
         PlanOption[] options =
             [.. PlanOptions.Create().Where(e => e.Option.Name is "--system-option" or "--node-arg" or "--snapshot-threshold")];
         command.Add("Options", options.Select(each => each.Option));
-        command.Options.Add(logs);
         var hosts = new HostOptions(command);
         command.SetAction(async parsed =>
         {

@@ -60,7 +60,7 @@ public sealed class ValidateCommand
         {
             flags._system,
             new Example("raft-torture validate my-raft.yaml", "Tests your own system for ten minutes."),
-            new Example("sudo raft-torture validate etcd --budget 240", "Tests etcd for four hours, with power cuts."),
+            new Example("raft-torture validate etcd --budget 240", "Tests etcd for four hours; as root also with power cuts."),
             { "Options", flags._budget, flags._stops, flags._seed, common.Jobs, common.Store },
         };
         var all = PlanOptions.Create().ToDictionary(each => each.Option.Name, each => each.Option);

@@ -32,6 +32,7 @@ public class ValidateTests : SweepFixture
         Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
         Assert.That(output, Does.Contain("no such setting").And.Contain("nothing was tested"));
         Assert.That(Path.Combine(run.Store, "copy-validate", "trend.jsonl"), Does.Not.Exist);
+        Assert.That(output, Does.Contain($"The logs of the nodes are in {run.Store}"));
     }
 
     [TestCase("--budget=0", "out of range")]

@@ -101,7 +101,8 @@ public sealed class VendorClusterTests
             var (exitCode, output, error) = await run.EndAsync();
 
             Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
-            Assert.That(Directory.GetFiles($"{run.RunDirectory}/nodes/{node}/data", "*.wal", SearchOption.AllDirectories), Is.Not.Empty);
+            // Only the folders stay: etcd preallocates its log, and large data of a valid run is deleted.
+            Assert.That($"{run.RunDirectory}/nodes/{node}/data/cluster/member/wal", Does.Exist);
             Assert.That(project.GetDirectories(), Is.Empty);
             Assert.That(await ListAsync("container", $"-{run.Process.Id}"), Is.Empty);
         }
