@@ -143,10 +143,17 @@ public sealed class ValidationCases(
     {
         string[] flags = [.. RealCases.SystemFlags(plan.RunFlags), "--world", each.World, "--logs", directory.In("runs")];
         var run = await ChildRun.RunAsync([.. program, "target", "check", each.System, .. flags], interrupt);
+        if (run.ExitCode == ExitCode.Valid)
+            return new(each.Number, Validity.Valid) { Seconds = run.Seconds };
 
         // A shipped description is right. So what goes wrong is a bug of the system, which the other methods are to find and explain.
-        if (run.ExitCode == ExitCode.Valid || (run.ExitCode == ExitCode.Invalid && SystemCatalog.Names.Contains(each.System)))
-            return new(each.Number, Validity.Valid) { Seconds = run.Seconds };
+        if (run.ExitCode == ExitCode.Invalid && SystemCatalog.Names.Contains(each.System))
+        {
+            var step = run.Output.FirstOrDefault(line => line.StartsWith("WRONG", StringComparison.Ordinal));
+            var details = new CaseDetails { FailedStep = step ?? "a failed step" };
+            return new(each.Number, Validity.Valid) { Seconds = run.Seconds, Details = details };
+        }
+
         string[] lines = [.. run.Output, .. run.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
         return new(each.Number, Validity.Unknown)
         {

@@ -102,6 +102,9 @@ public sealed record CaseDetails
     /// <summary>Whether its method cannot run here, or not with this system. The sentence of the result says why.</summary>
     public bool IsLeftOut { get; init; }
 
+    /// <summary>The first step that a shipped system failed in its check, or null. The validation goes on, but is not valid.</summary>
+    public string? FailedStep { get; init; }
+
     public IReadOnlyList<Sighting> Sightings { get; init; } = [];
 
     /// <summary>Its rules, activities or strikes; of the check of a description, the lines that it has printed.</summary>

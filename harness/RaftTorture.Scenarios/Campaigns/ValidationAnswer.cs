@@ -65,6 +65,8 @@ public sealed class ValidationAnswer
                 return [$"the check of the description has failed: {check.Sentence}"];
             Method[] main = [Method.Rules, Method.Fuzz, Method.Run];
             var reasons = main.Select(WhyUndecided).OfType<string>().ToList();
+            if (_results[Method.Check].FirstOrDefault()?.Details?.FailedStep is { } step)
+                reasons.Insert(0, $"target check reported {step}");
             var hasTested = main.SelectMany(ResultsOf).Any(result => result.Validity != Validity.Unknown);
             return hasTested || reasons.Count > 0 ? reasons : ["nothing was tested"];
         }

@@ -293,6 +293,22 @@ public class ValidationTests
         Assert.That(result!.Validity, Is.EqualTo(expected));
     }
 
+    [Test]
+    [Platform("Linux", Reason = "a shell stands in for the program")]
+    public async Task A_shipped_system_that_fails_a_step_of_the_check_is_not_valid()
+    {
+        var directory = CampaignDirectory.At(Path.Combine(_folder.FullName, "check"), new(_plan, "", Shard.Whole));
+        string[] program = ["sh", "-c", "echo 'ok     write'; echo 'WRONG  large value: no answer'; exit 1"];
+        var cases = new ValidationCases(_plan, directory, program, _ => [], new(1, _ => { }), maxJobs: null);
+        var (check, _) = await cases.PlayAsync(new(0, "netns", "etcd", null, null, 1) { Method = Method.Check }, CancellationToken.None);
+
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? check : null);
+
+        Assert.That(_played.Select(each => each.Method), Does.Contain(Method.Run));
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
+        Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
+    }
+
     private static CampaignPlan PlanOf(int minutes) => Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>());
 
     private static string FileOf(CampaignSummary outcome, string name) =>
