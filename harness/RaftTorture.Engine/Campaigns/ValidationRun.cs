@@ -49,7 +49,7 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
             _summary!.Cases.Where(each => each.Result is null or { Details.IsInterrupted: true }).Select(each => each.Case));
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
-            while (open.TryPeek(out var next) && !IsOver())
+            while (open.TryPeek(out var next) && !EndsBefore(next))
             {
                 if (next.Method == Method.Run)
                     await _runner.Jobs.ForEachAsync(Runs(), each => _runner.PlayAsync(each, interrupt), (_, result) => Record(result));
@@ -73,11 +73,13 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
             await triage.ExamineAsync(() => Budget - Elapsed, interrupt);
         return !interrupt.IsCancellationRequested;
 
-        bool IsOver() => interrupt.IsCancellationRequested || _summary!.Answer is { FailedCheck: not null } or { HasStopped: true };
+        // A known finding that was not tried would count as gone.
+        bool EndsBefore(CampaignCase next) => interrupt.IsCancellationRequested
+            || _summary!.Answer!.FailedCheck is not null || (_summary.Answer.HasStopped && next.Known is null);
 
         IEnumerable<CampaignCase> Runs()
         {
-            while (open.TryPeek(out var next) && next.Method == Method.Run && !IsOver())
+            while (open.TryPeek(out var next) && next.Method == Method.Run && !EndsBefore(next))
             {
                 if (Fit(open.Dequeue()) is { } run)
                     yield return run;

@@ -236,6 +236,22 @@ public class ValidationTests
     }
 
     [Test]
+    public async Task A_stop_at_the_first_finding_still_tries_every_known_one()
+    {
+        var trend = Path.Combine(_folder.FullName, "trend.jsonl");
+        var first = await PlayAsync(
+            each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
+        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        (_plan, _played) = (TrendFile.Continue(trend, _plan with { RunFlags = [Validation.StopFlag] }), []);
+
+        var second = await PlayAsync(each => each.Known is { } known ? Found(each, Broken(known.Flags[1], "a")) : null, "second");
+
+        var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
+        Assert.That(FindingLife.Of(nights).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing, FindingTrend.Ongoing]));
+        Assert.That(_played.Where(each => each.Known is null).Select(each => each.Method), Is.EqualTo([Method.Check]));
+    }
+
+    [Test]
     public async Task Shards_each_check_the_description_and_share_no_other_case()
     {
         foreach (var index in new[] { 1, 2 })
