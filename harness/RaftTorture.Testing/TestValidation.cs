@@ -45,9 +45,9 @@ internal sealed class TestValidation(Func<ISystem> makeSystem, Plan template, Ca
         var path = Path.Combine(Torture.Store, plan.Name, $"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}");
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));
         var cases = new TestValidation(makeSystem, template, directory);
-        var isComplete = await new ValidationRun(directory, cases, _ => { }).PlayAsync(interrupt);
+        var isComplete = await new ValidationRun(directory, cases).RunAsync(interrupt);
         var outcome = CampaignSummary.Of(plan, Shard.Whole, directory.Journal());
-        var validity = isComplete || outcome.Validity == Validity.Invalid ? outcome.Validity : Validity.Unknown;
+        var validity = CampaignPage.ValidityOf(outcome, isComplete);
         var (text, report) = (ValidationText.Markdown(outcome, []), directory.In(CampaignPage.FileName));
         if (validity == Validity.Valid)
         {

@@ -12,7 +12,7 @@ using RaftTorture.Simulation.Runs;
 
 namespace RaftTorture.Cli.Campaigns;
 
-/// <summary>What <c>campaign</c> and <c>validate</c> share: the options for directory, shard and trend, and the way through them.</summary>
+/// <summary>The options for directory, shard and trend that <c>campaign</c> and <c>validate</c> share, and their handling.</summary>
 internal sealed class CampaignOptions
 {
     /// <summary>For schedulers such as Docker Swarm, which can number their tasks only in an environment variable.</summary>
@@ -56,10 +56,10 @@ internal sealed class CampaignOptions
 
     /// <summary>Opens the directory of a campaign, runs what it lacks, and writes the result.</summary>
     /// <param name="isBisection">Whether it is one of several that must have the same seeds.</param>
-    /// <param name="playAsync">Runs the cases, and returns whether the campaign is complete.</param>
+    /// <param name="runCasesAsync">Runs the cases, and returns whether the campaign is complete.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(
-        ParseResult parsed, CampaignPlan plan, bool isBisection, Func<CampaignDirectory, CancellationToken, Task<bool>> playAsync)
+        ParseResult parsed, CampaignPlan plan, bool isBisection, Func<CampaignDirectory, CancellationToken, Task<bool>> runCasesAsync)
     {
         var part = parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
         var shard = string.IsNullOrEmpty(part) ? Shard.Whole : Shard.Parse(part);
@@ -84,7 +84,7 @@ internal sealed class CampaignOptions
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
             : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
         using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
-        var isComplete = directory.IsFinished || await playAsync(directory, interrupt.Token);
+        var isComplete = directory.IsFinished || await runCasesAsync(directory, interrupt.Token);
         var outcome = CampaignSummary.Of(plan, shard, directory.Journal());
         if (!isComplete)
             return CampaignResultWriter.TellInterrupted(outcome, directory.Path, output, error);

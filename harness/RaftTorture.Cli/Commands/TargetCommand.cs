@@ -205,8 +205,8 @@ public static class TargetCommand
             isRight = wrong == 0;
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
-            var isUsual = plan.World == (system is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
-            var next = isUsual ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
+            var isDefaultWorld = plan.World == (system is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
+            var next = isDefaultWorld ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
             output.WriteLine(isRight
                 ? $"The description is right. Test the system with `{next}`."
                 : $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong. Correct {plan.System}, or the system.");

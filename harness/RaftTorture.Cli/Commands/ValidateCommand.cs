@@ -96,19 +96,19 @@ public sealed class ValidateCommand
             throw new PlanException(problems);
         foreach (var warning in run.Notes.AddRange(run.System?.Warnings ?? []))
             Failure.Say(warning, parsed.InvocationConfiguration.Error);
-        return _options.RunAsync(parsed, plan, isBisection: false, (directory, interrupt) => PlayAsync(parsed, directory, interrupt));
+        return _options.RunAsync(parsed, plan, isBisection: false, (directory, interrupt) => RunCasesAsync(parsed, directory, interrupt));
     }
 
-    private async Task<bool> PlayAsync(ParseResult parsed, CampaignDirectory directory, CancellationToken interrupt)
+    private async Task<bool> RunCasesAsync(ParseResult parsed, CampaignDirectory directory, CancellationToken interrupt)
     {
         var (plan, maxJobs) = (directory.Identity.Plan, parsed.GetValue(_options.Jobs));
         var jobs = JobPool.For(plan.Worlds[0], maxJobs, _ => { });
         var cases = new ValidationCases(plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, jobs, maxJobs);
-        var run = new ValidationRun(directory, cases, _ => { });
+        var run = new ValidationRun(directory, cases);
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
-        var playing = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
-        while (await Task.WhenAny(playing, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != playing)
+        var running = Task.Run(() => run.RunAsync(interrupt), CancellationToken.None);
+        while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)
         {
             var sweep = cases.SweepProgress;
             var found = string.Join(", ", run.Findings.Select(finding => finding.Id).Union(sweep.Skip(1)));
@@ -121,6 +121,6 @@ public sealed class ValidateCommand
             line.Show(VisibleText.Of($"{time}  {state}{(sweep.Count > 0 ? $": {sweep[0]}" : "")}"), state);
         }
 
-        return await playing;
+        return await running;
     }
 }

@@ -7,8 +7,7 @@ namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>Runs the remaining cases of a <see cref="Validation"/> in order, and fits each into the rest of the budget.</summary>
 /// <remarks>A sweep uses all cores, and runs alone. Paced runs mostly wait, and go side by side.</remarks>
-/// <param name="report">Receives the messages of shrinking, one line each.</param>
-public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runner, Action<string> report)
+public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runner)
 {
     /// <summary>A sweep needs about so long to measure the system and to begin. A paced run needs it besides its faults.</summary>
     private const int OverheadSeconds = 15;
@@ -41,7 +40,7 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
         (int)((Budget * (Findings.Any(finding => finding.First.Method == Method.Run) ? CampaignRun.RunShare : 1)) - Elapsed).TotalSeconds;
 
     /// <inheritdoc cref="CampaignRun.PlayAsync"/>
-    public async Task<bool> PlayAsync(CancellationToken interrupt)
+    public async Task<bool> RunAsync(CancellationToken interrupt)
     {
         _before = TimeSpan.FromSeconds(_results.Max(result => result.Details?.SpentSeconds) ?? 0);
         Summarize();
@@ -68,7 +67,7 @@ public sealed class ValidationRun(CampaignDirectory directory, ICaseRunner runne
         }
 
         Current = null;
-        var triage = new FailureTriage(_plan, directory.Identity.Shard, directory, _ => _runner, report);
+        var triage = new FailureTriage(_plan, directory.Identity.Shard, directory, _ => _runner, report: _ => { });
         if (!_summary!.Answer!.HasStopped)
             await triage.ExamineAsync(() => Budget - Elapsed, interrupt);
         return !interrupt.IsCancellationRequested;

@@ -35,7 +35,7 @@ public static class CampaignPage
     }
 
     /// <summary>Of an incomplete campaign, only the findings are certain.</summary>
-    internal static Validity ValidityOf(CampaignSummary outcome, bool isComplete) =>
+    public static Validity ValidityOf(CampaignSummary outcome, bool isComplete) =>
         isComplete || outcome.Validity == Validity.Invalid ? outcome.Validity : Validity.Unknown;
 
     /// <summary>A link to the report of a run, or to its results if there are no reports; only the text if it has no files.</summary>

@@ -11,7 +11,7 @@ namespace RaftTorture.Worlds.Faults;
 internal sealed class KillInjector(
     Func<INode, CancellationToken, Task<TimeSpan>> start, Func<INode, CancellationToken, Task<TimeSpan>>? becomeReady = null)
 {
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(2);
 
     public KillInjector(IStarter starter)
         : this(
@@ -73,7 +73,7 @@ internal sealed class KillInjector(
         var state = process.IsPaused ? "paused" : await node.IsHealthyAsync(cancellation) ? "and answers" : null;
         if (state is null)
         {
-            if (await process.IsOverWithinAsync(EndPatience, cancellation))
+            if (await process.IsOverWithinAsync(ExitTimeout, cancellation))
                 return null;
         }
 

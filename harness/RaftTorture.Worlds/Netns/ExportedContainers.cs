@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace RaftTorture.Worlds.Netns;
 
 /// <summary>What the containers of a cluster would have, copied out of their engine, so that nodes can run as plain processes.</summary>
-/// <param name="Of">The container of a node.</param>
+/// <param name="ForNode">The container of a node.</param>
 /// <param name="DataPath">Where a node keeps its data in its container; null if that is not known.</param>
-internal sealed record ExportedContainers(Func<string, ExportedContainer> Of, string? DataPath)
+internal sealed record ExportedContainers(Func<string, ExportedContainer> ForNode, string? DataPath)
 {
     /// <summary>
     /// Where the copies are, in a tmpfs of the harness's mount namespace, so that they end with it however it ends. The kernel keeps this

@@ -19,7 +19,7 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
         "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,+setpcap,+setfcap,+net_bind_service,+net_raw,+sys_chroot";
 
     /// <summary>A link in a mounted copy or on the disk is not known in advance, and might lead to the machine's own files.</summary>
-    private const string DemandNoLinks =
+    private const string CheckNoLinks =
         """no_links() { [ "$(realpath -m "$1")" = "${1%/}" ] || { echo "$2 is behind a symbolic link in a mount" >&2; exit 126; }; }""";
 
     private static readonly string[] Devices = ["null", "zero", "full", "random", "urandom"];
@@ -32,15 +32,15 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
 
     /// <summary>The two parts of the command that starts a node. What goes between them still sees the machine's files.</summary>
     /// <exception cref="ClusterException">The image has no program, or the nodes keep their data elsewhere.</exception>
-    public (string[] Mount, string[] Enter) CommandOf(string node, NodeLaunch launch, IEnumerable<string> moreEnvironment)
+    public (string[] Mount, string[] Enter) CreateCommand(string node, NodeLaunch launch, IEnumerable<string> moreEnvironment)
     {
-        var container = containers.Of(node);
+        var container = containers.ForNode(node);
         string[] command = !launch.Program.IsEmpty ? [.. launch.Program, .. launch.Arguments]
             : [.. container.Entrypoint, .. launch.Arguments.IsEmpty ? container.Arguments : launch.Arguments];
         if (command.Length == 0)
             throw new ClusterException($"the image of {node} has no entry point: name the program in 'command'");
         if (_started.TryGetValue(node, out var last))
-            DemandData();
+            CheckDataWritten();
         var isNew = last.Command?.SequenceEqual(command) is not true;
         var layer = isNew ? Directory.CreateDirectory($"{_directory}/{Guid.NewGuid():n}").FullName : last.Layer;
         _started[node] = (command, layer);
@@ -50,7 +50,7 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
             : (uid, gid) == (0, 0) ? []
             : [$"--map-user={uid}", $"--map-group={gid}"];
         var lines = Script(node, container, launch, layer, isNew).Select(words => string.Join(' ', words.Select(Quote)));
-        var script = string.Join('\n', lines.Prepend(DemandNoLinks));
+        var script = string.Join('\n', lines.Prepend(CheckNoLinks));
         return (
             ["unshare", "--mount", "--uts", "--propagation=slave", "sh", "-ec", $"{script}\nexec \"$@\"", "sh"],
             [
@@ -142,7 +142,7 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
             File.WriteAllText($"{layer}/dev/{device}", "");
         foreach (var (name, target) in ((string, string)[])[("fd", ""), ("stdin", "/0"), ("stdout", "/1"), ("stderr", "/2")])
             File.CreateSymbolicLink($"{layer}/dev/{name}", $"/proc/self/fd{target}");
-        var hosts = nodes.Select(each => string.Join(' ', [$"{each.Address}", each.Node, .. containers.Of(each.Node).Aliases]));
+        var hosts = nodes.Select(each => string.Join(' ', [$"{each.Address}", each.Node, .. containers.ForNode(each.Node).Aliases]));
         File.WriteAllLines($"{layer}/hosts", ["127.0.0.1 localhost", .. hosts]);
         if (OperatingSystem.IsLinux())
         {
@@ -154,7 +154,7 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
     }
 
     /// <summary>A power cut of a disk that nobody uses would test nothing.</summary>
-    private void DemandData()
+    private void CheckDataWritten()
     {
         var options = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         var files = nodes.Select(each => new DirectoryInfo(dataOf(each.Node))).Where(disk => disk.Exists)

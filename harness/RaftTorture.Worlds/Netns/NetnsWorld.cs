@@ -95,7 +95,7 @@ internal sealed class NetnsWorld : IWorld
         var place = _network.NamespaceOf(node.Node);
         await _disks[node.Node].OpenAsync(cancellation);
         launch = WithFaketime(node.Node, launch);
-        var (mount, program) = _images?.CommandOf(node.Node, launch, _network.Environment)
+        var (mount, program) = _images?.CreateCommand(node.Node, launch, _network.Environment)
             ?? ([], [.. isOtherVersion ? _options.OtherProgram ?? throw NoOther() : launch.InstalledProgram, .. launch.Arguments]);
         string[] command = ["setsid", .. mount, .. _network.Wrap(node.Node, ["nsenter", $"--net={place}", "--", .. program])];
         command = _options.Watched?.Command(command) ?? command;

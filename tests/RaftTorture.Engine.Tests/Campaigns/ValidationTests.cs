@@ -360,8 +360,8 @@ public class ValidationTests
             seconds += each.Method == Method.Check ? 0 : each.TimeLimitSeconds!.Value;
             return result with { Seconds = seconds };
         });
-        var run = new ValidationRun(directory, player, _ => { }) { Clock = () => TimeSpan.FromSeconds(seconds) };
-        await run.PlayAsync(interrupt);
+        var run = new ValidationRun(directory, player) { Clock = () => TimeSpan.FromSeconds(seconds) };
+        await run.RunAsync(interrupt);
         return CampaignSummary.Of(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
     }
 }
