@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
+using RaftTorture.Lockstep;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Systems;
@@ -64,7 +64,7 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
             return usual;
         var named = string.Concat(title.Select(letter => char.IsLetterOrDigit(letter) || letter is '_' or '.' ? letter : '-'))
             + usual[file.Length..];
-        return PlanValidation.CanBeFolder(named) ? named : usual;
+        return Plan.CanBeFolder(named) ? named : usual;
     }
 
     /// <summary>A wrong system is reported after the other problems of the plan, unless it may define one of its nemeses.</summary>

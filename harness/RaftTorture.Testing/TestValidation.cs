@@ -1,12 +1,12 @@
 using System.Diagnostics;
 using NUnit.Framework;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
@@ -108,7 +108,7 @@ internal sealed class TestValidation(Func<ISystem> makeSystem, Plan template, Ca
         {
             Seed = each.Seed,
             World = WorldCatalog.Lockstep,
-            Activities = each.Method == Method.Fuzz ? [Scenarios.Fuzz.Activity.Any] : null,
+            Activities = each.Method == Method.Fuzz ? [RaftTorture.Lockstep.Fuzz.Activity.Any] : null,
             Rules = each.Rules is { } rules ? [.. rules] : null,
             TimeLimitSeconds = limit,
             NodeArguments = template.NodeArguments,

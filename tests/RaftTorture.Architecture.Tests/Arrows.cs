@@ -7,7 +7,8 @@ internal static class Arrows
     public static readonly string[] Pure =
     [
         "RaftTorture.Raft", "RaftTorture.Kv", "RaftTorture.Replica",
-        "RaftTorture.Checking", "RaftTorture.Scenarios", "RaftTorture.Mutants", "RaftTorture.Simulation",
+        "RaftTorture.Checking", "RaftTorture.Scenarios", "RaftTorture.Lockstep", "RaftTorture.Campaigns",
+        "RaftTorture.Mutants", "RaftTorture.Simulation",
     ];
 
     private const string Everything = "*";
@@ -24,8 +25,10 @@ internal static class Arrows
         // The harness, which knows a system only through ports.
         ["RaftTorture.Checking"] = [],
         ["RaftTorture.Scenarios"] = ["RaftTorture.Checking"],
-        ["RaftTorture.Running"] = ["RaftTorture.Checking", "RaftTorture.Scenarios"],
-        ["RaftTorture.Reporting"] = ["RaftTorture.Checking", "RaftTorture.Scenarios"],
+        ["RaftTorture.Lockstep"] = ["RaftTorture.Scenarios"],
+        ["RaftTorture.Campaigns"] = ["RaftTorture.Lockstep"],
+        ["RaftTorture.Running"] = ["RaftTorture.Lockstep"],
+        ["RaftTorture.Reporting"] = ["RaftTorture.Checking", "RaftTorture.Campaigns"],
         ["RaftTorture.NUnit"] = ["RaftTorture.Checking"],
         ["RaftTorture.Linux"] = ["RaftTorture.Running"],
         ["RaftTorture.Worlds"] = ["RaftTorture.Linux", "RaftTorture.Systems"],

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using RaftTorture.Campaigns;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Engine.Campaigns;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests;

@@ -1,8 +1,8 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Testing;

@@ -3,9 +3,9 @@ using System.IO.Compression;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using RaftTorture.Campaigns;
 using RaftTorture.Cli.Serving;
 using RaftTorture.Engine.Campaigns;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests;

@@ -1,9 +1,9 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Shrinking;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Tests.Fakes;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Plans;

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Tests;

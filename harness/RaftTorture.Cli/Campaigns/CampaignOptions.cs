@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using RaftTorture.Campaigns;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Mutants;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 

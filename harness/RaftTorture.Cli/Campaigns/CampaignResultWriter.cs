@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
@@ -6,7 +7,6 @@ using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Cli.Campaigns;
 

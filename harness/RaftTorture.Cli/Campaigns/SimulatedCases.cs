@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Cli.Simulations;
 using RaftTorture.Cli.Simulations.Plans;
@@ -6,7 +7,6 @@ using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Mutants;
 using RaftTorture.Replica;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;

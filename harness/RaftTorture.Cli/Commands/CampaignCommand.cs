@@ -1,9 +1,9 @@
 using System.CommandLine;
+using RaftTorture.Campaigns;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Text.Json;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Simulations;
@@ -9,7 +10,6 @@ using RaftTorture.Mutants;
 using RaftTorture.Replica;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.TestData;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.BlackBox;
 using RaftTorture.Systems.Reference;
@@ -89,7 +89,7 @@ internal sealed class MutantBlackBoxCommand
         var sweep = new Plan { Seed = parsed.GetValue(_seed), World = WorldCatalog.Lockstep };
         List<Plan> sweeps = parsed.GetValue(_rules) ? [sweep with { Seed = sweep.Seed - 1 }] : [];
         if (parsed.GetValue(_fuzz))
-            sweeps.Add(sweep with { Activities = [Scenarios.Fuzz.Activity.Any] });
+            sweeps.Add(sweep with { Activities = [RaftTorture.Lockstep.Fuzz.Activity.Any] });
         if (sweeps.Count > 0 && parsed.GetValue(_simulate))
             throw new PlanException("the simulator has no lockstep world: give --simulate without --rules and --fuzz");
         return sweeps.Concat(Enumerable.Range(0, parsed.GetValue(_runs)).Select(round => PlanOf(parsed, round)));

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
-using RaftTorture.Scenarios.Fuzz;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Reference;
 

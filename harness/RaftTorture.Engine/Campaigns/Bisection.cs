@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;

@@ -1,5 +1,5 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Campaigns;

@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Engine.Artifacts;
@@ -6,7 +7,6 @@ using RaftTorture.Engine.Shrinking;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Engine.Campaigns;
 

@@ -1,15 +1,15 @@
 using System.Globalization;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
-using RaftTorture.Scenarios.Fuzz;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
@@ -82,7 +82,7 @@ public sealed class ValidationCases(
         };
 
         static bool IsItem(SweepRow row) =>
-            row is RuleRow rule ? rule.Rule != Scenarios.Lockstep.Rule.Restart : row is not FuzzRow { State: FuzzState.Finding };
+            row is RuleRow rule ? rule.Rule != RaftTorture.Lockstep.Rule.Restart : row is not FuzzRow { State: FuzzState.Finding };
 
         static TestedItem ItemOf(SweepRow row) => new(row.Name, row.Validity, row.Why)
         {

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using RaftTorture.Campaigns;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Faults.Explicit;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Scenarios.Campaigns;
-using RaftTorture.Scenarios.Fuzz;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;

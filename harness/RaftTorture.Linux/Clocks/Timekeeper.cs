@@ -3,8 +3,8 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using RaftTorture.Linux.Programs;
+using RaftTorture.Lockstep;
 using RaftTorture.Running;
-using RaftTorture.Scenarios.Lockstep;
 
 namespace RaftTorture.Linux.Clocks;
 

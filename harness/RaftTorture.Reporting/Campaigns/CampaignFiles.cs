@@ -1,8 +1,8 @@
 using System.Text;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Reporting.Campaigns;
 

@@ -1,8 +1,8 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;

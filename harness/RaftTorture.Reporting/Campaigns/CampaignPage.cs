@@ -1,8 +1,8 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Reporting.Campaigns;
 

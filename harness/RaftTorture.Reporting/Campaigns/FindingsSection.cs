@@ -1,6 +1,6 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Reporting.Campaigns;
 

@@ -1,12 +1,12 @@
 using System.Text.RegularExpressions;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Campaigns;
-using RaftTorture.Scenarios.Fuzz;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;

@@ -1,8 +1,8 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Sections;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;

@@ -1,4 +1,4 @@
-using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Campaigns;
 
 namespace RaftTorture.Reporting.Campaigns;
 

@@ -1,9 +1,9 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Campaigns;
-using RaftTorture.Scenarios.Fuzz;
 
 namespace RaftTorture.Reporting.Campaigns;
 

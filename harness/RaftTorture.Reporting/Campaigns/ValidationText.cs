@@ -1,13 +1,13 @@
 using System.Text;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Campaigns;
 using Spectre.Console;
+using static RaftTorture.Campaigns.ValidationAnswer;
 using static RaftTorture.Reporting.Terminal.ConsoleSummary;
-using static RaftTorture.Scenarios.Campaigns.ValidationAnswer;
 
 namespace RaftTorture.Reporting.Campaigns;
 

@@ -1,5 +1,5 @@
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Incidents;

@@ -1,10 +1,10 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Fuzz;
-using RaftTorture.Scenarios.Lockstep;
 
 namespace RaftTorture.Reporting.Rules;
 

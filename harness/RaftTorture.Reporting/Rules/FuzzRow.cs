@@ -1,6 +1,6 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Violations;
-using RaftTorture.Scenarios.Fuzz;
 
 namespace RaftTorture.Reporting.Rules;
 

@@ -1,5 +1,5 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Reporting.Rules;
 

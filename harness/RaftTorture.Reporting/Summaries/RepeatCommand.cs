@@ -1,6 +1,6 @@
 using System.Globalization;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Fuzz;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Summaries;

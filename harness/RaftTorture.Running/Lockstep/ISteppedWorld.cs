@@ -1,5 +1,5 @@
+using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Scenarios.Lockstep;
 
 namespace RaftTorture.Running.Lockstep;
 

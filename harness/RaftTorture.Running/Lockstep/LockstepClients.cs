@@ -1,7 +1,7 @@
 using RaftTorture.Checking.Histories;
+using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Recording;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Running.Lockstep;

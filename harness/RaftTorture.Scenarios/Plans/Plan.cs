@@ -235,6 +235,10 @@ public sealed record Plan
     /// <summary>Sets the concurrency to a multiple of the nodes, which may not be known yet.</summary>
     internal Plan WithClientsPerNode(int clients) => this with { _concurrency = null, _clientsPerNode = clients };
 
+    /// <summary>Whether the name is that of a folder, and not a path that leads elsewhere.</summary>
+    internal static bool CanBeFolder(string name) =>
+        !string.IsNullOrWhiteSpace(name) && name is not ("." or "..") && name.AsSpan().IndexOfAny(['/', '\\', '\0']) < 0;
+
     /// <summary>
     /// The default name of a run: the system, or the name of its file, and the workload. Both workloads of registers share a name, so that
     /// scripts find a run without <c>--workload</c> in the same folder with every version.

@@ -107,7 +107,7 @@ internal static class TargetYaml
     private static bool Uses(YamlScalarNode text, string word) => new TextTemplate(text.Value ?? "").Uses(word);
 
     private static ImmutableSortedDictionary<string, TextTemplate> ConfigFilesOf(YamlFieldReader? files, TemplateParser words) =>
-        files?.Names.FirstOrDefault(name => !PlanValidation.CanBeFolder(name)) is { } path
+        files?.Names.FirstOrDefault(name => !Plan.CanBeFolder(name)) is { } path
             ? throw files.Refusal(path, "must be the name of a file, without a directory: it is written to {config}")
             : words.Templates(files);
 

@@ -1,7 +1,7 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Lockstep;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Nodes;
 

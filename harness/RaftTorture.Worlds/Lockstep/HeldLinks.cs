@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Lockstep;
 
 namespace RaftTorture.Worlds.Lockstep;
 

@@ -4,7 +4,7 @@ using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Ports;
 using RaftTorture.Linux.Processes;
-using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Lockstep;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;

@@ -1,11 +1,11 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Results;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Cli.Tests.Recorded;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using RaftTorture.Campaigns;
 using RaftTorture.Engine.Campaigns;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Engine.Tests.Campaigns;
 

@@ -1,7 +1,7 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Scenarios.Campaigns;
 using static RaftTorture.Engine.Tests.Campaigns.ScriptedPlayer;
 
 namespace RaftTorture.Engine.Tests.Campaigns;

@@ -1,7 +1,7 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Scenarios.Campaigns;
 
 namespace RaftTorture.Engine.Tests.Campaigns;
 

@@ -1,10 +1,10 @@
 using System.Xml.Linq;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Rules;
-using RaftTorture.Scenarios.Campaigns;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Tests.Campaigns;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using RaftTorture.Campaigns;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Tests.Schemas;

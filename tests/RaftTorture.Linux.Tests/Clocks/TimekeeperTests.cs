@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using RaftTorture.Linux.Clocks;
-using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Lockstep;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Clocks;

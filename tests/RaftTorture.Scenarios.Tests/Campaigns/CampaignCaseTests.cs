@@ -1,4 +1,4 @@
-using RaftTorture.Scenarios.Campaigns;
+using RaftTorture.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Tests.Campaigns;

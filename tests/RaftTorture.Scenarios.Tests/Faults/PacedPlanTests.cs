@@ -1,5 +1,5 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Campaigns;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Generators;

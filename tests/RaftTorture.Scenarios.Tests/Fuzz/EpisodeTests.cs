@@ -1,4 +1,4 @@
-using RaftTorture.Scenarios.Fuzz;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Tests.Fuzz;

@@ -1,5 +1,5 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Tests.Plans;

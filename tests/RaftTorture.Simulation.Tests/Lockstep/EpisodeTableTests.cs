@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Scenarios.Fuzz;
-using RaftTorture.Scenarios.Lockstep;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.TestKit;
 using static RaftTorture.Simulation.Tests.Lockstep.MemorySystem;

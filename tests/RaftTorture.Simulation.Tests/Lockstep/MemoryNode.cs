@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Kv;
+using RaftTorture.Lockstep;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Simulation.Disks;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using RaftTorture.Lockstep;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Simulation.Tests.Lockstep;

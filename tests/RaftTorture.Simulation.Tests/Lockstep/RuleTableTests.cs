@@ -1,6 +1,6 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Raft;
-using RaftTorture.Scenarios.Lockstep;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Simulation.Tests.Lockstep.MemorySystem;
 

@@ -1,0 +1,150 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>
+/// The plan of a campaign. It runs each seed with each system in each world, and in real worlds also with each workload and nemesis.
+/// </summary>
+public sealed record CampaignPlan
+{
+    /// <summary>The simulated world, where the seed also decides the workload and the faults.</summary>
+    public const string SimulatedWorld = "sim";
+
+    /// <summary>Null while the file does not name them.</summary>
+    private readonly ImmutableArray<string>? _worlds, _workloads, _nemeses;
+    private readonly long? _firstSeed;
+    private readonly IReadOnlyList<KnownFinding>? _known;
+
+    /// <summary>The folder of the campaign in the store.</summary>
+    public string Name { get; init; } = "campaign";
+
+    public long FirstSeed { get => _firstSeed ?? Defaults?.FirstSeed ?? 1; init => _firstSeed = value; }
+
+    /// <summary>The maximum number of seeds. The time may be up earlier.</summary>
+    public int Seeds { get; init; } = 100;
+
+    public ImmutableArray<string> Worlds { get => _worlds ?? Defaults?.Worlds ?? [SimulatedWorld]; init => _worlds = value; }
+
+    /// <summary>The systems under test.</summary>
+    public ImmutableArray<string> Systems { get; init; } = [Plan.ReferenceSystem];
+
+    /// <summary>If there are any, each system is played in each of these, as <see cref="InVersions"/> has them. They must be target files.</summary>
+    public ImmutableArray<string> Versions { get; init; } = [];
+
+    /// <summary>Systems that are known to have a bug. They must be found: if they are not, the campaign's valid results prove little.</summary>
+    public ImmutableArray<string> Controls { get; init; } = [];
+
+    /// <summary>Empty if each run takes its default, and these differ.</summary>
+    public ImmutableArray<string> Workloads
+    {
+        get => _workloads ?? Defaults?.Workloads ?? [PlanDefaults.Mixed];
+        init => _workloads = value;
+    }
+
+    /// <summary>Each entry is one nemesis or several with commas, as for <c>run --nemesis</c>. Empty as for workloads.</summary>
+    public ImmutableArray<string> Nemeses { get => _nemeses ?? Defaults?.Nemeses ?? [PlanDefaults.Paced]; init => _nemeses = value; }
+
+    /// <summary>The time limit for running and shrinking together, minutes.</summary>
+    public int BudgetMinutes { get; init; } = 60;
+
+    /// <summary>How often a failure in a real world is repeated to measure how often it occurs. The verdict does not change.</summary>
+    public int Reruns { get; init; } = 3;
+
+    /// <summary>Flags of <c>run</c> for real worlds, such as <c>--time-limit=30</c>.</summary>
+    public ImmutableArray<string> RunFlags { get; init; } = [];
+
+    /// <summary>The findings of earlier campaigns, which run again before the new seeds; null for none. A file cannot name them.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
+
+    /// <summary>Those of a <see cref="Validation"/>; null for any other campaign. A file cannot name them.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<Method>? Methods { get; init; }
+
+    /// <summary>Has what this plan does not name: the defaults of its runs and the next seeds, or what it began with.</summary>
+    internal CampaignPlan? Defaults { get; init; }
+
+    /// <summary>Which of these the plan names.</summary>
+    internal (bool Worlds, bool Workloads, bool Nemeses) Has => (_worlds is not null, _workloads is not null, _nemeses is not null);
+
+    /// <summary>The same plan with a system for each version: <c>my-raft.yaml@1.3</c>, <c>my-raft.yaml@1.4</c>.</summary>
+    public CampaignPlan InVersions() => Versions.IsEmpty ? this : this with
+    {
+        Systems = [.. Systems.SelectMany(system => Versions.Select(version => $"{system}@{version}"))],
+        Versions = [],
+    };
+
+    /// <summary>The plan with new seeds and the known findings of its systems. Unchanged if it names its first seed.</summary>
+    public CampaignPlan ContinueAt(long seed, IEnumerable<KnownFinding> findings)
+    {
+        KnownFinding[] known = [.. findings.Where(finding => Worlds.Contains(finding.World) && Systems.Contains(finding.System))];
+        var defaults = (Defaults ?? new()) with { FirstSeed = seed, Known = known.Length == 0 ? null : known };
+        return _firstSeed is null ? this with { Defaults = defaults } : this;
+    }
+
+    /// <summary>Whether the system is a control.</summary>
+    public bool IsControl(string system) => Controls.Contains(system);
+
+    /// <summary>Invalid values, one message each. Whether the systems and worlds are available is checked by the runner.</summary>
+    public IEnumerable<string> Problems()
+    {
+        if (!Plan.CanBeFolder(Name))
+            yield return $"the name '{Name}' cannot be a folder: use letters, digits and dashes";
+        if (FirstSeed < 0 || Seeds < 1)
+            yield return $"seeds is {Seeds} and first-seed is {FirstSeed}: seeds must be at least 1, and first-seed at least 0";
+        if (BudgetMinutes < 1 || Reruns < 0)
+            yield return "budget-minutes must be at least 1, and reruns at least 0";
+        if (Systems.IsEmpty && Controls.IsEmpty)
+            yield return "there is no system: name one, such as reference";
+        foreach (var (field, names) in new[] { ("worlds", Worlds), ("workloads", Workloads), ("nemeses", Nemeses) })
+        {
+            if (names.IsEmpty)
+                yield return $"{field} is empty: name at least one, or leave it out";
+        }
+
+        foreach (var twice in Systems.Concat(Controls).GroupBy(name => name, StringComparer.Ordinal).Where(group => group.Count() > 1))
+            yield return $"the system {twice.Key} is named twice";
+        foreach (var world in Worlds.Where(world => world != SimulatedWorld && !WorldCatalog.Names.Contains(world)))
+            yield return $"unknown world '{world}': choose one of {SimulatedWorld}, {string.Join(", ", WorldCatalog.Names)}";
+    }
+}
+
+/// <summary>How to run a finding again: the case that first showed it, and the shrunk plan of a real run.</summary>
+/// <param name="Signature">See <see cref="FoundBug.Id"/>.</param>
+public sealed record KnownFinding(string World, string System, string Signature, long Seed)
+{
+    public string? Workload { get; init; }
+
+    public string? Nemesis { get; init; }
+
+    /// <summary>See <see cref="CampaignCase.NodesIn"/>.</summary>
+    public int? Nodes { get; init; }
+
+    /// <summary>The text of the shrunk plan; null if the case itself runs again.</summary>
+    public string? Plan { get; init; }
+
+    /// <summary>See <see cref="Sighting.ReplayFlags"/>. Those of a shrunk plan are ignored, because the campaign has today's.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+
+    /// <summary>See <see cref="CampaignCase.Method"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Method? Method { get; init; }
+
+    public static KnownFinding Create(FoundBug bug, CampaignPlan plan)
+    {
+        var (first, shrunk) = (bug.First, bug.Story is { Rate: not null } story ? story : null);
+        return new(first.World, first.System, bug.Id, first.Seed)
+        {
+            Workload = first.Workload,
+            Nemesis = first.Nemesis,
+            Nodes = first.NodesIn(plan),
+            Plan = shrunk?.Plan ?? first.Known?.Plan,
+            Flags = bug.Result.Sighting?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
+            Method = first.Method,
+        };
+    }
+}

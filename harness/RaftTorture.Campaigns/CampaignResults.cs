@@ -1,0 +1,98 @@
+using System.Text.Json.Serialization;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>The recorded results of a campaign, in any order and possibly from several machines.</summary>
+/// <param name="Results">Results of cases. If a case ran twice, the worse verdict counts.</param>
+/// <param name="Reruns">Results of repeated failures in real worlds.</param>
+/// <param name="Stories">Results of shrinking.</param>
+public sealed record CampaignResults(IReadOnlyList<CaseResult> Results, IReadOnlyList<CaseResult> Reruns, IReadOnlyList<ShrunkFailure> Stories)
+{
+    public static CampaignResults Joined(IReadOnlyCollection<CampaignResults> parts) => new(
+        [.. parts.SelectMany(part => part.Results)],
+        [.. parts.SelectMany(part => part.Reruns)],
+        [.. parts.SelectMany(part => part.Stories)]);
+
+    /// <summary>The result of each case, by its number.</summary>
+    internal IReadOnlyDictionary<int, CaseResult> Verdicts() => Results.GroupBy(result => result.Case)
+        .ToDictionary(same => same.Key, same => same.MaxBy(result => (result.Validity, result.Details?.SpentSeconds))!);
+}
+
+/// <summary>The result of a case: one line of the campaign's journal.</summary>
+/// <param name="Case">The number of the case.</param>
+/// <param name="Validity">The verdict. Unknown runs are counted separately, never as valid.</param>
+public sealed record CaseResult(int Case, Validity Validity)
+{
+    /// <summary>Identifies the bug behind an invalid run. Failures of a system with the same signature count as one bug.</summary>
+    public string? Signature { get; init; }
+
+    /// <summary>
+    /// The likely cause of a real run's first incident; null if none is known. It tells bugs apart better than the signature.
+    /// </summary>
+    public LikelyCause? Cause { get; init; }
+
+    /// <summary>The situations of a paced run; null for any other.</summary>
+    public IReadOnlyList<SituationCoverage>? Coverage { get; init; }
+
+    /// <summary>What happened, in one sentence.</summary>
+    public string Sentence { get; init; } = "";
+
+    /// <summary>Whether the harness failed or the cluster did not start. Such a run is unknown, and says nothing of the system's guarantees.</summary>
+    public bool IsHarnessFailure { get; init; }
+
+    /// <summary>The duration in real time.</summary>
+    public double Seconds { get; init; }
+
+    /// <summary>The number of operations that clients started.</summary>
+    public long Operations { get; init; }
+
+    /// <summary>The number of faults of a real run that were seen to take effect; null for a simulated run.</summary>
+    public int? Faults { get; init; }
+
+    /// <summary>The run's directory, relative to the campaign's; null if the seed alone repeats the run.</summary>
+    public string? Directory { get; init; }
+
+    /// <summary>Null unless the campaign is a <see cref="Validation"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CaseDetails? Details { get; init; }
+
+    /// <summary>Of a result in a finding of a validation; otherwise null.</summary>
+    [JsonIgnore]
+    public Sighting? Sighting => Details?.Sightings is [var only] ? only : null;
+
+    /// <summary>The same with all its paths changed.</summary>
+    public CaseResult WithPaths(Func<string, string> change) => this with
+    {
+        Directory = Directory is null ? null : change(Directory),
+        Details = Details is null ? null
+            : Details with { Sightings = [.. Details.Sightings.Select(seen => seen with { Directory = change(seen.Directory) })] },
+    };
+}
+
+/// <summary>A failure after shrinking.</summary>
+/// <param name="Case">The number of the case that was shrunk.</param>
+/// <param name="Size">The number of events or faults that are left, in words.</param>
+/// <param name="IsSmallest">False if the time was up while more could perhaps be removed.</param>
+/// <param name="Lines">The run, described step by step; a real run in one sentence.</param>
+/// <param name="Plan">A plan file that repeats it.</param>
+/// <param name="Symptoms">
+/// The signatures of all violations that the run shows when earlier ones are ignored. Failures with one of these signatures are the same bug.
+/// </param>
+public sealed record ShrunkFailure(
+    int Case, string Size, bool IsSmallest, IReadOnlyList<string> Lines, string Plan, IReadOnlyList<string> Symptoms)
+{
+    /// <summary>How often the plan of a real run failed in the same way; null for a simulated run, which always does.</summary>
+    public FailureRate? Rate { get; init; }
+
+    /// <summary>Flags of <c>run</c> that the plan of a real run needs, such as <c>--node-binary</c>.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+}
+
+/// <summary>How many of some runs of a plan showed a failure.</summary>
+public sealed record FailureRate(int Failed, int Runs)
+{
+    /// <summary>Such as <c>7 of 10</c>.</summary>
+    public override string ToString() => $"{Failed} of {Runs}";
+}

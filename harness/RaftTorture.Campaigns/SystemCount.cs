@@ -1,0 +1,64 @@
+using RaftTorture.Checking.Checkers;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>The number of runs of one system in one world, by verdict.</summary>
+/// <param name="IsControl">Whether the system is a control.</param>
+/// <param name="Asked">The number of runs in the plan.</param>
+/// <param name="Seconds">The total duration of the runs.</param>
+/// <param name="Operations">The total number of operations that clients started.</param>
+/// <param name="Detection">The cost of the first invalid run; null if there was none.</param>
+public sealed record SystemCount(
+    string World, string System, bool IsControl, int Asked, int Valid, int Invalid, int Unknown, double Seconds, long Operations, DetectionCost? Detection)
+{
+    public int Played => Valid + Invalid + Unknown;
+
+    /// <summary>How many of the unknown runs were not played to their end, because the harness failed or the cluster did not start.</summary>
+    public int HarnessFailures { get; private init; }
+
+    /// <summary>The runs by verdict. Those that the harness failed to play are named separately.</summary>
+    public string Words =>
+        $"{Valid} valid, {Invalid} invalid, {Unknown - HarnessFailures} unknown{(HarnessFailures == 0 ? "" : $", {HarnessFailures} harness failure{(HarnessFailures == 1 ? "" : "s")}")}";
+
+    /// <summary>The first unknown run and its reason; null if there is none.</summary>
+    public string? FirstUnknown { get; private init; }
+
+    public string Name => NameOf(World, System, IsControl);
+
+    internal static string NameOf(string world, string system, bool isControl) => $"{system} in {world}{(isControl ? " (control)" : "")}";
+
+    /// <param name="runs">The cases of the system, in the campaign's order. The result is null if the case has not run.</param>
+    public static SystemCount Of(string world, string system, bool isControl, IReadOnlyList<(CampaignCase Case, CaseResult? Result)> runs)
+    {
+        CaseResult[] played = [.. runs.Select(run => run.Result).OfType<CaseResult>()];
+        return new SystemCount(
+            world,
+            system,
+            isControl,
+            runs.Count,
+            Count(Validity.Valid),
+            Count(Validity.Invalid),
+            Count(Validity.Unknown),
+            played.Sum(result => result.Seconds),
+            played.Sum(result => result.Operations),
+            DetectionCost.Of(played))
+        {
+            HarnessFailures = played.Count(result => result is { Validity: Validity.Unknown, IsHarnessFailure: true }),
+            FirstUnknown = runs.Where(run => run.Result?.Validity == Validity.Unknown).Select(run => $"{run.Case}: {run.Result!.Sentence}").FirstOrDefault(),
+        };
+
+        int Count(Validity validity) => played.Count(result => result.Validity == validity);
+    }
+}
+
+/// <summary>The cost of finding the first violation, if the cases had run one after the other.</summary>
+/// <param name="Runs">The number of runs, including the invalid one.</param>
+/// <param name="Seconds">Their total duration.</param>
+public sealed record DetectionCost(int Runs, double Seconds)
+{
+    internal static DetectionCost? Of(CaseResult[] played)
+    {
+        var first = Array.FindIndex(played, result => result.Validity == Validity.Invalid);
+        return first < 0 ? null : new DetectionCost(first + 1, played.Take(first + 1).Sum(result => result.Seconds));
+    }
+}

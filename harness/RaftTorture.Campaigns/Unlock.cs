@@ -1,0 +1,125 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Faults.Paced;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>Something that a validation has not tested.</summary>
+/// <param name="Title">What would unlock it, or else why it was not tested.</param>
+/// <param name="Gain">What would be tested then, in a few words.</param>
+/// <param name="Names">Of the rules, activities and situations.</param>
+public sealed record Gap(string Title, string Gain, IReadOnlyList<string> Names)
+{
+    /// <summary>Whether the title is advice, or names a whole method. The other gaps are details.</summary>
+    public bool IsMajor { get; init; }
+}
+
+/// <summary>Something that a user can supply, and what that lets the methods test.</summary>
+/// <param name="Id">By which a sweep of <c>fuzz</c> records that it is missing.</param>
+/// <param name="Besides">What it gains besides rules, activities and situations; null for nothing.</param>
+public sealed record Unlock(string Id, string Advice, string? Besides = null)
+{
+    /// <summary>The entry in the environment of a sweep that has the ids of those that are missing, with commas.</summary>
+    public const string EnvironmentName = "lacks";
+
+    public static readonly Unlock
+        Leader = new("leader", "Describe 'leader' in the target file")
+        {
+            Rules = rule => (rule.Needs & (RuleNeeds.Leader | RuleNeeds.Terms | RuleNeeds.Applied)) != 0,
+            Activities = _ => true,
+            Situations = situation => situation.Leader != LeaderNeed.None,
+        },
+        Root = Disks("root", "Run as root"),
+        Data = Disks("data", "Name the directory of the nodes' data with 'data' in the target file"),
+        Digest = new("digest", "Describe 'digest' in the target file", "a comparison of the whole state of all replicas"),
+        Term = new("term", "Describe 'term' under 'leader' in the target file")
+        {
+            Rules = rule => rule.Needs.HasFlag(RuleNeeds.Terms),
+            Activities = activity => activity.IsElection,
+        },
+        Members = Command("members", "'remove' and 'add'", Commands.Remove, kind: null),
+        Snapshot = Command(Commands.Snapshot, "'snapshot'", Commands.Snapshot, FaultKind.Snapshot),
+        Transfer = Command(Commands.Transfer, "'transfer'", Commands.Transfer, FaultKind.Transfer),
+        Threshold = new("threshold", "Let the nodes take snapshots sooner, and keep fewer entries")
+        {
+            Rules = rule => rule.NeedsSnapshots,
+            Activities = activity => activity.Name == "install-snapshot",
+        },
+        Cas = new("cas", "Describe 'cas' in the target file", "most entries that a node skips or applies twice");
+
+    /// <summary>The largest gain first.</summary>
+    private static readonly Unlock[] All = [Leader, Root, Data, Digest, Term, Members, Threshold, Snapshot, Transfer, Cas];
+
+    private Func<Rule, bool> Rules { get; init; } = _ => false;
+
+    private Func<Activity, bool> Activities { get; init; } = _ => false;
+
+    private Func<Situation, bool> Situations { get; init; } = _ => false;
+
+    /// <summary>Sorts what was not tested by what would unlock it, and the rest by its reasons.</summary>
+    /// <param name="lacks">The ids of what is missing.</param>
+    internal static IReadOnlyList<Gap> Find(ValidationAnswer answer, IReadOnlyCollection<string> lacks)
+    {
+        var missing = All.Where(unlock => lacks.Contains(unlock.Id)).ToList();
+        var items = Untested(answer).ToLookup(item => missing.Find(item.Needs));
+        var undecided = answer.ResultsOf(Method.Run).Where(result => result.Validity == Validity.Unknown).ToList();
+        return answer.FailedCheck is not null ? [] :
+        [
+            .. !answer.HasStopped ? Array.Empty<Gap>()
+                : [new($"Leave out {Validation.StopFlag}", "everything after the first finding", []) { IsMajor = true }],
+            .. answer.LeftOut.Select(each => new Gap(each.Why, $"all of {each.Method.Word()}", []) { IsMajor = true }),
+            .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
+                .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
+            .. answer.HasPoints ? Array.Empty<Gap>()
+                : [new($"Give a budget of {Validation.MinutesForPoints} minutes", "a crash at each flush (points)", []) { IsMajor = true }],
+            .. undecided.Count == 0 ? Array.Empty<Gap>() : [new(undecided[0].Sentence, ValidationAnswer.Count(undecided.Count, "run"), [])],
+            .. items[null].GroupBy(item => item.Why).OrderByDescending(same => same.Count())
+                .Select(same => Create(same.Key, [.. same], null)),
+        ];
+    }
+
+    private static Unlock Disks(string id, string advice) => new(id, advice, "power cuts, which show a missing fsync")
+    {
+        Rules = rule => rule.Name == "durable-entry",
+        Situations = situation => Needs(situation, FaultKind.Power) || Needs(situation, FaultKind.Disk),
+    };
+
+    /// <param name="kind">The family of faults that needs it; null if paced runs do not use that by default.</param>
+    private static Unlock Command(string id, string fields, string command, FaultKind? kind) =>
+        new(id, $"Describe {fields} under 'operator' in the target file")
+        {
+            Activities = activity => activity.Command == command,
+            Situations = situation => Needs(situation, kind),
+        };
+
+    private static bool Needs(Situation situation, FaultKind? kind) =>
+        situation.Needs.Any(kinds => kinds is [var only] && only == kind);
+
+    private static Gap Create(string title, Item[] items, string? besides)
+    {
+        var counts = items.CountBy(item => item.Kind).Select(kind => ValidationAnswer.Count(kind.Value, kind.Key.One, kind.Key.Many));
+        string?[] gains = [items.Length == 0 ? null : string.Join(", ", counts), besides];
+        return new(title, string.Join("; ", gains.OfType<string>()), [.. items.Select(item => item.Name)]);
+    }
+
+    private static IEnumerable<Item> Untested(ValidationAnswer answer) =>
+    [
+        .. from item in answer.Rules.Concat(answer.Activities).Concat(answer.Strikes)
+           where item.Validity == Validity.Unknown
+           let rule = Rule.Find(item.Name)
+           let activity = Activity.All.FirstOrDefault(each => each.Id == item.Name)
+           select new Item(
+               item.Name, item.Why,
+               rule is not null ? ("rule", null) : activity is not null ? ("activity", "activities") : ("strike", null),
+               unlock => rule is not null ? unlock.Rules(rule) : activity is not null && unlock.Activities(activity)),
+        .. from same in answer.Situations.GroupBy(each => each.Name)
+           where same.All(each => each.WhyNot is not null)
+           let situation = Scenarios.Faults.Paced.Situations.All.FirstOrDefault(each => each.Name == same.Key)
+           select new Item(
+               same.Key, same.First().WhyNot!, ("situation", null), unlock => situation is not null && unlock.Situations(situation)),
+    ];
+
+    private sealed record Item(string Name, string Why, (string One, string? Many) Kind, Predicate<Unlock> Needs);
+}

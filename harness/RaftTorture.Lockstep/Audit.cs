@@ -1,0 +1,145 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Member;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>What comes after a scenario or an episode: everything is let go, and the nodes must agree.</summary>
+/// <remarks>No node restarts, because that would repair its state machine from its log.</remarks>
+internal static class Audit
+{
+    /// <summary>Every node must catch up and have the same state. Then each one leads in turn and is asked for the keys.</summary>
+    /// <param name="isShort">Whether only the leader is asked if the digests are equal, and no node is asked twice.</param>
+    /// <returns>Null, or what could not be done.</returns>
+    /// <exception cref="FindingException">The cluster does not serve, a node stays behind, or replicas differ.</exception>
+    public static string? Run(Conductor c, bool isShort = false)
+    {
+        var first = Heal(c);
+        var areEqual = CompareDigests(c);
+        CompareMembers(c, c.All);
+
+        // The first one leads twice, because its first answers may come from a state that it has had since before the scenario.
+        Member[] readers = !isShort ? [first, .. c.Others(first), first] : areEqual ? [first] : [first, .. c.Others(first)];
+        c.Say(readers is [_] ? $"{first} is asked for the keys." : "Each node is made the leader in turn, and is asked for the keys.");
+        return readers.Select(node => ReadAsLeader(c, node)).ToList().Find(gap => gap is not null);
+    }
+
+    /// <summary>Checks the keys of the audit now. The whole history is checked when the cluster has ended.</summary>
+    public static bool HasViolation(Conductor c)
+    {
+        const long maxBytes = 1L << 28, limitNs = 5000 * Habits.MsNs;
+        var (keys, endNs) = (KeysOf(c).ToHashSet(), c.Cluster.ElapsedNs + limitNs);
+        var history = c.Cluster.History.Where(e => e.Key is { } key && keys.Contains(key)).ToList();
+        return new LinearizabilityChecker().Check(history, new(maxBytes, () => c.Cluster.ElapsedNs > endNs)).Validity == Validity.Invalid;
+    }
+
+    /// <summary>Nodes that have applied the same entries must list the same members. A status that lags gets some time.</summary>
+    /// <exception cref="FindingException">They do not.</exception>
+    public static void CompareMembers(Conductor c, Member[] nodes)
+    {
+        c.Awaited = "the members that the nodes list";
+        for (var attempt = 1; c.Abilities.CanChangeMembers && Difference() is { } difference; attempt++)
+        {
+            if (attempt > 2 * Habits.LongestTimeout)
+                throw new FindingException(RuleOutcome.Replicas, difference) { Symptom = Symptoms.Members };
+            c.Elapse(nodes, elections: 1);
+        }
+
+        string? Difference() => nodes.Select(node => (Node: node, List: c.Cluster.AskMembers(node.Name)))
+            .Where(each => each.List is not null)
+            .GroupBy(each => each.List!.Applied)
+            .Where(same => same.DistinctBy(each => $"{each.List}").Count() > 1)
+            .Select(same => $"the members differ at index {same.Key}: {string.Join(", ", same.Select(e => $"{e.Node} lists {e.List}"))}")
+            .FirstOrDefault();
+    }
+
+    /// <summary>Lets go of all that is held, and waits for every node. No leader is deposed: that would cure a stuck follower.</summary>
+    /// <returns>The leader.</returns>
+    private static Member Heal(Conductor c)
+    {
+        c.Cluster.Record(new LockstepMove(MoveKind.Audit));
+        c.Say("All traffic is delivered again.");
+        c.AllowFlushes();
+        c.Unpark();
+        c.CloseHalfOpen();
+        var leader = c.Stabilize();
+        c.Clients.AbandonAll();
+        if (c.Habits.IsAppliedComparable)
+        {
+            c.AwaitApplied(leader.Applied);
+            return Service.LeaderAmong(c.All) ?? c.Stabilize();
+        }
+
+        if (c.All.Length != 3)
+            return leader;
+
+        // Without an applied index, a follower has caught up when the leader commits with it alone.
+        foreach (var follower in c.Others(leader))
+            c.AwaitService(leader, follower);
+        return c.Stabilize();
+    }
+
+    /// <returns>Whether all nodes have reported a digest of the same position.</returns>
+    private static bool CompareDigests(Conductor c)
+    {
+        c.Awaited = "the digests of the nodes";
+        var byPosition = c.Cluster.ReadDigests().GroupBy(digest => digest.Position).ToList();
+        if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is not { } differing)
+            return byPosition is [var only] && only.Count() == c.All.Length;
+        var values = string.Join(", ", differing.Select(digest => $"{digest.Node} has {digest.Value}"));
+        throw new FindingException(RuleOutcome.Replicas, $"the digests of the nodes differ at position {differing.Key}: {values}");
+    }
+
+    /// <summary>Makes a node the leader, and asks it for the keys.</summary>
+    /// <returns>Null, or what could not be done.</returns>
+    private static string? ReadAsLeader(Conductor c, Member node)
+    {
+        var leader = Service.LeaderAmong(c.All) ?? c.Stabilize();
+        if (leader != node && c.Abilities.CanTransfer)
+        {
+            var transfer = c.Clients.Operate(leader, Commands.Transfer, node);
+            c.Elapse(c.All, Habits.LongestTimeout, () => node.Leads);
+            leader = c.Stabilize();
+            c.Clients.Abandon(transfer);
+        }
+
+        for (var attempt = 0; attempt < 3 && leader != node; attempt++)
+        {
+            c.Exchange(leader, [node]); // Reads may have made the log longer.
+            c.TryElect(node, [.. c.Others(node, leader).Append(leader).Take(c.All.Length / 2)]);
+            leader = c.Stabilize();
+        }
+
+        if (leader != node)
+        {
+            // One node need not be able to win, but those without the leader must elect somebody.
+            c.Say($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");
+            c.AwaitService(c.Others(leader));
+            leader = c.Stabilize();
+        }
+
+        return leader == node ? ReadKeys(c, node) : $"{node} did not become the leader";
+    }
+
+    /// <summary>The leader has just committed a write with all others, so no lease is in doubt.</summary>
+    private static string? ReadKeys(Conductor c, Member leader)
+    {
+        foreach (var first in c.TryReadAll(leader, c.Others(leader), [.. KeysOf(c).DefaultIfEmpty(Clients.UnreadKey)]))
+        {
+            var (read, key) = (first, first.Operation.Key);
+            for (var attempt = 1; attempt < 4 && !read.IsOk; attempt++)
+            {
+                if (c.Stabilize() != leader)
+                    return $"{leader} did not stay the leader";
+                read = c.TryRead(leader, c.Others(leader), key);
+            }
+
+            if (!read.IsOk)
+                return $"{leader} did not answer a read of {key}{Clients.ErrorOf(read)}";
+        }
+
+        return null;
+    }
+
+    private static IEnumerable<string> KeysOf(Conductor c) => c.Clients.Keys.Concat(c.Chains.Keys);
+}

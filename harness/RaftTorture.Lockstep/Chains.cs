@@ -1,0 +1,113 @@
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>
+/// Keys that only compare-and-sets change, each from the value of the one before. A replica that skips one keeps the old value for good,
+/// so one read checks all entries. A plain write would hide that, because the next one leads to the right state again.
+/// </summary>
+/// <remarks>
+/// On the first key a decoy comes before each link. It expects the value that is about to be written, and so misses. A replica that
+/// applies both again keeps the decoy's value. A system without compare-and-set gets plain writes.
+/// </remarks>
+internal sealed class Chains(Conductor c)
+{
+    /// <summary>One link of each is sent in one step, because their order does not matter.</summary>
+    public const int Count = 8;
+
+    /// <summary>How many links of one chain are open at once.</summary>
+    private const int MaxRounds = 4;
+
+    private readonly Chain[] _chains = [.. Enumerable.Range(1, Count).Select(number => new Chain($"chain{number}"))];
+
+    /// <summary>Those that were written.</summary>
+    public IEnumerable<string> Keys => _chains.Where(chain => chain.Last is not null).Select(chain => chain.Key);
+
+    /// <summary>Commits at least so many entries at a leader that talks only to these followers.</summary>
+    /// <param name="bytes">The size of each value; 0 for a short one.</param>
+    /// <param name="elections">How long the leader may take for some of them.</param>
+    /// <returns>Whether it has.</returns>
+    public bool TryExtend(Member leader, Member[] followers, int count, int bytes = 0, double elections = Habits.LongestTimeout)
+    {
+        c.Awaited = $"{leader} to commit {count} writes";
+        var (width, rounds) = (Count, Math.Clamp(c.Abilities.MaxOpenRequests / (Count + 1), 1, MaxRounds));
+        for (var (done, failures) = (0, 0); done < count;)
+        {
+            if (failures > 1 || !TryResume(leader, followers, elections))
+                return false;
+            var links = new List<Request>();
+            for (var round = 0; round < rounds && done + links.Count < count; round++)
+                links.AddRange(SendRound(leader, width, bytes));
+            if (!c.Drive(leader, followers, () => !links.Exists(link => link.IsOpen), elections))
+                return false;
+            var committed = links.Count(link => link.IsOk);
+            (done, failures) = (done + committed, committed == 0 ? failures + 1 : 0);
+
+            // A leader may take only a few writes at a time, or compare before it has applied the earlier ones.
+            if (committed < links.Count)
+                (width, rounds) = (committed == 0 ? width : Math.Min(committed, width), 1);
+        }
+
+        return true;
+    }
+
+    /// <inheritdoc cref="TryExtend"/>
+    /// <exception cref="NotBuiltException">The leader does not commit them.</exception>
+    public void Extend(Member leader, Member[] followers, int count, int bytes = 0) => NotBuiltException.Require(
+        TryExtend(leader, followers, count, bytes), $"{leader} did not commit {count} writes with {Member.Names(followers)}");
+
+    /// <summary>Sends a link of the first so many chains, and does not wait for the answers.</summary>
+    public Request[] SendRound(Member leader, int width = Count, int bytes = 0)
+    {
+        Operation[] links = [.. _chains.Take(width).Select(chain => NextLink(chain, bytes))];
+        Request[] requests;
+        if (width > 1 && links[0] is { F: Functions.Cas, Key: var key })
+        {
+            var decoy = new Operation(Functions.Cas, key, Value.Cas(_chains[0].Value, c.Clients.NewValue(0, Symptoms.DecoyPrefix)));
+            var others = c.Clients.SendAll(leader, [.. links[1..], decoy])[..^1];
+            requests = [.. c.Clients.SendAll(leader, links[0]), .. others];
+        }
+        else
+        {
+            requests = c.Clients.SendAll(leader, links);
+        }
+
+        foreach (var (chain, request) in _chains.Zip(requests))
+            chain.Last = request;
+        return requests;
+    }
+
+    private Operation NextLink(Chain chain, int bytes)
+    {
+        var (expected, next) = (chain.Value, chain.Value = c.Clients.NewValue(bytes));
+        return c.Abilities.HasCas && expected is not Value.Nil
+            ? new Operation(Functions.Cas, chain.Key, Value.Cas(expected, next))
+            : new Operation(Functions.Write, chain.Key, next);
+    }
+
+    /// <summary>Reads the chains whose last link may be missing. The leader first commits a write, so that no lease is in doubt.</summary>
+    private bool TryResume(Member leader, Member[] followers, double elections)
+    {
+        var uncertain = Array.FindAll(_chains, chain => chain.Last is { IsOk: false });
+        if (uncertain.Length > 0 && !c.WriteUntilOk(leader, followers, elections))
+            return false;
+        foreach (var (chain, read) in uncertain.Zip(c.TryReadAll(leader, followers, [.. uncertain.Select(chain => chain.Key)])))
+        {
+            if (read.Completion is Completion.Ok ok)
+                (chain.Value, chain.Last) = (ok.Value, read);
+        }
+
+        return true;
+    }
+
+    private sealed class Chain(string key)
+    {
+        public string Key => key;
+
+        /// <summary>What the key has if the last request has succeeded.</summary>
+        public Value Value { get; set; } = Value.Absent;
+
+        public Request? Last { get; set; }
+    }
+}

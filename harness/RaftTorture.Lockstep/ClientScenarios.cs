@@ -1,0 +1,180 @@
+using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Lockstep.Clients;
+using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The scenarios of reads and of answers to clients.</summary>
+internal static class ClientScenarios
+{
+    /// <summary>A new leader has an acknowledged entry without knowing that it is committed, and a follower that lacks it.</summary>
+    public static void FirstRead(RuleTrial trial)
+    {
+        var (c, old, successor, voter) = trial;
+        var key = c.Commit(old, [successor]).Operation.Key;
+        var committed = old.Applied;
+        c.Lose([old], c.All);
+        c.Elect(successor, voter);
+        if (c.Abilities.OwnsClocks)
+            c.CatchUpClock(old, isPause: true); // A client program may ask it instead.
+        trial.BeginTest();
+        if (trial.MakesDecisiveMove)
+        {
+            var isEarly = successor.Leads && !(successor.Applied >= committed);
+            var read = c.TryRead(successor, [voter], key);
+            c.Say($"Before {successor} has committed anything, a client asks it for {key}, and gets: {AnswerOf(read)}.");
+            trial.Observe(isEarly, $"{successor} was asked for {key} before it knew it to be committed (answer: {AnswerOf(read)})");
+        }
+
+        c.TryCommit(successor, [voter]);
+        trial.Control(c.TryRead(successor, [voter], key).IsOk, "it answers after its first commit");
+    }
+
+    /// <summary>A deposed leader is asked after a pause, after a partition, or just before late replies to its heartbeats arrive.</summary>
+    public static void DeposedRead(RuleTrial trial)
+    {
+        var (c, old, successor, voter) = trial;
+        var (isPause, hasLateReplies) = trial.Variant((true, false), (false, false), (true, true));
+        var hasLease = ReadAsLeader(trial, [successor, voter]);
+        Burst[] firstReply = [];
+        if (hasLateReplies)
+        {
+            c.Drive(old, [], () => c.Waiting([old], [voter]).Length > 0 && c.Waiting([old], [successor]).Length > 0);
+            c.Release(c.Waiting([old], [successor, voter]));
+            firstReply = c.Park(successor, old);
+            Require(c.Park(voter, old).Any(burst => burst.Bytes > 0), $"{voter} did not answer a heartbeat");
+            c.Say("Its followers answer a heartbeat, but their replies are delayed.");
+        }
+
+        var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
+        if (!trial.MakesDecisiveMove)
+            return;
+        c.Release(firstReply); // So that the old leader does not step down for lack of replies.
+        var read = c.Clients.Read(old, key);
+        var late = c.Unpark();
+        AwaitAnswer(trial, read, []);
+        Need(!hasLateReplies || late.Length > 0, "late replies, but a deposed leader closes its connections first");
+        if (isPause && hasLease && read.IsOk)
+            c.Say($"{old} asks nobody before it reads. A lease that counts ticks assumes that no node is paused (thesis, section 6.4.1).");
+    }
+
+    /// <summary>A deposed leader of five nodes still has one follower.</summary>
+    public static void ReadQuorum(RuleTrial trial)
+    {
+        var (c, old, companion, successor) = trial;
+        var hasLease = ReadAsLeader(trial, [companion, successor]);
+        var key = Depose(trial, successor, trial.Nodes[3..], isPause: hasLease ? true : null);
+        AwaitAnswer(trial, c.Clients.Read(old, key), trial.MakesDecisiveMove ? [companion] : []);
+    }
+
+    /// <summary>
+    /// A deposed leader has open writes. Its successor commits the first, and puts its own entries in the place of the others. The
+    /// deposed leader learns what is committed there as a follower, or only when it leads again.
+    /// </summary>
+    public static void DeposedAnswer(RuleTrial trial)
+    {
+        var (c, old, successor, voter) = trial;
+        var (isQueueLost, leadsAgain) = trial.Variant((false, false), (true, false), (true, true));
+        var kept = c.Write(old)[0];
+        c.Release(c.Waiting([old], [successor]));
+        c.Lose([successor], [old]);
+        c.Say($"{old} gets a write of {kept.Operation.Key}, which reaches only {successor}. The reply is lost.");
+        Request[] writes = [kept, .. c.WriteAlone(old, leadsAgain ? 6 : 3, clientsWait: true)];
+        c.Clients.Abandon(trial.MakesDecisiveMove ? [] : writes);
+        c.Elect(successor, voter);
+        if (!leadsAgain)
+            c.Commit(successor, [voter], 4);
+        var waiting = writes.Count(write => write.IsOpen);
+        trial.Observe(waiting > 0, $"{waiting} of {writes.Length} clients still waited at {old} when it heard of {successor}");
+
+        trial.BeginTest();
+        c.Lose([old], c.All);
+        if (isQueueLost)
+            c.Lose([successor], [old]); // The first that it hears may then be what has been committed, and not only the new term.
+        var isReplaced = c.CommitWithRepair(successor, old);
+        if (leadsAgain)
+        {
+            c.Lose([successor], c.All);
+            c.Elect(old, voter);
+            isReplaced &= c.TryCommit(old, [voter], writes.Length).IsOk;
+        }
+
+        c.Drive(leadsAgain ? old : successor, [leadsAgain ? voter : old], () => !writes.Any(write => write.IsOpen), elections: 0.5);
+        if (writes.Any(write => write.IsOpen))
+            c.AwaitApplier(old);
+        c.Say($"The clients of {old} get: {string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
+        trial.Control(isReplaced, $"other writes are committed in their place in the log of {old}");
+    }
+
+    /// <summary>A deposed leader hears its successor on one connection, while a client is in the middle of a write.</summary>
+    public static void DeposedAppend(RuleTrial trial)
+    {
+        var (c, old, successor, voter) = trial;
+        c.Commit(old, [successor, voter]); // A client program has made its connection then, so that the next bytes are the request.
+        var first = c.Clients.Write(old, UnreadKey, isSlow: true);
+        var isSlowOk = first.IsOpen && c.Clients.FinishSlowWrite(first) && c.Drive(old, [successor, voter], () => !first.IsOpen);
+        trial.Control(isSlowOk && first.IsOk, "such a write succeeded while it led");
+        c.EqualizeLogs(old);
+        var write = c.Clients.Write(old, c.Clients.NewKey(isAudited: true), isSlow: true);
+        c.Say($"A client sends a write of {write.Operation.Key} to {old}, except for its last byte.");
+        c.Elect(successor, voter);
+        c.Commit(successor, [voter]);
+        trial.BeginTest();
+        var follows = c.HearOneConnection(old, successor, trial.Variant(0, 1));
+        if (!trial.MakesDecisiveMove)
+            return;
+        var isCompleted = write.IsOpen && c.Clients.FinishSlowWrite(write);
+        c.Say($"{old} hears of {successor} on one connection. Then the last byte of the write arrives.");
+        trial.Observe(follows && isCompleted, $"the last byte of a write reached {old} just after it had heard of {successor}");
+    }
+
+    /// <summary>The control of the rules of reads: the first leader answers while it reaches a majority.</summary>
+    /// <returns>Whether it then answers another read without asking anybody, as it may by a lease.</returns>
+    private static bool ReadAsLeader(RuleTrial trial, Member[] followers)
+    {
+        var (c, leader) = (trial.Conductor, trial.Nodes[0]);
+        c.Drive(leader, c.Others(leader), () => false, elections: 0.3); // A lease may begin only with a heartbeat.
+        trial.Control(c.TryRead(leader, followers, UnreadKey).IsOk, $"{leader} answered when it reached {Names(followers)}");
+        c.EqualizeLogs(leader);
+        var read = c.Clients.Read(leader, UnreadKey);
+        c.AwaitApplier(leader);
+        var isAnsweredAlone = !read.IsOpen;
+        c.Drive(leader, c.Others(leader), () => !read.IsOpen);
+        c.Clients.Abandon(read);
+        c.EqualizeLogs(leader);
+        return isAnsweredAlone;
+    }
+
+    /// <summary>Others elect a successor that commits a write, while the first leader hears nothing. Then its clock catches up.</summary>
+    /// <param name="isPause">Null if its clock stands, which only a leader without a lease must bear.</param>
+    /// <returns>The key of that write.</returns>
+    private static string Depose(RuleTrial trial, Member successor, Member[] voters, bool? isPause)
+    {
+        var (c, old) = (trial.Conductor, trial.Nodes[0]);
+        c.Elect(successor, voters);
+        var key = c.Commit(successor, voters).Operation.Key;
+        trial.BeginTest();
+        if (isPause is { } jumps)
+            c.Say($"{old} was {(jumps ? "paused" : "cut off")} meanwhile, for {c.CatchUpClock(old, jumps) / 1e6:0} ms.");
+        else
+            c.Say($"The clock of {old} stood meanwhile, as in a suspended machine. It has no lease: it asks others before it reads.");
+        return key;
+    }
+
+    /// <param name="companions">Those that the old leader still reaches.</param>
+    private static void AwaitAnswer(RuleTrial trial, Request read, Member[] companions)
+    {
+        var (c, old, key) = (trial.Conductor, trial.Nodes[0], read.Operation.Key);
+        var replies = companions.Select(old.CountFrom).ToArray();
+        c.Drive(old, companions, () => !read.IsOpen, elections: 0.5);
+        var company = companions.Length > 0 ? $", which still reaches {Names(companions)}," : "";
+        c.Say($"A client asks {old}{company} for {key}, and gets: {AnswerOf(read)}.");
+
+        // A leader that refuses at once has no need to ask anybody.
+        var isHeard = !read.IsOpen || replies.All(count => count() > 0);
+        var isStale = read.Completion is Completion.Ok { Value: Checking.Histories.Value.Nil };
+        var seen = $"{old}{company} was asked for {key}, which its successor had written (answer: {AnswerOf(read)})";
+        trial.Observe(isHeard && !isStale, seen);
+    }
+}

@@ -1,0 +1,139 @@
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The clients of a <see cref="Conductor"/>. A request is open until it is answered or abandoned.</summary>
+internal sealed class Clients(Conductor conductor, long seed)
+{
+    /// <summary>The size of values by which a burst with entries differs from a heartbeat.</summary>
+    public const int LargeBytes = 1000;
+
+    /// <summary>For writes that only show whether the cluster serves.</summary>
+    public const string UnreadKey = "unread";
+
+    private readonly List<Request> _open = [];
+    private SeededRandom _random = new SeededRandom(seed).Fork("lockstep");
+
+    /// <summary>How many writes were sent.</summary>
+    public int Writes { get; private set; }
+
+    /// <summary>The keys that the audit reads.</summary>
+    public List<string> Keys { get; } = [];
+
+    private ILockstepCluster Cluster => conductor.Cluster;
+
+    /// <summary>What a client was told, for a sentence.</summary>
+    public static string AnswerOf(Request request) => request.Completion switch
+    {
+        null => "no answer",
+        Completion.Ok { Value: var value } when request.Operation.F == Functions.Read =>
+            value is Value.Nil ? "absent" : Shorten($"{value}"),
+        Completion.Ok => "ok",
+        Completion.Fail => "failed",
+        _ => "unknown",
+    };
+
+    /// <summary>The error of a request in parentheses, or nothing.</summary>
+    public static string ErrorOf(Request? request) => request?.Completion switch
+    {
+        Completion.Fail fail => $" ({fail.Error})",
+        Completion.Unknown unknown => $" ({unknown.Error})",
+        _ => "",
+    };
+
+    /// <summary>The size that a value really gets, within the system's limit.</summary>
+    public int ValueBytes(int wanted) => Math.Min(wanted, Cluster.Abilities.MaxValueBytes ?? int.MaxValue);
+
+    /// <summary>The least size of these values in a message. Compression leaves more than that of random letters.</summary>
+    public long WireBytes(int count, int bytes) => 7L * count * ValueBytes(bytes) / 10;
+
+    public string NewKey(bool isAudited)
+    {
+        var key = $"k{Writes + 1}";
+        if (isAudited)
+            Keys.Add(key);
+        return key;
+    }
+
+    /// <summary>Every value is unique. A long one is random, so that compression does not hide its size.</summary>
+    /// <param name="bytes">The size of the value; 0 for a short one.</param>
+    public Value NewValue(int bytes, string prefix = "v")
+    {
+        const string letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+        var start = $"{prefix}{++Writes}";
+        var padding = new char[Math.Max(0, ValueBytes(bytes) - start.Length)];
+        for (var n = 0; n < padding.Length; n++)
+            padding[n] = letters[_random.Below(letters.Length)];
+        return Value.Of(start + new string(padding));
+    }
+
+    /// <param name="bytes">The size of the value; 0 for a short one.</param>
+    /// <param name="isSlow">Whether its last byte waits for <see cref="FinishSlowWrite"/>.</param>
+    public Request Write(Member node, string key, int bytes = 0, bool isSlow = false) =>
+        Send(node, new Operation(Functions.Write, key, NewValue(bytes)), isSlow);
+
+    /// <summary>Sends operations in one step, which is much faster than one after the other. They may take effect in any order.</summary>
+    public Request[] SendAll(Member node, params Operation[] operations) =>
+        Open(node, operations, () => Cluster.SendAll(node.Name, operations));
+
+    /// <summary>Starts a command of the operator. It is open until the node has answered, like the request of a client.</summary>
+    /// <param name="command">One of <see cref="Commands"/>.</param>
+    public Request Operate(Member node, string command, Member member)
+    {
+        var operation = new Operation(command, member.Name, Value.Absent);
+        node.IsReportOld = true;
+        return Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
+    }
+
+    /// <returns>Whether the last byte of a slow write was still waiting.</returns>
+    public bool FinishSlowWrite(Request request)
+    {
+        Cluster.Record(new LockstepMove(MoveKind.Request, request.Node) { Text = $"last byte of {Describe(request.Operation)}" });
+        var wasWaiting = false;
+        conductor.Step(() => wasWaiting = Cluster.FinishSlowRequest());
+        return wasWaiting;
+    }
+
+    /// <summary>Sends a read. If the node may be a deposed leader, its clock must first catch up with the others.</summary>
+    public Request Read(Member node, string key) => Send(node, new Operation(Functions.Read, key, Value.Absent), isSlow: false);
+
+    public void Abandon(params IEnumerable<Request> requests)
+    {
+        foreach (var request in requests.ToList().Where(_open.Remove))
+            Cluster.Abandon(request);
+    }
+
+    public void AbandonAll() => Abandon(_open);
+
+    /// <summary>Records the answers that the last step has caused.</summary>
+    public void TakeAnswers()
+    {
+        Cluster.AwaitClients();
+        foreach (var request in _open.FindAll(request => !request.IsOpen))
+        {
+            _open.Remove(request);
+            var text = $"{Describe(request.Operation)}: {AnswerOf(request)}";
+            Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node) { Text = text });
+        }
+    }
+
+    private static string Shorten(string value) => value.Length > 16 ? $"{value[..12]}…" : value;
+
+    private static string Describe(Operation operation) => $"{operation.F} {operation.Key}";
+
+    private Request Send(Member node, Operation operation, bool isSlow) =>
+        Open(node, [operation], () => [Cluster.Send(node.Name, operation, isSlow)])[0];
+
+    private Request[] Open(Member node, Operation[] operations, Func<Request[]> send)
+    {
+        Abandon(_open.Take(_open.Count + operations.Length - Cluster.Abilities.MaxOpenRequests));
+        foreach (var operation in operations)
+            Cluster.Record(new LockstepMove(MoveKind.Request, node.Name) { Text = Describe(operation) });
+        Request[] requests = [];
+        conductor.Step(() => _open.AddRange(requests = send()));
+        return requests;
+    }
+}

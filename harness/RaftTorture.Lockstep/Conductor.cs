@@ -1,0 +1,388 @@
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>
+/// Moves a cluster one step at a time. Nothing is delivered and no time passes unless a move says so. It knows sizes, roles and the
+/// clients' answers, but never what a message means.
+/// </summary>
+/// <remarks>The larger moves are <see cref="ElectionMoves"/>, <see cref="WriteMoves"/>, <see cref="Service"/>.</remarks>
+internal sealed class Conductor
+{
+    /// <summary>How many ticks a node gets to make a new connection, while time is meant to pass only for another one.</summary>
+    private const int ReconnectTicks = 3;
+
+    private readonly Dictionary<long, Member> _leaders = [];
+
+    /// <summary>Connections whose bursts stay behind all newer traffic, by the node that sends them.</summary>
+    private readonly HashSet<(int Connection, string From)> _parked = [];
+
+    /// <summary>One burst of each connection that has ended only for its sender.</summary>
+    private readonly List<Burst> _halfOpen = [];
+
+    private readonly List<Burst> _trickling = [];
+    private readonly List<Member> _hanging = [];
+    private bool _hasLostConnection, _hasReconnected;
+
+    public Conductor(ILockstepCluster cluster, Plan plan, Habits habits)
+    {
+        (Cluster, Habits, LivenessNs) = (cluster, habits, (long)(plan.LivenessSeconds * 1e9));
+        All = [.. plan.Nodes.Select(name => new Member(name, AskRole))];
+        Clients = new Clients(this, plan.Seed);
+        Chains = new Chains(this);
+    }
+
+    public ILockstepCluster Cluster { get; }
+
+    public Member[] All { get; }
+
+    public Clients Clients { get; }
+
+    public Chains Chains { get; }
+
+    public Habits Habits { get; set; }
+
+    /// <summary>Null unless the steps of an activity are counted.</summary>
+    public IStepWatcher? Watcher { get; set; }
+
+    /// <summary>The symptoms of stalls that have lasted for the whole limit before. Real time need not pass for them again.</summary>
+    public IReadOnlyCollection<string> KnownStalls { get; set; } = [];
+
+    /// <summary>How many writes were sent before the scenario began.</summary>
+    public int EarlierWrites { get; private set; }
+
+    public LockstepAbilities Abilities => Cluster.Abilities;
+
+    /// <summary>How long a healthy cluster may take to serve, in the time of the nodes and also in real time.</summary>
+    public long LivenessNs { get; }
+
+    /// <summary>What the current move waits for, as in "n2 to win an election".</summary>
+    public string Awaited { get; set; } = "the cluster to start";
+
+    /// <summary>Whether a connection was ended, and no node has opened any since. Some systems connect only when they start.</summary>
+    public bool NeverReconnected => _hasLostConnection && !_hasReconnected;
+
+    /// <summary>Whether a restart loses what was not flushed.</summary>
+    public bool CutsPower => Abilities.WhyNoPowerCut is null && !Habits.FailsAfterPowerCut;
+
+    private IReadOnlyList<Burst> Held => Cluster.Nodes.Held;
+
+    public Member[] Others(params Member[] nodes) => [.. All.Except(nodes)];
+
+    public Member Named(string name) => All.First(node => node.Name == name);
+
+    /// <summary>Adds a sentence about the moves since the last one to the story.</summary>
+    public void Say(string sentence) => Cluster.Record(new LockstepMove(MoveKind.Sentence) { Text = sentence });
+
+    /// <summary>Marks the start of a scenario. The nodes' clocks count from here.</summary>
+    public void BeginScenario()
+    {
+        foreach (var node in All)
+            (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot) = (0, 0, 0, false);
+        EarlierWrites = Clients.Writes;
+        foreach (var burst in Held)
+            burst.SentAtNs = 0;
+        Cluster.Record(new LockstepMove(MoveKind.Scenario));
+    }
+
+    /// <summary>The bursts on these links that are not parked, oldest first.</summary>
+    public Burst[] Waiting(Member[] senders, Member[] receivers) =>
+    [
+        .. Held.Where(burst => !IsParked(burst))
+            .Where(burst => senders.Any(node => node.Name == burst.From) && receivers.Any(node => node.Name == burst.To)),
+    ];
+
+    /// <param name="ns">Null for one tick.</param>
+    /// <returns>The bursts with data that the node has sent because of it.</returns>
+    public Burst[] Tick(Member node, long? ns = null)
+    {
+        // A byte now and then keeps a timeout of the receiver's socket from ending the connection.
+        foreach (var burst in _trickling.Where(burst => burst.To == node.Name && burst.Bytes > 1 && Held.Contains(burst)))
+            Release(burst, 1);
+        PassTime(node, ns ?? Habits.TickNs, MoveKind.Tick);
+        var sent = Step(() => Cluster.Nodes.Tick(node.Name, ns ?? Habits.TickNs));
+        node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0;
+        return [.. sent.Where(burst => burst.From == node.Name && burst.Bytes > 0)];
+    }
+
+    /// <summary>Moves a node's clock as a pause would: its timers fire only after it has taken the next input.</summary>
+    public void Jump(Member node, long ns)
+    {
+        NotBuiltException.Need(Abilities.OwnsClocks, "a pause, but this machine cannot control the nodes' clocks");
+        PassTime(node, ns, MoveKind.Jump);
+        Cluster.Nodes.Jump(node.Name, ns);
+    }
+
+    /// <summary>Releases bursts in their order, and stops in the very step that fulfils the condition.</summary>
+    public bool Release(IEnumerable<Burst> bursts, Func<bool>? until = null)
+    {
+        var receivers = new List<string>();
+        foreach (var burst in bursts)
+        {
+            if (until?.Invoke() is true)
+                return true;
+            if (Watcher is not null && IsFree(burst))
+                Watcher.BeforeDelivery(burst);
+            if (Watcher is not null && !IsFree(burst))
+                continue;
+            if (Habits.ReactionNs > 0 && burst.Bytes > 0)
+                receivers.Add(burst.To);
+            Release(burst, burst.Bytes);
+        }
+
+        foreach (var receiver in receivers.Distinct())
+        {
+            if (until?.Invoke() is true)
+                return true;
+            Tick(Named(receiver), Habits.ReactionNs);
+        }
+
+        return until?.Invoke() is true;
+    }
+
+    /// <summary>Releases the first bytes of a burst, unless it has been lost meanwhile.</summary>
+    /// <returns>How many have arrived.</returns>
+    public int Release(Burst burst, int bytes)
+    {
+        if (!Held.Contains(burst))
+            return 0;
+        var (receiver, before, hasArrived) = (Named(burst.To), burst.Bytes, false);
+        receiver.CausalNs = Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0);
+        receiver.IsReportOld = true;
+        Record(MoveKind.Release, burst, Math.Min(bytes, before));
+        Step(() => hasArrived = Cluster.Nodes.Release(burst, bytes));
+        var arrived = hasArrived ? before - (Held.Contains(burst) ? burst.Bytes : 0) : 0;
+        receiver.CountReceived(burst.From, arrived);
+        return arrived;
+    }
+
+    /// <summary>Loses what waits on these links. TCP loses bytes only with their connection, so both nodes see that end.</summary>
+    public void Lose(Member[] senders, Member[] receivers) => Lose(Waiting(senders, receivers));
+
+    /// <summary>Loses bursts with their connections.</summary>
+    public void Lose(Burst[] lost)
+    {
+        foreach (var bursts in lost.GroupBy(burst => burst.Connection))
+        {
+            var first = bursts.First();
+            Record(MoveKind.Lose, first, bursts.Sum(burst => burst.Bytes));
+            Cut(first, Named(first.From));
+            Cut(first, Named(first.To));
+        }
+    }
+
+    /// <summary>Keeps what waits on a link behind all newer traffic, while its connections stay open.</summary>
+    public Burst[] Park(Member sender, Member receiver)
+    {
+        var bursts = Waiting([sender], [receiver]);
+        foreach (var burst in bursts)
+        {
+            Record(MoveKind.Park, burst, burst.Bytes);
+            if (_parked.Add((burst.Connection, burst.From)) && !burst.IsDatagram)
+                _trickling.Add(burst);
+        }
+
+        return bursts;
+    }
+
+    /// <summary>Parks what waits on a link. The sender sees its connections end, and makes new ones that overtake the old.</summary>
+    public Burst[] ParkAndCut(Member sender, Member receiver)
+    {
+        var bursts = Park(sender, receiver);
+        _trickling.RemoveAll(bursts.Contains);
+        foreach (var burst in bursts.DistinctBy(burst => burst.Connection))
+        {
+            Cut(burst, sender);
+            _halfOpen.Add(burst);
+        }
+
+        receiver.ReconnectTicks = ReconnectTicks;
+        return bursts;
+    }
+
+    /// <summary>Releases all that was parked.</summary>
+    /// <returns>The bursts with data that have arrived at a receiver that still had their connection open.</returns>
+    public Burst[] Unpark()
+    {
+        var arrived = new List<Burst>();
+        foreach (var burst in TakeParked())
+        {
+            if (Release(burst, burst.Bytes) > 0)
+                arrived.Add(burst);
+        }
+
+        foreach (var receiver in arrived.Select(burst => burst.To).Distinct().Where(_ => Habits.ReactionNs > 0))
+            Tick(Named(receiver), Habits.ReactionNs);
+        return [.. arrived];
+    }
+
+    public void LoseParked() => Lose(TakeParked());
+
+    /// <summary>
+    /// The receivers of <see cref="ParkAndCut"/> see their connections end too, as they do in TCP after the last bytes. A node that keeps
+    /// one connection for each peer would otherwise refuse all new ones.
+    /// </summary>
+    public void CloseHalfOpen()
+    {
+        foreach (var burst in _halfOpen)
+            Cut(burst, Named(burst.To));
+        _halfOpen.Clear();
+    }
+
+    /// <summary>Makes a node's calls of fsync wait until <see cref="AllowFlushes"/>, or until it restarts.</summary>
+    public void HoldFlushes(Member node)
+    {
+        NotBuiltException.Need(Abilities.OwnsClocks, "a hanging fsync, but this machine cannot trace the nodes");
+        Cluster.Record(new LockstepMove(MoveKind.HoldFlushes, node.Name));
+        _hanging.Add(node);
+        Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
+    }
+
+    /// <summary>Lets the flushes of all nodes go on.</summary>
+    public void AllowFlushes()
+    {
+        foreach (var node in _hanging.Distinct())
+        {
+            Cluster.Record(new LockstepMove(MoveKind.AllowFlushes, node.Name));
+            Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
+            node.IsReportOld = true;
+        }
+
+        _hanging.Clear();
+    }
+
+    /// <summary>Restarts a node, with a power cut if that is possible. What it has sent is still on its way.</summary>
+    /// <param name="talkers">The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.</param>
+    /// <exception cref="RestartFailedException">It does not start again.</exception>
+    public void Restart(Member node, params Member[] talkers)
+    {
+        var (cutsPower, how) = (CutsPower, CutsPower ? "loses power" : "is killed");
+        Awaited = $"{node} to start again";
+        Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
+        node.LastReport = node.LastReport with { Leads = false };
+        _hanging.RemoveAll(each => each == node);
+        var failure = Cluster.Restart(node.Name, cutsPower, () => TickWhileStarting(node, talkers));
+        Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.");
+        if (failure is not null)
+            throw new RestartFailedException(failure) { IsAfterPowerCut = cutsPower };
+        Started(node);
+    }
+
+    /// <summary>Ends a node that was removed from the cluster, and empties its disk. All its traffic is lost.</summary>
+    public void Wipe(Member node)
+    {
+        Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "loses its disk" });
+        Cluster.Wipe(node.Name);
+        (node.LastReport, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
+        Step(() => Cluster.Nodes.Tick(node.Name, 0));
+        Lose([.. Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
+        Say($"{node} is shut down, and its disk is emptied.");
+    }
+
+    /// <summary>Starts a wiped node as a new member.</summary>
+    public void Join(Member node)
+    {
+        Awaited = $"{node} to start as a new member";
+        Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "starts empty" });
+        var failure = Cluster.Join(node.Name, () => TickWhileStarting(node, All));
+        NotBuiltException.Require(failure is null, $"{node} did not start as a new member: {failure}");
+        Started(node);
+        Say($"{node} starts as a new member.");
+    }
+
+    /// <summary>A write that a node has acknowledged confirms its claim to lead, unless it can have forwarded it to its rival.</summary>
+    public void ConfirmClaim(Member node)
+    {
+        if (node.IsClaimDoubtful && node.ClaimsToLead && (_leaders.TryAdd(node.Term, node) || _leaders[node.Term] == node))
+            node.IsClaimDoubtful = false;
+    }
+
+    /// <summary>Takes a step, and notes what came of it.</summary>
+    /// <returns>The new bursts.</returns>
+    public Burst[] Step(Action step)
+    {
+        step();
+        Watcher?.AfterStep();
+        Clients.TakeAnswers();
+        Burst[] sent = [.. Held.Where(burst => burst.SentAtNs is null)];
+        foreach (var burst in sent)
+        {
+            var sender = Named(burst.From);
+            (burst.SentAtNs, sender.IsReportOld) = (sender.CausalNs, true);
+            _hasReconnected |= _hasLostConnection && burst.IsOpening;
+        }
+
+        return sent;
+    }
+
+    private bool IsParked(Burst burst) => _parked.Contains((burst.Connection, burst.From));
+
+    private bool IsFree(Burst burst) => Held.Contains(burst) && !IsParked(burst);
+
+    private void TickWhileStarting(Member node, Member[] talkers)
+    {
+        PassTime(node, Habits.TickNs, MoveKind.Tick);
+        Cluster.Nodes.Tick(node.Name, Habits.TickNs);
+        foreach (var talker in talkers.Where(talker => talker != node))
+            Tick(talker);
+        this.Flow(talkers);
+    }
+
+    private void Started(Member node)
+    {
+        Step(() => Cluster.Nodes.Tick(node.Name, 0));
+        AskRole(node);
+        foreach (var each in All)
+            each.ReconnectTicks = ReconnectTicks;
+    }
+
+    private Burst[] TakeParked()
+    {
+        Burst[] late = [.. Held.Where(IsParked)];
+        _parked.Clear();
+        _trickling.Clear();
+        return late;
+    }
+
+    private void Cut(Burst burst, Member node)
+    {
+        node.ReconnectTicks = ReconnectTicks;
+        _hasLostConnection |= !burst.IsDatagram;
+        Step(() => Cluster.Nodes.Cut(burst.Connection, node.Name));
+    }
+
+    private void PassTime(Member node, long ns, MoveKind kind)
+    {
+        Cluster.Record(new LockstepMove(kind, node.Name) { Amount = ns });
+        node.TickedNs += ns;
+        node.CausalNs += ns;
+    }
+
+    private void Record(MoveKind kind, Burst burst, int bytes) =>
+        Cluster.Record(new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Amount = bytes });
+
+    /// <exception cref="TwoLeadersException">Another node has led this term.</exception>
+    private void AskRole(Member node)
+    {
+        if (!Abilities.ReportsLeader || Cluster.AskRole(node.Name) is not { } report)
+            return;
+        var last = node.LastReport;
+        if ((report.Leads, report.Term) != (last.Leads, last.Term))
+            Cluster.Record(new LockstepMove(MoveKind.Role, node.Name) { Amount = report.Term, Text = report.Leads ? "leader" : null });
+        node.IsClaimDoubtful = report.Leads && last.Leads && (node.IsClaimDoubtful || (Habits.HasTerms && report.Term != last.Term));
+        node.LastReport = report;
+        node.HasSentSnapshot |= report.SendsSnapshot;
+        var counts = report.Leads && !node.IsClaimDoubtful && Habits.HasTerms;
+        if (counts && !_leaders.TryAdd(report.Term, node) && _leaders[report.Term] != node)
+            throw new TwoLeadersException(_leaders[report.Term], node, report.Term);
+    }
+}
+
+/// <summary>Sees the single steps within the larger moves of a <see cref="Conductor"/>, and may make moves between them.</summary>
+internal interface IStepWatcher
+{
+    /// <summary>The burst is not delivered if it is lost or parked afterwards.</summary>
+    void BeforeDelivery(Burst burst);
+
+    void AfterStep();
+}

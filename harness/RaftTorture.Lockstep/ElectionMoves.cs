@@ -1,0 +1,216 @@
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The moves that give time to one node, and decide who leads. Their limits are multiples of the election time.</summary>
+internal static class ElectionMoves
+{
+    /// <summary>A system need never fall silent, because each reply may cause another message.</summary>
+    public const int MaxRoundTrips = 4;
+
+    /// <summary>Round trips between one node and some peers, in which no time passes.</summary>
+    public static bool Exchange(this Conductor c, Member node, Member[] peers, Func<bool>? until = null, int rounds = MaxRoundTrips)
+    {
+        for (var round = 0; round < rounds; round++)
+        {
+            if (c.Release(c.Waiting([node], peers), until) || c.Release(c.Waiting(peers, [node]), until))
+                return true;
+        }
+
+        return until?.Invoke() is true;
+    }
+
+    /// <summary>Time passes for one node, and it talks only to these peers. Ends in the very step that fulfils the condition.</summary>
+    /// <remarks>
+    /// The peers get time only to reconnect, and more once the node has failed for a while: a voter may keep to its last leader until
+    /// its own timer runs out. What they send as candidates then waits or is lost, and their clocks slow down, so that none wins.
+    /// </remarks>
+    /// <param name="peersAfter">That while, in election times.</param>
+    public static bool Drive(
+        this Conductor c, Member node, Member[] peers, Func<bool> until, double elections = LongestTimeout,
+        double peersAfter = LongestTimeout)
+    {
+        var (timedOut, rivals) = (new HashSet<Member>(), new List<Member>());
+        for (var tick = 0; tick < c.Habits.Ticks(elections); tick++)
+        {
+            if (c.Exchange(node, Heard(), until))
+                return true;
+            c.Tick(node);
+            var getTime = tick >= c.Habits.Ticks(peersAfter);
+            var slowed = tick % 4 == 0 ? [] : timedOut;
+            foreach (var peer in Heard().Where(peer => peer.ReconnectTicks > 0 || (getTime && !slowed.Contains(peer) && !IsLeader(peer))))
+            {
+                if (until())
+                    return true;
+                var (isReconnecting, term) = (peer.ReconnectTicks-- > 0, peer.LastReport.Term);
+                if (c.SendsToAll(peer, c.Tick(peer)) && !node.Leads)
+                    Outdo(peer, peer.Term > term, isReconnecting);
+            }
+        }
+
+        return c.Exchange(node, Heard(), until);
+
+        Member[] Heard()
+        {
+            rivals.RemoveAll(rival => node.Term > rival.Term);
+            return rivals.Count == 0 ? peers : [.. peers.Except(rivals)];
+        }
+
+        // A rival of a known term waits until the node has a later one. Otherwise its requests are lost, which ends its connections.
+        void Outdo(Member peer, bool hasNewTerm, bool isReconnecting)
+        {
+            var isTermKnown = c.Habits is { HasTerms: true, HasPreVotes: false };
+            if (isTermKnown ? !hasNewTerm : isReconnecting)
+                return;
+            timedOut.Add(peer);
+            if (isTermKnown && peer.Term - node.Term is 0 or 1)
+                rivals.Add(peer);
+            else if (peer.Term >= node.Term)
+                c.Lose([peer], [node]);
+        }
+
+        // Its heartbeats would keep the node from timing out.
+        bool IsLeader(Member peer) => c.Abilities.ReportsLeader && peer.Leads;
+    }
+
+    /// <summary>Time passes for a follower that hears nobody, until it asks for votes or pre-votes. Its requests are held.</summary>
+    /// <remarks>Keep-alives of its connections look like pre-votes, so only a new term ends the wait before the longest timeout.</remarks>
+    /// <returns>Whether it has asked. A node that only votes, such as an arbiter, never does.</returns>
+    public static bool TimeOut(this Conductor c, Member node)
+    {
+        c.Awaited = $"{node} to time out";
+        var (term, hasAsked) = (node.Term, false);
+        for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && node.Term == term; tick++)
+        {
+            var asks = c.SendsToAll(node, c.Tick(node));
+            hasAsked |= asks;
+            if (asks && tick >= c.Habits.Ticks(LongestTimeout))
+                return true;
+        }
+
+        return node.Term != term || (hasAsked && c.Habits.HasPreVotes);
+    }
+
+    /// <summary>Time passes for a leader that hears nobody. Many step down then (thesis, section 6.2), but none has to.</summary>
+    public static void StepDown(this Conductor c, Member leader)
+    {
+        // Without pre-votes a later term deposes it, so a late step-down is not worth its idle connections.
+        if (c.Habits.StepDownNs is not { } ns || (ns > 2 * LongestTimeout * c.Habits.ElectionNs && !c.Habits.HasPreVotes))
+            ns = c.Abilities.ReportsLeader ? 0 : c.Habits.ElectionNs;
+        var limitNs = leader.TickedNs + (LongestTimeout * ns);
+        while (leader.TickedNs < limitNs && leader.Leads)
+            c.Tick(leader);
+    }
+
+    /// <summary>Makes a node a candidate of a later term, with pre-votes of these peers if it needs them. Its requests are held.</summary>
+    public static void Campaign(this Conductor c, Member node, params Member[] peers)
+    {
+        c.Awaited = $"{node} to become a candidate";
+        var term = peers.Append(node).Max(each => each.Term);
+        var isOwnTerm = c.Drive(node, peers, () => node.Term > term, 2 * LongestTimeout) && peers.All(peer => peer.Term <= term);
+        Require(isOwnTerm, $"{node} did not become a candidate");
+    }
+
+    /// <summary>Tries to make a node the leader by these votes. Its first messages as leader are still held afterwards.</summary>
+    /// <param name="votersGetTime">False if only their reconnection may take time.</param>
+    public static bool TryElect(
+        this Conductor c, Member node, Member[] voters, double elections = 4 * LongestTimeout, bool votersGetTime = true)
+    {
+        c.Awaited = $"{node} to win an election";
+        foreach (var voter in voters.Where(voter => votersGetTime && voter.Leads))
+        {
+            c.StepDown(voter);
+            c.Lose([voter], [node]);
+        }
+
+        if (c.Abilities.ReportsLeader)
+        {
+            var startNs = node.TickedNs;
+            var peersAfter = !votersGetTime ? elections : c.Habits.VotersNeedTime ? 0 : LongestTimeout;
+            c.Drive(node, voters, () => HasWon() || node.IsClaimDoubtful, elections, peersAfter);
+            if (HasWon() && votersGetTime && node.TickedNs - startNs > LongestTimeout * c.Habits.ElectionNs)
+                c.Habits = c.Habits with { VotersNeedTime = true };
+            if (!node.IsClaimDoubtful)
+                return HasWon();
+        }
+
+        // Time passes for this node, and the last leader is not reached. So if a write succeeds, this node leads.
+        // A node that forwards writes may first wait for the old leader.
+        elections += c.Habits is { FollowersForward: true } ? 2.0 * c.Habits.ReconnectNs / c.Habits.ElectionNs : 0;
+        if (!c.WriteUntilOk(node, voters, elections, votersGetTime ? LongestTimeout : elections))
+            return false;
+        if (c.Abilities.ReportsLeader)
+            c.ConfirmClaim(node);
+        else
+            c.Presume(node);
+        return node.Leads;
+
+        bool HasWon() => node.Leads && voters.All(voter => voter.Term <= node.Term);
+    }
+
+    /// <summary>Like <see cref="TryElect"/>, but a voter that leads on and refuses pre-votes is restarted to get its vote.</summary>
+    public static bool TryElectWithRestart(this Conductor c, Member node, params Member[] voters)
+    {
+        if (c.TryElect(node, voters))
+            return true;
+        if (!c.Habits.HasPreVotes || c.Abilities.WhyNoRestart is not null || voters.FirstOrDefault(voter => voter.Leads) is not { } leader)
+            return false;
+        c.Restart(leader);
+        return c.TryElect(node, voters);
+    }
+
+    public static void Elect(this Conductor c, Member node, params Member[] voters)
+    {
+        Require(c.TryElectWithRestart(node, voters), $"{node} did not win an election with {Names(voters)}");
+        c.Say($"{node} is elected{c.ForTerm(node)} by {Names(voters)}.");
+    }
+
+    /// <summary>Lets a node hear a leader on one connection alone. Heartbeats often have their own, so which one is a guess.</summary>
+    /// <param name="guess">Counts from the newest connection.</param>
+    /// <returns>Whether it follows that leader afterwards.</returns>
+    public static bool HearOneConnection(this Conductor c, Member node, Member leader, int guess)
+    {
+        Burst[] bursts = [];
+        for (var tick = 0; tick < c.Habits.Ticks(0.3) && (tick < 2 || bursts.Length == 0); tick++)
+        {
+            c.Tick(leader);
+            bursts = [.. c.Waiting([leader], [node]).Where(burst => burst.Bytes > 0)];
+        }
+
+        int[] connections = [.. bursts.Reverse().Select(burst => burst.Connection).Distinct()];
+        if (connections.Length > 0)
+            c.Release(c.Waiting([leader], [node]).Where(burst => burst.Connection == connections[guess % connections.Length]));
+        return c.Drive(leader, [node], () => !node.Leads && node.Term == leader.Term);
+    }
+
+    /// <summary>
+    /// Gives a node the time that has passed for the others since the scenario began. A leader may read alone while it has a lease, which
+    /// is correct if no clock is slower than the others (thesis, section 6.4.1).
+    /// </summary>
+    /// <param name="isPause">Whether its clock jumps. Otherwise its timers fire on the way.</param>
+    /// <returns>The time that it got.</returns>
+    public static long CatchUpClock(this Conductor c, Member node, bool isPause)
+    {
+        var lagNs = c.All.Max(each => each.CausalNs) - node.TickedNs + c.Habits.TickNs;
+        if (isPause)
+            c.Jump(node, lagNs);
+        for (var ns = 0L; !isPause && ns < lagNs; ns += c.Habits.TickNs)
+            c.Tick(node);
+        return lagNs;
+    }
+
+    /// <summary><c> for term 4</c>, or nothing if terms are not known.</summary>
+    public static string ForTerm(this Conductor c, Member node) => c.Habits.HasTerms ? $" for term {node.Term}" : "";
+
+    public static bool SendsToAll(this Conductor c, Member node, Burst[] sent) =>
+        c.Others(node).All(other => sent.Any(burst => burst.To == other.Name));
+
+    /// <summary>Notes who leads, for a system that reports no roles.</summary>
+    public static void Presume(this Conductor c, Member? leader)
+    {
+        foreach (var node in c.All)
+            node.LastReport = node.LastReport with { Leads = node == leader };
+    }
+}

@@ -1,0 +1,122 @@
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The scenarios of who may be elected, and of terms.</summary>
+internal static class ElectionScenarios
+{
+    /// <summary>A candidate lacks a committed entry. Its log is shorter than the voter's, or longer but older.</summary>
+    /// <remarks>A node that demands both a later term and a longer log is safe, but then neither of the two can ever win.</remarks>
+    public static void UpToDate(RuleTrial trial)
+    {
+        var (c, leader, candidate, voter) = trial;
+        var isLonger = trial.Variant(false, true);
+        if (isLonger)
+        {
+            c.WriteAlone(leader, 6);
+            c.Elect(candidate, voter);
+            (candidate, leader) = (leader, candidate);
+        }
+
+        var key = c.Commit(leader, [voter]).Operation.Key;
+        c.Lose([leader, candidate], c.All);
+        if (!trial.MakesDecisiveMove)
+        {
+            c.CommitWithRepair(leader, candidate);
+            return;
+        }
+
+        var mayLead = c.TimeOut(voter); // From now on only its log keeps it from voting.
+        if (c.Habits.HasTerms && !c.Habits.HasPreVotes && candidate.Leads)
+        {
+            // A voter may ignore an old leader, which would then never become a candidate.
+            c.Drive(voter, [candidate], () => !candidate.Leads);
+            c.Lose([candidate], [voter]);
+        }
+
+        c.Lose([voter], c.All);
+        trial.BeginTest();
+        var (answered, term) = (candidate.CountFrom(voter), voter.Term);
+        var hasWon = c.TryElect(candidate, [voter], 3 * LongestTimeout, votersGetTime: false);
+        c.Say($"{candidate}, which lacks {key}, asks {voter} for its vote, and {(hasWon ? "wins" : "does not win")}.");
+
+        // The voter has voted for itself in its own term, so only a request of a later one is refused for the log.
+        var isAsked = c.Habits is { HasTerms: true, HasPreVotes: false } ? voter.Term > term : answered() > 0;
+        trial.Observe(isAsked && !hasWon, $"{voter} was asked by {candidate}, which lacked the committed {key}, and did not elect it");
+        if (hasWon)
+        {
+            c.TryCommit(candidate, [voter]);
+            return;
+        }
+
+        Require(mayLead, $"{voter} never asks for votes, so it cannot bring {candidate} up to date");
+        c.Say($"Time passes for both. {voter} has {(isLonger ? "the shorter log, but " : "")}the later entry, so it must be elected.");
+        if (!c.TryElect(voter, [candidate]) || !c.TryCommit(voter, [candidate]).IsOk)
+            c.AwaitService(candidate, voter);
+        c.Exchange(voter, [candidate]);
+        trial.Control(candidate.Leads || c.TryElectWithRestart(candidate, voter), $"{voter} elects it once it has {key}");
+    }
+
+    /// <summary>Four nodes split in halves, and the one without the leader tries to elect another.</summary>
+    /// <remarks>A commit by two of four nodes is safe as long as every election needs three.</remarks>
+    public static void Majority(RuleTrial trial)
+    {
+        var (c, leader, follower, candidate) = trial;
+        var voter = trial.Nodes[3];
+        trial.BeginTest();
+        var answered = candidate.CountFrom(voter);
+        var hasWon = trial.MakesDecisiveMove && c.TryElect(candidate, [voter]);
+        c.Say($"{candidate} reaches only {voter}, and {(hasWon ? "is" : "is not")} elected.");
+        trial.Forbid(hasWon, $"{candidate} leads by two of four votes");
+        trial.Observe(answered() > 0 && !hasWon, $"{candidate} was answered by one of three others, and did not win");
+        if (hasWon)
+        {
+            c.TryCommit(leader, [follower]);
+            c.TryCommit(candidate, [voter]);
+            return;
+        }
+
+        trial.Control(c.TryElect(candidate, [voter, follower]), "it wins with two");
+    }
+
+    public static void OldLeader(RuleTrial trial) => ReturnOfOldLeader(trial, returns: trial.MakesDecisiveMove, restarts: false);
+
+    public static void DurableTerm(RuleTrial trial) => ReturnOfOldLeader(trial, returns: true, restarts: trial.MakesDecisiveMove);
+
+    /// <summary>A deposed leader sends entries to a node that has voted for its successor, and perhaps has entries of that.</summary>
+    private static void ReturnOfOldLeader(RuleTrial trial, bool returns, bool restarts)
+    {
+        var (c, old, successor, voter) = trial;
+        c.Elect(successor, voter);
+        var hasEntries = trial.Variant(false, true);
+        if (hasEntries)
+            c.Commit(successor, [voter]);
+        if (!returns)
+        {
+            c.CommitWithRepair(successor, old);
+            return;
+        }
+
+        c.Lose([successor], c.All);
+        if (restarts)
+            c.Restart(voter);
+        Require(old.Leads, $"{old} stepped down too early");
+
+        trial.BeginTest();
+        var (received, term) = (voter.CountFrom(old), old.Term);
+        var write = c.Write(old, bytes: Clients.LargeBytes)[0];
+        c.Drive(old, [voter], () => write.IsOk || !old.Leads);
+        c.Say($"{old} gets a write of {write.Operation.Key} and reaches only {voter}. Its client gets: {Clients.AnswerOf(write)}.");
+
+        // Only the voter can have told it the later term. A voter may also ignore an old leader; then the entry must have reached it.
+        var isTold = !old.Leads && old.Term > term;
+        var refusal = isTold ? $"made it step down from term {term}" : "got its entry, but did not commit it";
+        var isRefused = !write.IsOk && (isTold || received() >= c.Clients.WireBytes(1, Clients.LargeBytes));
+        trial.Observe(isRefused, $"the deposed {old} reached {(restarts ? "the restarted " : "")}{voter}, which {refusal}");
+        c.Lose([old], c.All);
+        var (leader, follower) = hasEntries ? (voter, old) : (successor, voter);
+        var goesOn = (!hasEntries || c.TryElect(voter, [old])) && c.TryCommit(leader, [follower]).IsOk;
+        trial.Control(goesOn, $"{follower} takes an entry of {leader}");
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Something that a cluster does in several steps, from one starting state.</summary>
+/// <param name="Name">For <c>--activity</c>.</param>
+/// <param name="Start">The name of the starting state.</param>
+/// <param name="Description">A sentence.</param>
+public sealed record Activity(string Name, string Start, string Description)
+{
+    /// <summary>Stands for all activities.</summary>
+    public const string Any = "all";
+
+    /// <summary>All activities. To add one, write its script and list it.</summary>
+    public static ImmutableArray<Activity> All { get; } =
+    [
+        new("install-snapshot", "behind", "A follower catches up by a snapshot.")
+        {
+            Script = run => LogActivities.InstallSnapshot(run, snapshots: 1),
+        },
+        new("install-snapshot", "deposed", "A deposed leader with conflicting entries catches up by a snapshot.")
+        {
+            Script = run => LogActivities.InstallSnapshot(run, snapshots: 1), HasConflict = true,
+        },
+        new("install-snapshot", "far-behind", "A follower catches up after its leader has compacted three times.")
+        {
+            Script = run => LogActivities.InstallSnapshot(run, snapshots: 3),
+        },
+        new("install-snapshot", "large", "A follower catches up by a snapshot of 600 kB.") { Script = LogActivities.InstallLargeSnapshot },
+        new("take-snapshot", "follower", "A follower takes a snapshot, compacts its log, and restarts.")
+        {
+            Script = run => LogActivities.TakeSnapshot(run, run.Second, earlier: 0), Command = Commands.Snapshot, EndsWithRestart = true,
+        },
+        new("take-snapshot", "leader", "The leader takes a snapshot, compacts its log, and restarts.")
+        {
+            Script = run => LogActivities.TakeSnapshot(run, run.Leader, earlier: 0), Command = Commands.Snapshot, EndsWithRestart = true,
+        },
+        new("take-snapshot", "again", "A follower takes its third snapshot of a term, and restarts.")
+        {
+            Script = run => LogActivities.TakeSnapshot(run, run.Second, earlier: 2), Command = Commands.Snapshot, EndsWithRestart = true,
+        },
+        new("catch-up", "behind", "A follower catches up on a few entries.") { Script = run => LogActivities.CatchUp(run, Chains.Count) },
+        new("catch-up", "far-behind", "A follower catches up on 80 entries.") { Script = run => LogActivities.CatchUp(run, 80) },
+        new("catch-up", "deposed", "A deposed leader replaces its conflicting entries.")
+        {
+            Script = run => LogActivities.CatchUp(run, Chains.Count), HasConflict = true,
+        },
+        new("transfer", "equal", "The leader hands over, with a read and a write open.")
+        {
+            Script = run => LeaderActivities.Transfer(run, isBehind: false), Command = Commands.Transfer,
+        },
+        new("transfer", "behind", "The leader hands over to a follower that lacks entries.")
+        {
+            Script = run => LeaderActivities.Transfer(run, isBehind: true), Command = Commands.Transfer,
+        },
+        new("election", "higher-term", "Two nodes elect a leader. One has the longer log, and the other the higher term.")
+        {
+            Script = LeaderActivities.ElectWithHigherTerm, IsElection = true,
+        },
+        new("election", "deposed", "Two nodes elect a leader. One has a longer but older log.")
+        {
+            Script = LeaderActivities.ElectWithLongerLog, IsElection = true, HasConflict = true,
+        },
+        new("failover", "unsent", "A leader with open reads and writes hears of its successor, which lacks those writes.")
+        {
+            Script = run => LeaderActivities.Failover(run, isReplicated: false), HasConflict = true,
+        },
+        new("failover", "replicated", "A leader with open reads and writes hears of its successor, which has those writes.")
+        {
+            Script = run => LeaderActivities.Failover(run, isReplicated: true), HasConflict = true,
+        },
+        new("members", "remove", "A follower is removed.")
+        {
+            Script = run => MemberActivities.Replace(run, run.Third, Commands.Remove), Command = Commands.Remove,
+        },
+        new("members", "remove-leader", "The leader is removed.")
+        {
+            Script = run => MemberActivities.Replace(run, run.Leader, Commands.Remove), Command = Commands.Remove,
+        },
+        new("members", "deposed", "A deposed leader takes back a removal that nobody else has.")
+        {
+            Script = run => MemberActivities.Replace(run, run.Third, Commands.Remove), Command = Commands.Remove, HasConflict = true,
+        },
+        new("members", "join", "A node joins with an empty disk.")
+        {
+            Script = run => MemberActivities.Replace(run, run.Third, Commands.Add), Command = Commands.Remove,
+        },
+        new("members", "promote", "A learner is promoted.")
+        {
+            Script = run => MemberActivities.Replace(run, run.Third, Commands.Promote), Command = Commands.Remove,
+        },
+    ];
+
+    public static IEnumerable<string> Names => All.Select(activity => activity.Name).Distinct();
+
+    /// <summary>Its name in an episode.</summary>
+    public string Id => $"{Name}/{Start}";
+
+    /// <summary>Whether a node has entries that must be replaced.</summary>
+    public bool HasConflict { get; private init; }
+
+    internal bool EndsWithRestart { get; private init; }
+
+    /// <summary>Whether no leader is in reach until it ends.</summary>
+    internal bool IsElection { get; private init; }
+
+    /// <summary>Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.Count"/>.</summary>
+    internal Action<EpisodeRun> Script { get; init; } = _ => { };
+
+    /// <summary>The command of the operator that it needs; null for none.</summary>
+    internal string? Command { get; init; }
+
+    /// <param name="names">Each is <see cref="Any"/>, a name, or a name with a starting state.</param>
+    public static IEnumerable<Activity> Select(IReadOnlyCollection<string> names) =>
+        All.Where(activity => names.Contains(Any) || names.Contains(activity.Name) || names.Contains(activity.Id));
+
+    public override string ToString() => Id;
+
+    /// <summary>What every activity needs and is known to be missing before a node has started; null for nothing.</summary>
+    internal static string? WhyAllUntestable(LockstepAbilities abilities) =>
+        !abilities.ReportsLeader ? "needs 'leader' in the target file"
+        : abilities.Voters < Episode.NodeCount ? $"needs {Episode.NodeCount} voters, but 'voters' is {abilities.Voters}"
+        : null;
+
+    internal string? WhyUntestable(Conductor c) =>
+        Command == Commands.Transfer && !c.Abilities.CanTransfer ? "needs 'transfer' under 'operator' in the target file"
+        : Command == Commands.Snapshot && !c.Abilities.CanSnapshot ? "needs 'snapshot' under 'operator' in the target file"
+        : Command == Commands.Remove && !c.Abilities.CanChangeMembers ? "needs 'remove' and 'add' under 'operator' in the target file"
+        : (EndsWithRestart || Command == Commands.Remove) && c.Abilities.WhyNoRestart is { } why
+            ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
+        : IsElection && !c.Habits.HasTerms ? "needs 'term' under 'leader' in the target file, with the node's current term"
+        : null;
+}

@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>An activity with its starting state, and accidents at steps of it. Its text is all that it takes to run it again.</summary>
+public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accidents)
+{
+    /// <summary>A plan with episodes has so many nodes.</summary>
+    public const int NodeCount = 3;
+
+    public const string Example = "install-snapshot/behind: lost at message 2, power-cut at disk 3";
+
+    /// <summary>Whether a node restarts in it.</summary>
+    public bool HasRestart => Activity.EndsWithRestart || Accidents.Any(each => each.Accident.Restarts);
+
+    /// <exception cref="PlanException">The text is no episode.</exception>
+    public static Episode Parse(string text)
+    {
+        var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
+        var activity = Activity.All.FirstOrDefault(each => each.Id == parts[0])
+            ?? throw Refusal($"unknown activity '{parts[0]}': choose from {string.Join(", ", Activity.All)}");
+        return new(activity, parts is [_, var accidents] ? [.. accidents.Split(',').Select(ParseAccident)] : []);
+
+        AccidentAt ParseAccident(string words)
+        {
+            if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
+                throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'disk N' or 'end', as in '{Example}'");
+            var accident = Accident.All.FirstOrDefault(each => each.Name == name)
+                ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", Accident.All)}");
+            return accident.Steps.HasFlag(step.Kind) ? new(accident, step) : throw Refusal($"{name} cannot happen at {step}");
+        }
+
+        PlanException Refusal(string why) => new($"episode '{text}': {why}");
+    }
+
+    /// <summary>What is wrong with the activities and episodes of a plan, one line each.</summary>
+    public static IEnumerable<string> Problems(Plan plan)
+    {
+        foreach (var name in (plan.Activities ?? []).Where(name => !Activity.Select([name]).Any()))
+            yield return $"unknown activity '{name}': choose from {Activity.Any}, {string.Join(", ", Activity.Names)}";
+        foreach (var problem in (plan.Episodes ?? []).Select(WhyInvalid).OfType<string>())
+            yield return problem;
+        if (plan.Activities is [] || plan.Episodes is [])
+            yield return "the list of activities or episodes is empty";
+        if (plan.Rules is not null || plan.Trial is not null || plan is { Activities: not null, Episodes: not null })
+            yield return "rules, activities and episodes cannot be tested together: name only one of them";
+        if (plan.Nodes.Length != NodeCount)
+            yield return $"episodes need {NodeCount} nodes, not {plan.Nodes.Length}";
+    }
+
+    public override string ToString() => Accidents.IsEmpty ? Activity.Id : $"{Activity}: {string.Join(", ", Accidents)}";
+
+    private static StepId? ParseStep(string[] words) => words switch
+    {
+        ["end"] => StepId.End,
+        [("message" or "disk") and var kind, var digits] when int.TryParse(digits, CultureInfo.InvariantCulture, out var n) && n > 0 =>
+            new StepId(kind == "disk" ? StepKind.Disk : StepKind.Message, n),
+        _ => null,
+    };
+
+    private static string? WhyInvalid(string text)
+    {
+        try
+        {
+            Parse(text);
+            return null;
+        }
+        catch (PlanException refused)
+        {
+            return refused.Message;
+        }
+    }
+}
+
+/// <summary>An accident that happens just before a step.</summary>
+public sealed record AccidentAt(Accident Accident, StepId Step)
+{
+    public override string ToString() => $"{Accident} at {Step}";
+}
+
+/// <summary>A step of an activity. Each kind is counted by itself, from 1, because disk calls vary less than messages.</summary>
+public readonly record struct StepId(StepKind Kind, int Number)
+{
+    public static StepId End => new(StepKind.End, 0);
+
+    public override string ToString() => Kind switch
+    {
+        StepKind.Message => $"message {Number}",
+        StepKind.Disk => $"disk {Number}",
+        _ => "end",
+    };
+}
+
+[Flags]
+public enum StepKind
+{
+    /// <summary>The delivery of a burst to the node that the activity is about, or from it.</summary>
+    Message = 1,
+
+    /// <summary>A flush, a rename or an unlink of that node.</summary>
+    Disk = 2,
+
+    /// <summary>The moment in which the activity is complete.</summary>
+    End = 4,
+}

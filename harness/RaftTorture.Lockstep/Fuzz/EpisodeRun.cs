@@ -1,0 +1,184 @@
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>One episode on a cluster: it counts the steps of the activity, and lets the accidents strike before theirs.</summary>
+/// <remarks>An activity is written in the larger moves of rules. Its steps are seen from within those.</remarks>
+/// <param name="nodes">The leader first.</param>
+internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) : IStepWatcher
+{
+    /// <summary>Of each kind. A node may never stop flushing, or never fall silent.</summary>
+    private const int MaxSteps = 40;
+
+    private readonly List<AccidentAt> _due = [.. episode.Accidents];
+    private readonly List<(AccidentAt Accident, Func<bool> HasHit)> _struck = [];
+
+    /// <summary>The bursts since the last one with entries. A repetition is no step, or heartbeats would shift the numbers.</summary>
+    private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
+    private string? _beginning;
+    private bool _isStriking, _countsMessages;
+
+    public Conductor Conductor => c;
+
+    public Activity Activity => episode.Activity;
+
+    /// <summary>The roles at the start of the episode.</summary>
+    public Member Leader => nodes[0];
+
+    /// <inheritdoc cref="Leader"/>
+    public Member Second => nodes[1];
+
+    /// <inheritdoc cref="Leader"/>
+    public Member Third => nodes[2];
+
+    /// <summary>The node whose messages and disk calls are the steps.</summary>
+    public Member Node { get; private set; } = nodes[1];
+
+    /// <summary>The one with which it has most to do.</summary>
+    public Member Peer { get; private set; } = nodes[0];
+
+    /// <summary>The nodes that are up and not cut off during the activity.</summary>
+    public Member[] Reachable { get; set; } = c.All;
+
+    public Member? CurrentLeader => Service.LeaderAmong(Reachable);
+
+    /// <summary>False while the members change. If the episode ends then, its cluster is of no further use.</summary>
+    public bool AllVote { get; set; } = true;
+
+    /// <summary>The node that is being removed; null if none is.</summary>
+    public Member? Leaving { get; set; }
+
+    /// <summary>What was about to be delivered, for an accident at a message.</summary>
+    public Burst? Burst { get; private set; }
+
+    /// <summary>Whether bursts are parked. They arrive after the activity, and are the <see cref="LateBursts"/> then.</summary>
+    public bool HasDelayed { get; set; }
+
+    public Burst[] LateBursts { get; private set; } = [];
+
+    /// <summary>Keys that get short values after the audit, so that later snapshots are small again.</summary>
+    public List<string> LargeKeys { get; } = [];
+
+    public bool HasRestartedNode { get; private set; }
+
+    public bool IsDisturbed => _struck.Count > 0;
+
+    /// <summary>The steps so far, each with the size of its burst or else 0.</summary>
+    public List<(StepId Step, int Bytes)> Steps { get; } = [];
+
+    /// <summary>Whether all accidents have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
+    private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed;
+
+    /// <summary>The conductor, and the nodes in their roles at the start.</summary>
+    public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
+        (conductor, leader, second, third) = (c, Leader, Second, Third);
+
+    /// <summary>Makes the moves of the activity, with the accidents at their steps.</summary>
+    /// <param name="beginning">A sentence for the story, without its full stop.</param>
+    /// <param name="move">Makes moves until its argument says to stop, or for a limited time.</param>
+    /// <param name="countsMessages">False if the activity needs none.</param>
+    /// <exception cref="NotBuiltException">The activity was not seen to end, although nothing has disturbed it.</exception>
+    public void Count(Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
+    {
+        (Node, Peer, _beginning, _countsMessages) = (node, peer, beginning, countsMessages);
+        HoldDisk(DiskHold.AllCalls);
+        c.Watcher = this;
+        try
+        {
+            move(() => IsOver || isDone());
+        }
+        finally
+        {
+            c.Watcher = null;
+        }
+
+        HoldDisk(DiskHold.None);
+        var isComplete = !IsOver && isDone();
+        if (isComplete)
+            Reach(StepId.End, 0, "That is complete");
+        NotBuiltException.Require(isComplete || IsDisturbed, $"{beginning}, but that is not seen to end");
+        if (_beginning is not null)
+            c.Say($"{_beginning}.");
+        if (HasDelayed)
+            DeliverLate();
+    }
+
+    /// <summary>States what shows that the activity was the intended one. After an accident nothing is expected.</summary>
+    /// <exception cref="NotBuiltException">It was not seen.</exception>
+    public void Observe(bool isSeen, string otherwise) => NotBuiltException.Require(isSeen || IsDisturbed, otherwise);
+
+    public void Restart(Member node)
+    {
+        HasRestartedNode |= node == Node;
+        c.Restart(node, AllVote ? [] : Reachable);
+    }
+
+    /// <summary>Null if every accident was seen to hit.</summary>
+    public string? WhyMissed() =>
+        _due is [var due, ..] ? $"the activity had no {due.Step}"
+        : _struck.Find(each => !each.HasHit()).Accident is { } missed ? $"{missed} was not seen to hit"
+        : null;
+
+    public void BeforeDelivery(Burst burst)
+    {
+        if (_isStriking || !_countsMessages || burst.Bytes == 0 || (burst.From != Node.Name && burst.To != Node.Name))
+            return;
+        if (burst.Bytes >= Clients.LargeBytes)
+            _smallBursts.Clear();
+        if (_smallBursts.Add((burst.From, burst.To, burst.Bytes)) && NextStep(StepKind.Message) is { } step)
+        {
+            Burst = burst;
+            Reach(step, burst.Bytes, $"{burst.Bytes:N0} bytes are on their way from {burst.From} to {burst.To}");
+        }
+    }
+
+    /// <summary>Disk calls come first, so that a node waits for its disk only during an accident.</summary>
+    public void AfterStep()
+    {
+        while (!_isStriking && c.Cluster.Nodes.HeldDiskCall(Node.Name) is { } call)
+        {
+            if (NextStep(StepKind.Disk) is not { } step)
+            {
+                c.Cluster.Nodes.HoldDisk(Node.Name, DiskHold.None);
+                return;
+            }
+
+            Reach(step, 0, $"{Node} is about to call {call}");
+            if (c.Cluster.Nodes.HeldDiskCall(Node.Name) is null)
+                return;
+            c.Cluster.Record(new LockstepMove(MoveKind.DiskCall, Node.Name) { Text = call });
+            c.Cluster.Nodes.ReleaseDiskCall(Node.Name);
+            Node.IsReportOld = true;
+        }
+    }
+
+    private StepId? NextStep(StepKind kind) =>
+        Steps.Count(each => each.Step.Kind == kind) is < MaxSteps and var count ? new(kind, count + 1) : null;
+
+    private void Reach(StepId step, int bytes, string moment)
+    {
+        Steps.Add((step, bytes));
+        if (_due.Find(each => each.Step == step) is not { } due)
+            return;
+        _due.Remove(due);
+        c.Say($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} ({step}).");
+        (_beginning, _isStriking) = (null, true);
+        HoldDisk(DiskHold.WaitingCalls);
+        _struck.Add((due, due.Accident.Strike(this)));
+        if (step.Kind != StepKind.End)
+            HoldDisk(IsOver ? DiskHold.WaitingCalls : DiskHold.AllCalls);
+        _isStriking = false;
+    }
+
+    private void HoldDisk(DiskHold hold) => c.Step(() => c.Cluster.Nodes.HoldDisk(Node.Name, hold));
+
+    /// <summary>The receiver first gets newer entries, which the late bursts must not undo.</summary>
+    private void DeliverLate()
+    {
+        if (CurrentLeader is { } leader)
+            c.Chains.TryExtend(leader, [.. Reachable.Except([leader])], 2 * Chains.Count, elections: 1);
+        LateBursts = c.Unpark();
+        if (LateBursts.Length > 0)
+            c.Say($"After further writes, the delayed bytes arrive at {LateBursts[0].To}.");
+    }
+}

@@ -1,0 +1,132 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Decides which episodes the next trial gets, and collects what the trials show.</summary>
+/// <remarks>
+/// Each activity first runs undisturbed, to count its steps. Then every accident is tried once in every activity, and after that the one
+/// that has had the smallest share of its steps. From then on some episodes are drawn, with several accidents.
+/// </remarks>
+internal sealed class EpisodeSearch
+{
+    /// <summary>A new cluster costs as much as a few episodes. A longer trial would follow the findings of the others too late.</summary>
+    private const int EpisodesOfTrial = 20, CountingsOfTrial = 6;
+
+    private const int DrawnOneIn = 5;
+
+    /// <summary>An episode near a failure probably fails too, which costs a cluster. It waits for this share of the others.</summary>
+    private const double FailurePenalty = 0.05;
+
+    private readonly List<Finding> _findings = [];
+    private SeededRandom _random;
+    private int _chosen;
+
+    public EpisodeSearch(IEnumerable<Activity> activities, long seed)
+    {
+        _random = new SeededRandom(seed).Fork("episodes");
+        Tallies = [.. activities.Select(activity => new ActivityTally(activity, _random.Fork(activity.Id)))];
+    }
+
+    public ImmutableArray<ActivityTally> Tallies { get; }
+
+    /// <summary>One for each cause.</summary>
+    public IReadOnlyList<Finding> Findings => _findings;
+
+    /// <summary>All that have ended, also those of shrinking and those that missed.</summary>
+    public int Episodes { get; private set; }
+
+    /// <param name="isEnding">Whether time is short, so that all findings are shrunk at once, and not one beside the search.</param>
+    /// <returns>Null if nothing can be tested.</returns>
+    public EpisodeBatch? Next(bool isEnding)
+    {
+        var waiting = _findings.Where(finding => finding is { IsDone: false, IsRunning: false }).MinBy(finding => finding.Attempts);
+        if (waiting is not null && (isEnding || waiting.Attempts == 0 || !_findings.Exists(finding => finding.IsRunning)))
+            return new(waiting.BeginAttempt(), waiting);
+        var episodes = Tallies.Where(tally => tally.WantsCounting).Take(CountingsOfTrial).Select(tally => tally.BeginCounting()).ToList();
+        var isCounting = episodes.Count == CountingsOfTrial;
+        while (!isCounting && episodes.Count < EpisodesOfTrial && Choose() is { } episode)
+            episodes.Add(episode);
+
+        // A job without work would end for good, although steps are still being counted.
+        if (episodes.Count == 0)
+            episodes.AddRange(Tallies.Where(tally => tally.MayBeCounted).TakeLast(1).Select(tally => new Episode(tally.Activity, [])));
+        return episodes.Count == 0 ? null : new([.. episodes], Shrinks: null);
+    }
+
+    /// <param name="outcomes">Of the first episodes of the batch.</param>
+    /// <param name="failure">Null if the trial has no finding.</param>
+    /// <param name="isCutShort">Whether the sweep has stopped the trial.</param>
+    /// <returns>The finding that this trial now explains best; null if there is none.</returns>
+    public Finding? Add(EpisodeBatch batch, IReadOnlyList<EpisodeOutcome> outcomes, EpisodeFailure? failure, bool isCutShort)
+    {
+        Episodes += failure?.Episodes.Length ?? outcomes.Count;
+        if (batch.Shrinks is not { } finding)
+        {
+            var passed = failure?.Episodes.Length - 1 ?? outcomes.Count;
+            foreach (var outcome in outcomes.Take(passed))
+                TallyOf(outcome.Episode).Add(outcome);
+            foreach (var episode in batch.Episodes.Skip(failure?.Episodes.Length ?? passed).Reverse())
+                TallyOf(episode).Return(episode);
+            if (failure is null)
+                return null;
+            TallyOf(failure.Episodes[^1]).AddFailure(failure.Episodes[^1]);
+            return Note(failure);
+        }
+
+        if (isCutShort && failure is null)
+            finding.Stop();
+        else if (finding.EndAttempt(failure))
+            return MergeOrKeep(finding);
+        return failure is null ? null : Note(failure);
+    }
+
+    private ActivityTally TallyOf(Episode episode) => Tallies.First(tally => tally.Activity == episode.Activity);
+
+    private Finding? Note(EpisodeFailure failure)
+    {
+        if (_findings.Find(finding => finding.Failure.Cause == failure.Cause) is { } known)
+        {
+            known.Sightings.Add(failure.Episodes[^1]);
+            return null;
+        }
+
+        _findings.Add(new Finding(failure));
+        return _findings[^1];
+    }
+
+    /// <summary>Shrinking can show that a finding has the cause of another one.</summary>
+    private Finding? MergeOrKeep(Finding finding)
+    {
+        if (_findings.Find(other => other != finding && other.Failure.Cause == finding.Failure.Cause) is not { } same)
+            return finding;
+        same.Sightings.AddRange(finding.Sightings);
+        _findings.Remove(finding);
+        return null;
+    }
+
+    private Episode? Choose()
+    {
+        var counted = Tallies.Where(tally => !tally.Steps.IsEmpty).ToList();
+        var open =
+            from tally in counted
+            from single in tally.Accidents.Index()
+            where single.Item.HasOpenSteps
+            let failures = (4 * single.Item.Failures) + tally.Failures + FailuresOf(single.Item.Accident)
+            orderby single.Item.Progress + (FailurePenalty * failures), single.Index
+            select (Tally: tally, Single: single.Item);
+        var next = open.FirstOrDefault();
+        if (next.Single is not null && (next.Single.Progress == 0 || ++_chosen % DrawnOneIn != 0))
+            return new(next.Tally.Activity, [next.Single.Take()]);
+        if (counted.Count == 0)
+            return null;
+        return new[] { _random.Pick(counted), _random.Pick(counted) }.MinBy(each => each.Failures)!.DrawCombination();
+
+        int FailuresOf(Accident accident) =>
+            counted.SelectMany(each => each.Accidents).Sum(each => each.Accident == accident ? each.Failures : 0);
+    }
+}
+
+/// <summary>The episodes of one trial.</summary>
+/// <param name="Shrinks">Null for a trial of the search.</param>
+internal sealed record EpisodeBatch(ImmutableArray<Episode> Episodes, Finding? Shrinks);

@@ -1,0 +1,89 @@
+using static RaftTorture.Lockstep.Habits;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>The activities in which the leader changes.</summary>
+internal static class LeaderActivities
+{
+    public static void Transfer(EpisodeRun run, bool isBehind)
+    {
+        var (c, leader, successor, third) = run;
+        var key = c.Commit(leader, isBehind ? [third] : [successor, third]).Operation.Key;
+        if (isBehind)
+            c.Lose([leader], [successor]);
+        else
+            c.EqualizeLogs(leader);
+        run.Count(successor, leader, $"{leader} gets a read and a write, and hands over to {successor}", () => successor.Leads, until =>
+        {
+            c.Clients.Read(leader, key);
+            c.Clients.Write(leader, key);
+            c.Clients.Operate(leader, Commands.Transfer, successor);
+            c.Elapse(c.All, LongestTimeout, until);
+        });
+    }
+
+    /// <summary>Only the node with the lower term can win, and it learns of the higher one only from refusals.</summary>
+    public static void ElectWithHigherTerm(EpisodeRun run)
+    {
+        var (c, leader, ahead, behind) = run;
+        if (c.Habits.HasPreVotes)
+        {
+            c.TimeOut(ahead); // It may refuse pre-votes for as long as it knows a leader.
+            c.Lose([ahead], c.All);
+        }
+
+        c.Campaign(behind, c.Habits.HasPreVotes ? [ahead] : []);
+        if (!c.Habits.HasPreVotes)
+            c.TimeOut(behind);
+        c.Lose([behind], c.All);
+        c.Say($"{behind} becomes a candidate for term {behind.Term}, and its requests are lost.");
+        c.Commit(leader, [ahead]);
+        run.Observe(behind.Term > ahead.Term, $"{behind} did not keep a higher term than {ahead}");
+        ElectWithout(run, leader, ahead, behind);
+    }
+
+    public static void ElectWithLongerLog(EpisodeRun run)
+    {
+        var (c, old, successor, voter) = run;
+        c.WriteAlone(old, 5);
+        c.Elect(successor, voter);
+        c.Commit(successor, [voter]);
+        ElectWithout(run, successor, old, voter);
+    }
+
+    /// <summary>The old leader has requests from before and after the election when the late replies of its followers come.</summary>
+    /// <param name="isReplicated">Whether the successor gets the first of them.</param>
+    public static void Failover(EpisodeRun run, bool isReplicated)
+    {
+        var (c, old, successor, voter) = run;
+        var key = c.Commit(old, [successor, voter]).Operation.Key;
+        c.EqualizeLogs(old);
+        List<Request> open = [c.Clients.Read(old, key), .. c.Write(old, 2)];
+        if (isReplicated)
+            c.Release(c.Waiting([old], [successor]));
+        c.Say($"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
+        c.Elect(successor, voter);
+        key = c.Commit(successor, [voter]).Operation.Key;
+        c.CatchUpClock(old, isPause: false);
+        open.AddRange([c.Clients.Read(old, key), .. c.Write(old)]);
+        c.Say($"{old} gets as much time as the others, then a read of {key} and another write.");
+        run.Count(old, successor, $"{old} hears from the others again", IsDone, until => c.Elapse(c.All, 2 * LongestTimeout, until));
+        c.Elapse(c.All, elections: 0.5, () => !open.Exists(request => request.IsOpen));
+
+        bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term && !(old.Applied < leader.Applied);
+    }
+
+    /// <summary>The two are a majority, so they must serve before the leader returns.</summary>
+    private static void ElectWithout(EpisodeRun run, Member leader, Member node, Member peer)
+    {
+        var c = run.Conductor;
+        run.Reachable = [node, peer];
+        c.Lose([leader], c.All);
+        c.Lose(c.All, [leader]);
+        var term = Math.Max(node.Term, peer.Term);
+        run.Count(
+            node, peer, $"{leader} is cut off, and {node} and {peer} hold an election", () => run.CurrentLeader?.Term > term,
+            until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
+        c.Say($"{c.AwaitService(run.Reachable)} acknowledges a write.");
+    }
+}

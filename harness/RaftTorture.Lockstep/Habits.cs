@@ -1,0 +1,94 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>
+/// What is known about a system's times, and about those of its ways in which correct Rafts differ. <see cref="Calibration"/> measures
+/// most of it once for a sweep, and trials add what they meet.
+/// </summary>
+internal sealed record Habits
+{
+    /// <summary>Within so many election times every node has timed out. The measured one may be the shortest of a random range.</summary>
+    public const double LongestTimeout = 2.5;
+
+    public const long MsNs = 1_000_000;
+
+    /// <summary>False while the times are still the defaults.</summary>
+    public bool IsMeasured { get; init; }
+
+    /// <summary>The time between two messages of an idle leader to a follower.</summary>
+    public long HeartbeatNs { get; init; }
+
+    /// <summary>The time from the loss of a leader to the next term, or to the next leader if terms are not known.</summary>
+    public long ElectionNs { get; init; } = 1000 * MsNs;
+
+    /// <summary>The time that one tick lets pass: about a heartbeat.</summary>
+    public long TickNs { get; init; } = 20 * MsNs;
+
+    /// <summary>The time that a node gets after a delivery, if it polls its sockets or collects messages.</summary>
+    public long ReactionNs { get; init; }
+
+    /// <summary>The time that a leader needs to answer a write although all is delivered, as with an applier on a timer.</summary>
+    public long ApplyNs { get; init; }
+
+    /// <summary>The time after the end of a connection until a leader and its follower talk again.</summary>
+    public long ReconnectNs { get; init; }
+
+    /// <summary>The time after which a leader that hears nobody steps down; null if it never does.</summary>
+    public long? StepDownNs { get; init; }
+
+    /// <summary>Whether a node reports a new term at once. That of its last applied entry, or a gauge that lags, proves nothing.</summary>
+    public bool HasTerms { get; init; }
+
+    /// <summary>Whether a node that times out keeps its term until others agree (thesis, section 9.6).</summary>
+    public bool HasPreVotes { get; init; }
+
+    /// <summary>Whether followers of an idle cluster stay behind the leader's applied index.</summary>
+    public bool AppliedLags { get; init; }
+
+    /// <summary>Whether followers reach an applied index of the leader, at least with further writes.</summary>
+    public bool IsAppliedComparable { get; init; }
+
+    /// <summary>Whether the cluster was never seen to need exactly a majority for a write, so that nobody waits for that.</summary>
+    public bool IsNeverWhole { get; init; }
+
+    /// <summary>Whether followers forward writes; null before that was tried. Only for a system that reports no roles.</summary>
+    public bool? FollowersForward { get; init; }
+
+    /// <summary>Whether an election was won only after its voters had got time.</summary>
+    public bool VotersNeedTime { get; init; }
+
+    /// <summary>For how long a node refuses all candidates after a vote or a start, as a lease requires (thesis, section 6.4.1).</summary>
+    public long VoterWaitNs { get; init; }
+
+    /// <summary>So many writes have made a node catch up by a snapshot; 0 if even many have not, and null before that was tried.</summary>
+    public int? SnapshotEntries { get; init; }
+
+    /// <summary>Whether a node did not start after a power cut. Later trials kill nodes, so that this hides no other finding.</summary>
+    public bool FailsAfterPowerCut { get; init; }
+
+    /// <summary>The times, for the report.</summary>
+    public string Times => string.Join(", ", new[]
+    {
+        $"heartbeat {HeartbeatNs / 1e6:0} ms",
+        $"election {ElectionNs / 1e6:0} ms",
+        ReactionNs > 0 ? $"{ReactionNs / 1e6:0} ms to act on a message" : null,
+        ApplyNs > 0 ? $"{ApplyNs / 1e6:0} ms to answer a write" : null,
+        StepDownNs is { } ns ? $"a leader without a majority steps down after {ns / 1e6:0} ms" : null,
+        ReconnectNs > ElectionNs ? $"{ReconnectNs / 1e6:0} ms to connect again (if that were less, more rules could be tested)" : null,
+        HasPreVotes ? "pre-votes" : null,
+    }.OfType<string>());
+
+    public int Ticks(double elections) => (int)Math.Ceiling(elections * ElectionNs / TickNs);
+
+    /// <summary>The next tick of a wait. Ticks grow while nothing is known, for a system whose timeouts are many seconds.</summary>
+    public long TickAfter(long waitedNs) => IsMeasured ? TickNs : Math.Clamp(waitedNs / 20, Math.Min(TickNs, 50 * MsNs), 2000 * MsNs);
+
+    /// <summary>Adds what a trial has learned. Trials run side by side, so it may have begun with less than is known now.</summary>
+    public Habits Merge(Habits before, Habits after) => !after.IsMeasured ? this : !IsMeasured ? after : this with
+    {
+        HasTerms = HasTerms && after.HasTerms,
+        VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
+        VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
+        SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
+        FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,
+    };
+}

@@ -1,0 +1,212 @@
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Nodes whose traffic is held and whose clocks stand. Each call is a step: it returns when the nodes are at rest again.</summary>
+internal interface ISteppedNodes
+{
+    /// <summary>What is on its way between nodes, oldest first.</summary>
+    IReadOnlyList<Burst> Held { get; }
+
+    /// <summary>Lets time pass for one node, and fires its timers. With 0 it only waits for the node to rest.</summary>
+    void Tick(string node, long ns);
+
+    /// <summary>Moves a node's clock as a pause would: its timers fire only after it has taken the next input.</summary>
+    void Jump(string node, long ns);
+
+    /// <summary>Delivers the first bytes of a burst, and holds the others. A datagram is always delivered whole.</summary>
+    /// <returns>Whether they arrived. They do not if the receiver has closed the connection, or does not listen.</returns>
+    bool Release(Burst burst, int bytes);
+
+    /// <summary>Ends a connection for one of its nodes. What was on its way to that node is lost.</summary>
+    void Cut(int connection, string node);
+
+    /// <summary>Makes a node's disk calls wait, or lets them go on. A restart ends that.</summary>
+    void HoldDisk(string node, DiskHold hold);
+
+    /// <summary>The name of a disk call before which the node waits; null if there is none.</summary>
+    string? HeldDiskCall(string node);
+
+    /// <summary>Lets that call go on.</summary>
+    void ReleaseDiskCall(string node);
+}
+
+/// <summary>Which disk calls of a node wait. The values are those of the tracer.</summary>
+public enum DiskHold
+{
+    None,
+
+    /// <summary>fsync, fdatasync, msync, sync, syncfs and sync_file_range.</summary>
+    Flushes,
+
+    /// <summary>Also renames and unlinks.</summary>
+    AllCalls,
+
+    /// <summary>Only those that wait already.</summary>
+    WaitingCalls,
+}
+
+/// <summary>What a <see cref="Conductor"/> acts on: the stepped nodes, their clients and their processes.</summary>
+internal interface ILockstepCluster
+{
+    ISteppedNodes Nodes { get; }
+
+    LockstepAbilities Abilities { get; }
+
+    /// <summary>Real time since the run began.</summary>
+    long ElapsedNs { get; }
+
+    /// <summary>All that the clients have sent and got so far.</summary>
+    IReadOnlyList<HistoryEvent> History { get; }
+
+    /// <summary>Null if the node does not answer.</summary>
+    RoleReport? AskRole(string node);
+
+    /// <summary>Null if the node does not answer, or lists no voters.</summary>
+    MemberList? AskMembers(string node);
+
+    /// <summary>Records an operation in the history, and returns when the node has it.</summary>
+    /// <param name="isSlow">Whether its last byte waits for <see cref="FinishSlowRequest"/>.</param>
+    Request Send(string node, Operation operation, bool isSlow);
+
+    /// <summary>Sends operations in one step. The node may take them in any order.</summary>
+    Request[] SendAll(string node, IReadOnlyList<Operation> operations);
+
+    /// <summary>Starts a command of the operator, and returns when the node has it. It is no part of the history.</summary>
+    /// <param name="command">One of <see cref="Commands"/>, with the member that it is about as its key.</param>
+    Request Operate(string node, Operation command);
+
+    /// <returns>Whether a byte was waiting.</returns>
+    bool FinishSlowRequest();
+
+    /// <summary>Waits until the clients have taken the answers of the last step.</summary>
+    void AwaitClients();
+
+    /// <summary>Ends a request that is still open. Its outcome is unknown.</summary>
+    void Abandon(Request request);
+
+    /// <summary>Ends a node and starts it again. What it has sent is still on its way.</summary>
+    /// <param name="cutsPower">Whether it loses what it has not flushed. Otherwise it is killed.</param>
+    /// <param name="tick">Lets a little time pass for the node, which may need that to start.</param>
+    /// <returns>Null, or what went wrong.</returns>
+    string? Restart(string node, bool cutsPower, Action tick);
+
+    /// <summary>From now on it is no finding if the node ends, as a member may do when it is removed.</summary>
+    void AllowExit(string node);
+
+    /// <summary>Kills such a node, and empties its disk.</summary>
+    void Wipe(string node);
+
+    /// <summary>Starts a wiped node as one that waits to be added to the cluster.</summary>
+    /// <inheritdoc cref="Restart" path="/param[@name='tick']|/returns"/>
+    string? Join(string node, Action tick);
+
+    /// <summary>Lets real time pass.</summary>
+    void Sleep(long ns);
+
+    /// <summary>Asks a node to compact its log, if the system has a way to ask.</summary>
+    void TakeSnapshot(string node);
+
+    /// <summary>The hash of each node's state, with the position in the log that it is of; empty if the system reports none.</summary>
+    IReadOnlyList<(string Node, string Position, string Value)> ReadDigests();
+
+    /// <summary>Throws if the run cannot go on: it was interrupted, or a node has ended.</summary>
+    void Record(LockstepMove move);
+}
+
+/// <summary>What a system and this machine offer to the scenarios.</summary>
+/// <param name="WhyNoRestart">Null if nodes can be killed.</param>
+/// <param name="WhyNoPowerCut">Null if a restart loses what was not flushed.</param>
+/// <param name="OwnsClocks">False if nodes are only stopped between their steps, while their clocks run on.</param>
+/// <param name="MaxOpenRequests">Each open request of a client program is a process.</param>
+/// <param name="Voters">Null if all nodes vote.</param>
+internal sealed record LockstepAbilities(
+    bool ReportsLeader, string? WhyNoRestart, string? WhyNoPowerCut, bool OwnsClocks, int MaxOpenRequests, int? Voters)
+{
+    /// <summary>Null if values may have any size.</summary>
+    public int? MaxValueBytes { get; init; }
+
+    /// <summary>False if the target file switches off <c>one-leader</c>. Reported roles and terms then prove nothing.</summary>
+    public bool ChecksOneLeader { get; init; } = true;
+
+    public bool HasCas { get; init; } = true;
+
+    /// <summary>Whether the operator has the command for it.</summary>
+    public bool CanTransfer { get; init; }
+
+    /// <inheritdoc cref="CanTransfer"/>
+    public bool CanSnapshot { get; init; }
+
+    /// <inheritdoc cref="CanTransfer"/>
+    public bool CanChangeMembers { get; init; }
+
+    /// <summary>Whether a new member must be added before it starts. Otherwise it starts first.</summary>
+    public bool AddsBeforeStart { get; init; }
+}
+
+/// <summary>What an operator can ask of a node.</summary>
+internal static class Commands
+{
+    public const string Transfer = "transfer", Snapshot = "snapshot", Remove = "remove", Add = "add-learner", Promote = "promote";
+}
+
+/// <summary>The members that a node reports, each list in order.</summary>
+internal sealed record MemberList(long Applied, IReadOnlyList<string> Voters, IReadOnlyList<string> Learners)
+{
+    public bool Has(string node) => Voters.Contains(node) || Learners.Contains(node);
+
+    public override string ToString() =>
+        $"voters {string.Join(' ', Voters)}{(Learners.Count == 0 ? "" : $" and learners {string.Join(' ', Learners)}")}";
+}
+
+/// <param name="Term">0 if it is not reported.</param>
+/// <param name="Applied">Null if it is not reported.</param>
+/// <param name="Snapshot">The last index in its latest snapshot; null if it is not reported.</param>
+internal sealed record RoleReport(bool Leads, long Term, long? Applied, bool SendsSnapshot = false, long? Snapshot = null);
+
+/// <summary>What a node wrote to one connection in one step, or one datagram. Nobody looks inside.</summary>
+internal abstract class Burst(int connection, string from, string to)
+{
+    public int Connection => connection;
+
+    public string From => from;
+
+    public string To => to;
+
+    /// <summary>0 if it only opens or ends the connection.</summary>
+    public abstract int Bytes { get; }
+
+    /// <summary>Whether the sender has opened the connection with it.</summary>
+    public bool IsOpening { get; set; }
+
+    /// <summary>Whether the sender has closed the connection.</summary>
+    public bool IsEnd { get; init; }
+
+    public bool IsDatagram { get; init; }
+
+    /// <summary>The <see cref="Member.CausalNs"/> of the sender; null until the conductor has seen it.</summary>
+    public long? SentAtNs { get; set; }
+}
+
+/// <summary>An operation that a client has sent to one node.</summary>
+internal sealed class Request(string node, Operation operation)
+{
+    private volatile Completion? _completion;
+
+    public string Node => node;
+
+    public Operation Operation => operation;
+
+    /// <summary>Null while it is open. The client sets it from its own thread.</summary>
+    public Completion? Completion
+    {
+        get => _completion;
+        set => _completion = value;
+    }
+
+    public bool IsOpen => Completion is null;
+
+    public bool IsOk => Completion is Completion.Ok;
+}

@@ -1,0 +1,280 @@
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Lockstep.Clients;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The scenarios of replication and commitment.</summary>
+internal static class LogScenarios
+{
+    /// <summary>More entries than the requests of most systems hold.</summary>
+    private const int ManyEntries = 270;
+
+    /// <summary>The first request of a leader has its previous index within entries that only a deposed leader has.</summary>
+    public static void PreviousEntry(RuleTrial trial)
+    {
+        var (c, old, second, third) = trial;
+        WriteConflict(trial, old, 8);
+        c.Elect(second, third);
+        c.Commit(second, [third], 2);
+        c.Lose([second, old], [second, old]);
+        c.Elect(third, second);
+        c.Lose([old], c.All);
+        trial.BeginTest();
+        trial.Control(c.CommitWithRepair(third, old), $"{third}, elected with other entries in their place, commits with {old} alone");
+    }
+
+    /// <summary>A request to append arrives after newer ones, whose entries are committed by this follower's copy.</summary>
+    /// <remarks>A follower may close a connection when it gets a newer one. So the second guess delays one that it has not seen.</remarks>
+    public static void LateRequest(RuleTrial trial)
+    {
+        var (c, leader, follower, _) = trial;
+        var key = c.Write(leader, bytes: LargeBytes)[0].Operation.Key;
+        if (trial.Variant(false, true))
+            c.Lose([leader], [follower]);
+        c.Drive(leader, [follower], () => c.Waiting([leader], [follower]).Any(HasEntry), elections: 0.5);
+        var late = c.ParkAndCut(leader, follower).FirstOrDefault(HasEntry);
+        Require(late is not null, $"{leader} sent no request with {key} that could be delayed");
+        c.Say($"{leader} gets a write of {key}. Its request to {follower} is delayed, and it makes a new connection.");
+        c.Commit(leader, [follower], 2);
+        ReleaseLate(trial, late!, "request");
+
+        bool HasEntry(Burst burst) => burst.Bytes >= c.Clients.WireBytes(1, LargeBytes);
+    }
+
+    /// <summary>
+    /// A deposed leader hears a commit index that lies within its own entries: by a heartbeat, or by a request that ends before them.
+    /// </summary>
+    public static void FollowerCommit(RuleTrial trial)
+    {
+        var (c, old, successor, voter) = trial;
+        var (common, connection, leaders) = trial.Variant((8, 0, 1), (8, 1, 1), (ManyEntries, 0, 1), (ManyEntries, 0, 2));
+        c.CommitMany(old, [successor, voter], common, common == ManyEntries ? LargeBytes : 0);
+        c.Commit(old, [successor, voter]);
+        c.EqualizeLogs(old);
+        c.Say($"All logs have these {common + 1} entries.");
+        WriteConflict(trial, old, 8);
+        if (leaders > 1 && c.Abilities.WhyNoRestart is null)
+            c.Restart(old); // It forgets what is committed, so a leader may go back further than one request reaches.
+        c.Elect(successor, voter);
+        c.Commit(successor, [voter], 2);
+        if (leaders > 1)
+        {
+            // The first request of a further leader does not match, so that it has to go back.
+            c.Lose([successor, old], [successor, old]);
+            c.Elect(voter, successor);
+            (successor, voter) = (voter, successor);
+            c.Commit(successor, [voter]);
+        }
+
+        c.Lose([successor, old], [successor, old]);
+        trial.BeginTest();
+        var follows = c.HearOneConnection(old, successor, connection);
+        c.Say($"{old} hears {successor}, whose commit index lies within the entries that only {old} has.");
+        trial.Observe(follows, $"it then heard {successor}, which had committed others in their place");
+
+        // Entries that it has wrongly committed do harm only if it applies them before the next request replaces them.
+        var (received, seen, applied) = (old.CountFrom(successor), -1L, successor.Applied);
+        c.Drive(successor, [old], HasCaughtUp, elections: applied is null ? 1 : Habits.LongestTimeout);
+        trial.Control(c.TryCommit(successor, [voter]).IsOk, $"{successor} goes on to commit");
+
+        bool HasCaughtUp()
+        {
+            if (seen != received())
+                c.Tick(old, Math.Clamp(c.Habits.ApplyNs, Habits.MsNs, Math.Max(Habits.MsNs, c.Habits.ElectionNs / 2)));
+            seen = received();
+            return old.Applied >= applied;
+        }
+    }
+
+    /// <summary>
+    /// Old entries reach a majority, and are replaced all the same. With a no-op entry that needs more of them than one message holds.
+    /// </summary>
+    public static void Figure8(RuleTrial trial)
+    {
+        var (c, first, rival, voter) = trial;
+        var (count, bytes) = trial.Variant(
+            (110, LargeBytes), (ManyEntries, LargeBytes), (24, 60 * LargeBytes), (1, LargeBytes), (2 * ManyEntries, LargeBytes));
+        c.WriteAlone(first, count, bytes);
+        c.Elect(rival, voter);
+        c.WriteAlone(rival, 1);
+        c.Elect(first, voter);
+
+        trial.BeginTest();
+        if (!trial.MakesDecisiveMove)
+        {
+            c.CommitWithRepair(first, voter);
+            return;
+        }
+
+        var applied = first.Applied;
+        var (earlierBytes, lastBytes) = ReplicateUntilApplied(c, first, voter, Math.Max(2 * bytes, count * bytes / 8));
+        var entries = first.Applied == applied ? count : (int)Math.Min(count, (first.Applied - applied ?? 0) - 1);
+
+        // A request may have been refused. But if the last ones did not hold all the entries, the follower had taken the others before.
+        var allBytes = c.Clients.WireBytes(entries, bytes);
+        trial.Observe(
+            lastBytes < allBytes && earlierBytes + lastBytes >= allBytes,
+            $"{first} had time and a reply for {(count == 1 ? "an entry" : "entries")} of an earlier term, and applied nothing");
+        var isCommitted = first.Applied != applied;
+        if (c.TryElect(rival, [voter], 6))
+        {
+            c.Say($"{rival}, whose last entry has a later term, is elected{c.ForTerm(rival)} by {voter}.");
+            isCommitted |= c.TryCommit(rival, [voter]).IsOk;
+        }
+
+        trial.Control(isCommitted, $"an entry of the leader's own term is committed with {voter}");
+    }
+
+    /// <summary>
+    /// A reply for entries that were replaced reaches their leader in a later term. With three nodes none could be replaced.
+    /// </summary>
+    public static void OldReply(RuleTrial trial)
+    {
+        const int count = 8;
+        var (c, leader, late, successor) = trial;
+        var (fourth, fifth) = (trial.Nodes[3], trial.Nodes[4]);
+        var received = late.CountFrom(leader);
+        var writes = c.Write(leader, count, LargeBytes);
+        for (var round = 0; round < 4 * count; round++)
+        {
+            c.Release(c.Waiting([leader], [late]));
+            if (received() >= c.Clients.WireBytes(count, LargeBytes))
+                break;
+            c.Release(c.Waiting([late], [leader])); // A request may hold only the first entries.
+            if (c.Waiting([leader], [late]).Length == 0)
+                c.Tick(leader);
+        }
+
+        for (var step = 0; step < 10; step++)
+            c.Tick(late, Habits.MsNs); // A node that writes asynchronously seems to rest before it has answered.
+        var reply = c.Park(late, leader).LastOrDefault(burst => burst.Bytes > 0);
+        Require(reply is not null && received() >= c.Clients.WireBytes(count, LargeBytes), $"{late} did not answer {count} entries");
+        c.Say($"{leader} gets {count} writes, which reach only {late}. Its reply is delayed.");
+        c.Clients.Abandon(writes);
+        c.Lose([leader], c.Others(leader, late));
+        c.Elect(successor, fourth, fifth);
+        c.Commit(successor, [leader, fourth, fifth]);
+        var applied = successor.Applied;
+        c.Drive(successor, [leader, fourth, fifth], () => leader.Applied >= applied, elections: 1); // It may have to connect again.
+        c.Lose([successor], c.All);
+        c.Elect(leader, fourth, fifth);
+
+        trial.BeginTest();
+        var write = c.Write(leader)[0];
+        if (!trial.MakesDecisiveMove)
+            c.LoseParked();
+        var hasArrived = c.Unpark().Contains(reply);
+        c.Exchange(leader, [fourth], () => !write.IsOpen, rounds: 2 * count);
+        c.AwaitApplier(leader);
+        c.Say($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}; its client gets: {AnswerOf(write)}.");
+        if (write.IsOk)
+        {
+            c.Lose([leader], c.All);
+            if (c.TryElect(successor, [late, fifth]))
+                c.TryCommit(successor, [late, fifth]);
+        }
+
+        Need(hasArrived || !trial.MakesDecisiveMove, "a late reply, but a leader closes its connection before the next term");
+        trial.Observe(!write.IsOk, $"a reply for {count} replaced entries reached {leader} two terms later, and did not commit a write");
+        trial.Control(c.TryCommit(leader, [fourth, fifth]).IsOk, "two current replies do");
+    }
+
+    /// <summary>One of the two nodes that have an entry loses power as soon as it is acknowledged, and the other one is lost.</summary>
+    public static void DurableEntry(RuleTrial trial)
+    {
+        var (c, leader, follower, third) = trial;
+        var (victim, other) = trial.Variant((follower, leader), (leader, follower));
+        c.HoldFlushes(victim);
+        var write = c.Write(leader)[0];
+        c.Drive(leader, [follower], () => !write.IsOpen, elections: 0.2);
+        if (write.IsOpen)
+            c.AwaitApplier(leader);
+        if (write.IsOk)
+        {
+            c.Say($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no flush of {victim} has returned.");
+        }
+        else
+        {
+            c.AllowFlushes();
+            write = c.Commit(leader, [follower]);
+        }
+
+        c.Lose([leader], [third]);
+        trial.BeginTest();
+        if (trial.MakesDecisiveMove)
+            c.Restart(victim);
+        c.AllowFlushes();
+        c.Lose([other], c.All);
+        var (successor, voter) = c.TryElect(victim, [third]) ? (victim, third) : (third, victim);
+        c.Elect(successor, voter);
+        var commits = c.TryCommit(successor, [voter]).IsOk;
+        var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not start after one";
+        Need(c.CutsPower || !trial.MakesDecisiveMove, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
+        trial.Observe(write.IsOk, $"{victim} lost power in the step after the acknowledgement of {write.Operation.Key}");
+        trial.Control(commits, $"the cluster goes on without {other}, which had the only other copy");
+    }
+
+    /// <summary>Gives a leader entries that will conflict with those of its successor, unless this is the baseline.</summary>
+    internal static void WriteConflict(RuleTrial trial, Member leader, int count)
+    {
+        if (!trial.MakesDecisiveMove)
+            return;
+        var taken = trial.Conductor.WriteAlone(leader, count).Count(write => write.Completion is not Completion.Fail);
+        trial.Observe(taken >= Math.Min(count, 4), $"{leader} took {taken} writes that no other node got");
+    }
+
+    /// <summary>
+    /// The leader is lost, and its delayed burst arrives. Then the follower leads with the node that lacks the last entries.
+    /// </summary>
+    internal static void ReleaseLate(RuleTrial trial, Burst late, string what)
+    {
+        var (c, leader, follower, third) = trial;
+        c.Lose([leader], [follower, third]);
+        trial.BeginTest();
+        if (!trial.MakesDecisiveMove)
+            c.LoseParked();
+        var bytes = late.Bytes;
+        var hasArrived = c.Unpark().Contains(late);
+        Need(hasArrived || !trial.MakesDecisiveMove, $"a late {what}, but a follower closes the old connection when there is a new one");
+        c.Say($"The delayed {what} {(hasArrived ? $"reaches {follower}" : "is lost")}, and {leader} is cut off.");
+        trial.Observe(hasArrived, $"a {what} of {bytes} bytes reached {follower} after later entries that only it and {leader} had");
+        c.Elect(follower, third);
+        trial.Control(c.TryCommit(follower, [third]).IsOk, $"{follower} leads and commits without {leader}");
+    }
+
+    /// <summary>Lets the follower have the leader's entries piece by piece, and stops as soon as the leader applies any.</summary>
+    /// <returns>The bytes that the follower got before its last reply after which the leader applied nothing, and those after it.</returns>
+    private static (long Earlier, long Last) ReplicateUntilApplied(Conductor c, Member leader, Member follower, int pieceBytes)
+    {
+        var (applied, received, earlier, idleTicks) = (leader.Applied, follower.CountFrom(leader), 0L, 0);
+        for (var round = 0; round < 600 && idleTicks < 8 && leader.Applied == applied; round++)
+        {
+            if (c.Waiting([leader], [follower]) is [var next, ..])
+            {
+                if (c.Release(next, pieceBytes) > 0 && c.Habits.ReactionNs > 0)
+                    c.Tick(follower, c.Habits.ReactionNs);
+            }
+            else if (idleTicks++ < 8)
+            {
+                c.Tick(leader);
+                if (follower.ReconnectTicks-- > 0)
+                    c.Tick(follower);
+            }
+
+            var replies = c.Waiting([follower], [leader]);
+            var hasReply = replies.Any(burst => burst.Bytes > 0);
+            if (c.Release(replies, () => leader.Applied != applied) || !hasReply)
+                continue;
+            if (received() - earlier >= c.Clients.WireBytes(1, LargeBytes))
+                c.AwaitApplier(leader);
+            earlier = leader.Applied == applied ? received() : earlier;
+        }
+
+        var outcome = leader.Applied != applied ? $"as soon as {leader} applies entries, it is cut off" : $"then {leader} is cut off";
+        c.Lose([leader], c.All);
+        c.Say($"{leader} sends its old entries to {follower} piece by piece; {outcome}.");
+        return (earlier, received() - earlier);
+    }
+}

@@ -1,0 +1,75 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>A node as the conductor knows it. It is asked for its role only when that is needed and may have changed.</summary>
+internal sealed class Member(string name, Action<Member> askRole)
+{
+    private readonly Dictionary<string, long> _received = [];
+
+    public string Name => name;
+
+    public bool Leads => Report.Leads && !IsClaimDoubtful;
+
+    /// <summary>Whether its status says that it leads, also if that is doubtful.</summary>
+    public bool ClaimsToLead => Report.Leads;
+
+    public long Term => Report.Term;
+
+    public long? Applied => Report.Applied;
+
+    public long? Snapshot => Report.Snapshot;
+
+    /// <summary>If the system reports no roles, the conductor writes here whom it takes for the leader.</summary>
+    public RoleReport LastReport { get; set; } = new(Leads: false, Term: 0, Applied: null);
+
+    public bool IsReportOld { get; set; } = true;
+
+    /// <summary>
+    /// Whether its term has changed while it claimed to lead, and it has acknowledged no write since. A status that names the last known
+    /// leader does that when a leader is deposed.
+    /// </summary>
+    public bool IsClaimDoubtful { get; set; }
+
+    /// <summary>Whether it has reported to be sending a snapshot. Most systems never do.</summary>
+    public bool HasSentSnapshot { get; set; }
+
+    /// <summary>How far its clock has moved since the scenario began.</summary>
+    public long TickedNs { get; set; }
+
+    /// <summary>The longest chain of ticks, of any nodes, that has led to its state: so much real time must have passed.</summary>
+    public long CausalNs { get; set; }
+
+    public int ReconnectTicks { get; set; }
+
+    private RoleReport Report
+    {
+        get
+        {
+            if (IsReportOld)
+            {
+                IsReportOld = false;
+                askRole(this);
+            }
+
+            return LastReport;
+        }
+    }
+
+    /// <summary><c>n1, n2 and n3</c>.</summary>
+    public static string Names(IEnumerable<Member> nodes) => nodes.ToList() is [_, .., var last] list
+        ? $"{string.Join(", ", list[..^1])} and {last}"
+        : string.Concat(nodes);
+
+    /// <summary>All bytes from another node that have arrived at it.</summary>
+    public long ReceivedFrom(Member sender) => _received.GetValueOrDefault(sender.Name);
+
+    /// <returns>Gives the bytes from another node that have arrived since this call.</returns>
+    public Func<long> CountFrom(Member sender)
+    {
+        var before = ReceivedFrom(sender);
+        return () => ReceivedFrom(sender) - before;
+    }
+
+    public void CountReceived(string sender, int bytes) => _received[sender] = _received.GetValueOrDefault(sender) + bytes;
+
+    public override string ToString() => name;
+}

@@ -1,0 +1,210 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.RuleNeeds;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>A rule of Raft, with the scenario that tests it.</summary>
+/// <param name="Name">For <c>--rule</c>.</param>
+/// <param name="Source">Its section of the extended paper (Ongaro and Ousterhout 2014), or of Ongaro's thesis.</param>
+public sealed record Rule(string Name, string Statement, string Source)
+{
+    /// <summary>All rules. To add one, write its scenario and list it.</summary>
+    public static ImmutableArray<Rule> All { get; } =
+    [
+        new("one-vote", "A node votes once a term.", "§5.2")
+        {
+            Violation = "A node voted twice in one term.",
+            Scenario = VoteScenarios.OneVote, DecisiveMove = "the second candidate's request", Needs = Terms,
+        },
+        new("durable-vote", "A vote survives a restart.", "figure 2")
+        {
+            Violation = "A node forgot its vote at a restart.",
+            Scenario = VoteScenarios.DurableVote, DecisiveMove = "the restart", Needs = Terms | Restarts,
+            FollowsFrom = ["one-vote", "durable-term"],
+        },
+        new("own-vote", "A candidate's own vote binds it, also after a restart.", "figure 2")
+        {
+            Violation = "A node counted its own vote, and also voted for a rival.",
+            Scenario = VoteScenarios.OwnVote, DecisiveMove = "the rival's request", Needs = Terms | Restarts,
+            Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"],
+        },
+        new("durable-term", "The term survives a restart.", "figure 2")
+        {
+            Violation = "A node forgot its term at a restart.",
+            Scenario = ElectionScenarios.DurableTerm, DecisiveMove = "the restart", Needs = Leader | Restarts, FollowsFrom = ["old-leader"],
+            Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
+        },
+        new("old-vote", "Votes of an old term do not count.", "§5.1")
+        {
+            Violation = "A candidate counted a vote of an earlier term.",
+            Scenario = VoteScenarios.OldVote, DecisiveMove = "the late vote", Needs = Terms,
+        },
+        new("up-to-date", "Only an up-to-date log wins an election.", "§5.4.1")
+        {
+            Violation = "A voter compared two logs wrongly.",
+            Scenario = ElectionScenarios.UpToDate, DecisiveMove = "the election with unequal logs",
+            Cases = ["a shorter log", "a longer but older log"],
+        },
+        new("majority", "Half of the nodes are no majority.", "§5.2")
+        {
+            Violation = "Half of the nodes were taken for a majority.",
+            Scenario = ElectionScenarios.Majority, DecisiveMove = "the split", NodeCount = 4,
+        },
+        new("old-leader", "Requests of an old term are refused.", "§5.1")
+        {
+            Violation = "A node obeyed a deposed leader.",
+            Scenario = ElectionScenarios.OldLeader, DecisiveMove = "the deposed leader's request", Needs = Leader,
+            Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
+        },
+        new("previous-entry", "The previous entry must match.", "§5.3")
+        {
+            Violation = "A follower's conflicting entries were not replaced correctly.",
+            Scenario = LogScenarios.PreviousEntry, DecisiveMove = "the conflicting entries",
+        },
+        new("late-request", "A late request truncates nothing.", "figure 2")
+        {
+            Violation = "A late request damaged a follower's log.",
+            Scenario = LogScenarios.LateRequest, DecisiveMove = "the late request", Cases = ["", ""],
+        },
+        new("follower-commit", "A follower commits only what it has matched.", "figure 2")
+        {
+            Violation = "A follower committed entries that its leader does not have.",
+            Scenario = LogScenarios.FollowerCommit, DecisiveMove = "the conflicting entries", Needs = Leader,
+            Cases = ["the newest connection first", "another connection first", "a long log", "a long log and a further leader"],
+            FollowsFrom = ["previous-entry"],
+        },
+        new("figure-8", "Entries of earlier terms are not committed by counting.", "§5.4.2")
+        {
+            Violation = "A leader committed entries of an earlier term by counting their copies.",
+            Scenario = LogScenarios.Figure8, DecisiveMove = "the loss of the leader", Needs = Applied, Cases = ["", "", "", "", ""],
+        },
+        new("old-reply", "Replies of an old term do not count.", "§5.1")
+        {
+            Violation = "A leader counted a reply of an earlier term.",
+            Scenario = LogScenarios.OldReply, DecisiveMove = "the late reply", Needs = Leader, NodeCount = 5,
+        },
+        new("durable-entry", "Nothing is acknowledged before it is durable.", "figure 2")
+        {
+            Violation = "A write was acknowledged before it was durable.",
+            Scenario = LogScenarios.DurableEntry, DecisiveMove = "the power cut", Needs = Restarts,
+            Cases = ["a power cut of the follower", "a power cut of the leader"],
+        },
+        new("first-read", "A new leader does not read before its first commit.", "§8")
+        {
+            Violation = "A new leader answered a read before its first commit.",
+            Scenario = ClientScenarios.FirstRead, DecisiveMove = "the early read", Needs = Leader,
+        },
+        new("deposed-read", "A deposed leader does not read.", "§8")
+        {
+            Violation = "A deposed leader answered a read.",
+            Scenario = ClientScenarios.DeposedRead, DecisiveMove = "the read at the deposed leader",
+            Cases = ["after a pause", "after a partition", "before late replies"],
+        },
+        new("read-quorum", "A minority does not confirm a read.", "thesis §6.4")
+        {
+            Violation = "A leader answered a read that only a minority had confirmed.",
+            Scenario = ClientScenarios.ReadQuorum, DecisiveMove = "the follower that confirms", NodeCount = 5,
+            FollowsFrom = ["deposed-read"],
+        },
+        new("deposed-answer", "A client gets the result of its own entry.", "§8")
+        {
+            Violation = "A client of a deposed leader got an answer that is not true of its own write.",
+            Scenario = ClientScenarios.DeposedAnswer, DecisiveMove = "the waiting clients",
+            Cases = ["as a follower", "when the commit is the first that it hears", "when it leads again"],
+        },
+        new("deposed-append", "A deposed leader appends nothing.", "§5.1")
+        {
+            Violation = "A leader appended a write after it had heard of its successor.",
+            Scenario = ClientScenarios.DeposedAppend, DecisiveMove = "the last byte of the write", Needs = Leader,
+            Cases = ["the newest connection first", "another connection first"],
+        },
+        new("late-snapshot", "A late snapshot does not set a follower back.", "§7")
+        {
+            Violation = "A late snapshot damaged a follower's state or log.",
+            Scenario = SnapshotScenarios.LateSnapshot, DecisiveMove = "the late snapshot", Needs = Snapshots,
+        },
+        new("snapshot-conflict", "A snapshot replaces a conflicting log.", "§7")
+        {
+            Violation = "A node kept conflicting entries beside a snapshot.",
+            Scenario = SnapshotScenarios.SnapshotConflict, DecisiveMove = "the conflicting entries", Needs = Snapshots,
+            Cases = ["while it runs", "also after a restart, if nodes can restart"],
+        },
+    ];
+
+    /// <summary>The name of a finding that any trial with a restart can have. It has no scenario of its own.</summary>
+    public static Rule Restart { get; } = new("restart", "A node starts again with its data.", "figure 2")
+    {
+        Violation = "A node did not start again with its data.",
+    };
+
+    /// <summary>What has happened if the rule is broken, as a sentence.</summary>
+    public string Violation { get; private init; } = "";
+
+    /// <summary>The names of other rules. A node that breaks one of those breaks this one too, without a second mistake.</summary>
+    public ImmutableArray<string> FollowsFrom { get; private init; } = [];
+
+    public int NodeCount { get; private init; } = 3;
+
+    /// <summary>How many consecutive trials it takes to try all cases and guesses of the scenario.</summary>
+    public int Variants => Cases.Length;
+
+    public bool RestartsNodes => Needs.HasFlag(Restarts);
+
+    /// <summary>Whether the scenario waits for a snapshot, so that nodes should take them often.</summary>
+    public bool NeedsSnapshots => Needs.HasFlag(Snapshots);
+
+    /// <summary>
+    /// The case that each variant tests. Cases are different bugs, so each must be built. Variants of one case are guesses at what
+    /// cannot be known in advance, and one that is seen to work is enough.
+    /// A variant without a case can break the rule, but is not needed to hold it.
+    /// </summary>
+    internal ImmutableArray<string?> Cases { get; private init; } = [""];
+
+    /// <summary>Builds the situation in a cluster that serves, and states what it sees.</summary>
+    internal Action<RuleTrial> Scenario { get; init; } = _ => { };
+
+    /// <summary>What the scenario leaves out in a baseline.</summary>
+    internal string DecisiveMove { get; private init; } = "";
+
+    internal RuleNeeds Needs { get; init; }
+
+    /// <returns>Null if there is no such rule.</returns>
+    public static Rule? Find(string? name) => All.FirstOrDefault(rule => rule.Name == name);
+
+    /// <summary>The rule of a plan that is one trial; null for any other plan.</summary>
+    public static Rule? OfTrial(Plan plan) => plan is { Trial: not null, Rules: [var name] } ? Find(name) : null;
+
+    /// <summary>What is wrong with the rules of a plan, one line each.</summary>
+    public static IEnumerable<string> Problems(Plan plan)
+    {
+        foreach (var name in (plan.Rules ?? []).Where(name => Find(name) is null))
+            yield return $"unknown rule '{name}': choose from {string.Join(", ", All.Select(rule => rule.Name))}";
+        if (OfTrial(plan) is { } rule && plan.Nodes.Length != rule.NodeCount)
+            yield return $"a trial of {rule.Name} needs {rule.NodeCount} nodes, not {plan.Nodes.Length}";
+    }
+
+    /// <summary>What the rule needs and is known to be missing before a node has started; null for nothing.</summary>
+    internal string? WhyUntestable(LockstepAbilities abilities) =>
+        (Needs & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
+        : Needs.HasFlag(Terms) && !abilities.ChecksOneLeader ? "needs the status check 'one-leader', which the target file switches off"
+        : RestartsNodes && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
+        : NodeCount > abilities.Voters ? $"needs {NodeCount} voters, but 'voters' is {abilities.Voters}"
+        : null;
+
+    internal string? WhyUntestable(Conductor conductor) =>
+        Needs.HasFlag(Terms) && !conductor.Habits.HasTerms ? "needs 'term' under 'leader' in the target file, with the node's current term"
+        : Needs.HasFlag(Applied) && conductor.All.All(node => node.Applied is null) ? "needs 'applied' under 'leader' in the target file"
+        : WhyUntestable(conductor.Abilities);
+}
+
+[Flags]
+internal enum RuleNeeds
+{
+    None = 0,
+    Leader = 1,
+    Terms = 2,
+    Applied = 4,
+    Restarts = 8,
+    Snapshots = 16,
+}

@@ -1,0 +1,248 @@
+using RaftTorture.Checking.Checkers;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Decides which trials one rule gets, and what they show together.</summary>
+/// <remarks>
+/// A rule is held if each of its cases was built. It is broken if a trial fails, and the same scenario passes without its decisive move.
+/// </remarks>
+internal sealed class RuleTally(Rule rule)
+{
+    /// <summary>Nodes draw their own timeouts, so a failure to build a situation is not final.</summary>
+    private const int MaxAttempts = 6;
+
+    /// <summary>How often a variant must lack something before that is believed, and how often a case is built if there is time.</summary>
+    private const int FewAttempts = 2;
+
+    /// <summary>An unrelated failure need not show in every trial. So more than one baseline must pass.</summary>
+    private const int WantedBaselines = 2;
+
+    private const int RepeatRank = 100;
+
+    private readonly Variant[] _variants = [.. rule.Cases.Select((name, number) => new Variant(number, name))];
+    private RuleOutcome? _failure, _fixed;
+    private Suspicion? _suspicion;
+
+    public Rule Rule => rule;
+
+    public int Trials { get; private set; }
+
+    public int BuiltVariants => _variants.Count(variant => variant.Built > 0);
+
+    /// <summary>Whether a failure is known, and no baseline of it is still to come.</summary>
+    public bool HasFinding => _suspicion is null ? _failure is not null : _suspicion.IsDecided;
+
+    /// <summary>Null before a trial has shown anything.</summary>
+    public RuleOutcome? Outcome => _suspicion is { } suspicion ? Broken(suspicion) : _failure ?? _fixed ?? WithoutFailure();
+
+    /// <summary>Gives the rule an outcome without further trials.</summary>
+    public void Settle(RuleOutcome outcome) => _fixed = outcome;
+
+    /// <summary>The trial that is most wanted, with its rank among those of all rules; null if none is.</summary>
+    /// <param name="mayRepeat">Whether there is time to build a situation for a second time.</param>
+    public (TrialChoice Choice, int Rank)? Next(bool mayRepeat)
+    {
+        if (_suspicion is { } suspicion)
+        {
+            var isWanted = suspicion.Passed + suspicion.Running < WantedBaselines && suspicion.Attempts < MaxAttempts;
+            return isWanted ? (new TrialChoice(suspicion.Number, IsBaseline: true), -1) : null;
+        }
+
+        var ranked =
+            from variant in _variants
+            let rank = _fixed is null ? RankOf(variant) : null
+            where rank < RepeatRank || (mayRepeat && rank is not null)
+            orderby rank
+            select (new TrialChoice(variant.Number + (variant.Attempts * rule.Variants)), rank.Value);
+        return ranked.Select(each => ((TrialChoice, int)?)each).FirstOrDefault();
+    }
+
+    /// <summary>Whether a trial of this variant has come to an end before.</summary>
+    public bool HasOutcomeOf(TrialChoice choice) => choice.IsBaseline || VariantOf(choice).Outcome is not null;
+
+    public void Begin(TrialChoice choice)
+    {
+        var attempts = choice.IsBaseline ? _suspicion! : (Attempted)VariantOf(choice);
+        attempts.Attempts++;
+        attempts.Running++;
+    }
+
+    /// <returns>Whether this trial is now the one that explains the outcome, so that its files are worth keeping.</returns>
+    public bool Add(TrialChoice choice, RuleOutcome outcome)
+    {
+        Trials++;
+        if (choice.IsBaseline)
+            return AddBaseline(choice, outcome);
+        var variant = VariantOf(choice);
+        variant.Running--;
+        variant.Built += outcome.State == RuleState.Held ? 1 : 0;
+        variant.Untestable += outcome.State == RuleState.Untestable ? 1 : 0;
+        variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
+        if (outcome.State <= RuleState.Held && !(outcome.State < variant.Outcome?.State))
+            variant.Outcome = outcome;
+        if (_suspicion is not null)
+            return false;
+        if (outcome.State == RuleState.Broken)
+            _suspicion = new Suspicion(choice.Number, outcome);
+        else if (outcome.State == RuleState.FailedEarlier && _failure is null)
+            _failure = outcome;
+        else
+            return _failure is null && outcome.State == RuleState.NotTested && Outcome?.State == RuleState.NotTested;
+        return true;
+    }
+
+    private bool AddBaseline(TrialChoice choice, RuleOutcome outcome)
+    {
+        if (_suspicion is not { } suspicion || suspicion.Number != choice.Number)
+            return false;
+        suspicion.Running--;
+        suspicion.Passed += outcome.State == RuleState.Held ? 1 : 0;
+        if (outcome.State < RuleState.FailedEarlier)
+            return false;
+        (_suspicion, _failure) = (null, new RuleOutcome(RuleState.FailedEarlier, $"also without {rule.DecisiveMove}: {outcome.Why}"));
+        return true;
+    }
+
+    private Variant VariantOf(TrialChoice choice) => _variants[choice.Number % rule.Variants];
+
+    /// <summary>Each case comes first, then further guesses and attempts of those that were not built, and repetitions last.</summary>
+    private int? RankOf(Variant variant)
+    {
+        var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
+        if (ofCase.Any(each => each.Running > 0 || each.HasFailed))
+            return null;
+        if (variant is { Untestable: >= FewAttempts } or { Attempts: >= MaxAttempts })
+            return null;
+        if (variant.Case is null)
+            return variant.Attempts == 0 ? 1 : null;
+        if (ofCase.Sum(each => each.Built) is > 0 and var built)
+            return built < FewAttempts && variant.Built > 0 ? RepeatRank : null;
+        return ofCase.All(each => each.Attempts == 0) ? 0 : 1 + variant.Attempts;
+    }
+
+    private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0
+        ? suspicion.Outcome
+        : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no trial has shown whether that needs {rule.DecisiveMove})" };
+
+    /// <summary>Each case has the best outcome of its variants, and the rule has the worst of its cases.</summary>
+    private RuleOutcome? WithoutFailure()
+    {
+        var cases = _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case!)
+            .Select(same => (Name: same.Key, Outcome: BestOf([.. same.Select(variant => variant.Outcome).OfType<RuleOutcome>()])))
+            .ToList();
+        if (cases.All(each => each.Outcome is null))
+            return null;
+        if (cases.All(each => each.Outcome?.State == RuleState.Held))
+        {
+            var others = cases.Count > 1 ? $". Also held: {string.Join("; ", cases.Skip(1).Select(each => each.Name))}" : "";
+            return cases[0].Outcome! with { Why = cases[0].Outcome!.Why + others };
+        }
+
+        var (name, worst) = cases.MinBy(each => each.Outcome?.State ?? RuleState.NotTested);
+        var held = cases.Where(each => each.Outcome?.State == RuleState.Held).Select(each => each.Name).ToList();
+        worst ??= new RuleOutcome(RuleState.NotTested, "it had no trial");
+        return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. Held: {string.Join("; ", held)}" };
+
+        // A guess that was not built may be the right one, although another guess has found something missing.
+        static RuleOutcome? BestOf(RuleOutcome[] guesses) =>
+            guesses.FirstOrDefault(each => each.State == RuleState.Held)
+            ?? guesses.FirstOrDefault(each => each.State == RuleState.NotTested)
+            ?? guesses.LastOrDefault();
+    }
+
+    private abstract class Attempted
+    {
+        public int Attempts { get; set; }
+
+        public int Running { get; set; }
+    }
+
+    private sealed class Variant(int number, string? name) : Attempted
+    {
+        public int Number => number;
+
+        public string? Case => name;
+
+        public int Built { get; set; }
+
+        public int Untestable { get; set; }
+
+        public bool HasFailed { get; set; }
+
+        /// <summary>The best so far, and the latest of equal ones.</summary>
+        public RuleOutcome? Outcome { get; set; }
+    }
+
+    /// <summary>A trial has failed after its decisive move, and baselines are to show whether it needed that.</summary>
+    private sealed class Suspicion(int number, RuleOutcome outcome) : Attempted
+    {
+        public int Number => number;
+
+        public RuleOutcome Outcome => outcome;
+
+        public int Passed { get; set; }
+
+        public bool IsDecided => Passed >= WantedBaselines || (Attempts >= MaxAttempts && Running == 0);
+    }
+}
+
+/// <param name="Number">As for <c>--trial</c>.</param>
+/// <param name="IsBaseline">Whether it leaves out the decisive move.</param>
+internal sealed record TrialChoice(int Number, bool IsBaseline = false);
+
+/// <summary>What the verdict of a trial says about its rule.</summary>
+/// <param name="Why">The finding, the evidence that the situation was built, or the move that failed.</param>
+public sealed record RuleOutcome(RuleState State, string Why)
+{
+    /// <summary>The part of the verdict that says whether the situation was built.</summary>
+    public const string Situation = "situation";
+
+    /// <summary>The part that is present if the nodes' own reports break a rule of elections.</summary>
+    public const string Elections = "elections";
+
+    /// <summary>The part that is present if the states of nodes differ. It has the same name as in a run.</summary>
+    public const string Replicas = "replicas";
+
+    /// <summary>Facts of the situation.</summary>
+    public const string Clocks = "clocks", Times = "times";
+
+    /// <summary>The fact of a rule that needs something that the system, its description or the machine lacks.</summary>
+    public static readonly KeyValuePair<string, string> Untestable = new("untestable", "yes");
+
+    internal static readonly KeyValuePair<string, string> Reached = new("reached the test", "yes");
+
+    internal static readonly KeyValuePair<string, string> NoRestart = new("a node did not start again", "yes");
+
+    public static RuleOutcome From(Verdict trial)
+    {
+        var situation = SituationOf(trial);
+        return trial.Validity switch
+        {
+            Validity.Invalid when IsFailedRestart(trial) => new(RuleState.NotTested, "a node did not start again (see 'restart')"),
+            Validity.Invalid when situation?.Facts.Contains(Reached) is true => new(RuleState.Broken, trial.Summary),
+            Validity.Invalid => new(RuleState.FailedEarlier, trial.Summary),
+            Validity.Valid when situation is not null => new(RuleState.Held, situation.Summary),
+            _ when situation?.Facts.Contains(Untestable) is true => new(RuleState.Untestable, situation.Summary),
+            _ => new(RuleState.NotTested, situation is { Validity: Validity.Unknown } ? situation.Summary : trial.Summary),
+        };
+    }
+
+    /// <summary>Whether a trial is invalid because a node has ended at a restart. That is no fault of its rule.</summary>
+    public static bool IsFailedRestart(Verdict trial) =>
+        trial.Validity == Validity.Invalid && SituationOf(trial)?.Facts.Contains(NoRestart) is true;
+
+    /// <summary>Null if the cluster did not start.</summary>
+    public static Verdict? SituationOf(Verdict trial) => trial.Parts.FirstOrDefault(part => part.Checker == Situation);
+}
+
+/// <summary>From the least that a trial can show to the most.</summary>
+public enum RuleState
+{
+    NotTested,
+    Untestable,
+    Held,
+
+    /// <summary>The system failed before the scenario's decisive move, or also without it. So another mistake is to blame.</summary>
+    FailedEarlier,
+    Broken,
+}

@@ -1,0 +1,102 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>One run of a rule's scenario on a new cluster. What the scenario states here is its only evidence.</summary>
+/// <param name="isBaseline">Whether the scenario leaves out its decisive move, to show whether a failure needs it.</param>
+internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, Habits known, bool isBaseline = false)
+    : SteppedTrial(plan, cluster, known)
+{
+    private readonly int _number = plan.Trial ?? 0;
+    private readonly List<string> _observations = [], _controls = [];
+    private string? _missing;
+
+    /// <summary>All nodes at the start of the scenario, the leader first.</summary>
+    public Member[] Nodes { get; private set; } = [];
+
+    /// <summary>How many trials of its variant come before it.</summary>
+    public int Attempt => _number / rule.Variants;
+
+    /// <summary>False in a baseline.</summary>
+    public bool MakesDecisiveMove => !isBaseline;
+
+    /// <summary>The conductor, and the first three nodes.</summary>
+    public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
+        (conductor, leader, second, third) = (Conductor, Nodes[0], Nodes[1], Nodes[2]);
+
+    /// <summary>Chooses by the trial's variant. There is one choice for each of the rule's <see cref="Rule.Cases"/>.</summary>
+    public T Variant<T>(params T[] choices) => choices[_number % rule.Variants];
+
+    /// <summary>Marks the moment from which the rule is put to the test. A failure before it is not one of this rule.</summary>
+    public void BeginTest() => HasBegun = true;
+
+    /// <summary>Takes that back, because it has turned out that the situation is not the rule's.</summary>
+    public void CancelTest() => HasBegun = false;
+
+    /// <summary>States a part of the situation. If it was not seen, the rule is not tested; the scenario goes on all the same.</summary>
+    public void Observe(bool isSeen, string sentence)
+    {
+        _observations.Add(sentence);
+        _missing ??= isSeen ? null : $"not seen: {sentence}";
+    }
+
+    /// <summary>States that the system does what the rule allows. Otherwise it may have refused the rest for any other reason.</summary>
+    public void Control(bool succeeds, string sentence)
+    {
+        _controls.Add(sentence);
+        _missing ??= succeeds ? null : $"the control failed, which is that {sentence}";
+    }
+
+    /// <summary>Ends the trial with a finding if an election has gone wrong, unless the target file distrusts reported roles.</summary>
+    public void Forbid(bool happens, string sentence)
+    {
+        if (happens && Conductor.Abilities.ChecksOneLeader)
+            throw new FindingException(RuleOutcome.Elections, sentence);
+    }
+
+    public override string? WhyUntestable() => rule.WhyUntestable(Conductor.Abilities);
+
+    protected override void Play()
+    {
+        var c = Conductor;
+        var leader = c.Stabilize();
+        c.EqualizeLogs(leader);
+        if (rule.WhyUntestable(c) is { } missing)
+        {
+            Situation = Untestable(missing);
+            return;
+        }
+
+        // Followers differ, for example in who opens their connections. So every second attempt takes them in the other order.
+        Nodes = [leader, .. Attempt % 2 == 0 ? c.Others(leader) : c.Others(leader).Reverse()];
+        c.BeginScenario();
+        c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
+        var built = Build();
+        Situation = built.Validity == Validity.Valid ? null : built;
+        var gap = Audit.Run(c);
+        Situation ??= gap is null ? built : NotBuilt(WithConnections($"in the audit, {gap}"));
+    }
+
+    private Verdict Build()
+    {
+        try
+        {
+            rule.Scenario(this);
+            if (isBaseline)
+                return new Verdict(RuleOutcome.Situation, Validity.Valid, $"built without {rule.DecisiveMove}");
+            NotBuiltException.Require(_missing is null, _missing ?? "");
+            NotBuiltException.Require(_observations.Count > 0 && _controls.Count > 0, "the scenario has no observation, or no control");
+            var isKilled = rule.RestartsNodes && !Conductor.CutsPower;
+            var kill = isKilled ? ". A kill stood in for the power cut, so a missing fsync would not show" : "";
+            var evidence = $"{string.Join("; ", _observations)}. Control: {string.Join("; ", _controls)}{kill}";
+            return new Verdict(RuleOutcome.Situation, Validity.Valid, evidence);
+        }
+        catch (NotBuiltException failed)
+        {
+            if (failed.Message != _missing)
+                Conductor.Say($"The scenario ends here: {failed.Message}.");
+            return failed.IsNeed ? Untestable(failed.Message) : NotBuilt(failed.Message);
+        }
+    }
+}

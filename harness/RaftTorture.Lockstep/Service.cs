@@ -1,0 +1,239 @@
+using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Lockstep.Clients;
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.Member;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The moves in which time passes for several nodes and all their traffic is delivered. They must serve then.</summary>
+internal static class Service
+{
+    /// <summary>The node that leads the latest term of these; null if there is none.</summary>
+    public static Member? LeaderAmong(Member[] nodes) =>
+        nodes.FirstOrDefault(node => node.Leads && nodes.All(other => other.Term <= node.Term));
+
+    /// <summary>Delivers the traffic among some nodes, and the replies to it. No time passes.</summary>
+    public static bool Flow(this Conductor c, Member[] nodes, Func<bool>? until = null)
+    {
+        for (var round = 0; round < ElectionMoves.MaxRoundTrips; round++)
+        {
+            if (c.Release(c.Waiting(nodes, nodes), until))
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>Time passes for some nodes, which talk only to each other. Ends in the very step that fulfils the condition.</summary>
+    public static bool Elapse(this Conductor c, Member[] nodes, double elections, Func<bool>? until = null)
+    {
+        for (var tick = 0; tick < c.Habits.Ticks(elections); tick++)
+        {
+            if (c.Flow(nodes, until) || nodes.Any(node => c.Tick(node).Length > 0 && c.Exchange(node, nodes, until, rounds: 2)))
+                return true;
+        }
+
+        return c.Flow(nodes, until);
+    }
+
+    /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
+    /// <returns>The node that acknowledged it.</returns>
+    /// <exception cref="FindingException">None does.</exception>
+    public static Member AwaitService(this Conductor c, params Member[] majority)
+    {
+        c.Awaited = $"{Names(majority)} to serve";
+        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+        while (!write.IsOkAt(majority))
+            deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority");
+        return write.Node;
+    }
+
+    /// <summary>Everything is delivered and time passes for all, until a write has succeeded and the followers have heard of it.</summary>
+    /// <returns>The leader.</returns>
+    /// <exception cref="FindingException">No write succeeds.</exception>
+    public static Member Stabilize(this Conductor c)
+    {
+        c.Awaited = "the cluster to serve";
+        var deadline = new Deadline(c);
+        while (true)
+        {
+            var write = new ProbeWrite(c);
+            while (!write.IsOkAt(c.All))
+                deadline.Tick(c.All, () => $"no write succeeded{ErrorOf(write.LastFailed)}{Leaderless()}");
+            if (!c.Abilities.ReportsLeader)
+                c.Presume(FindLeader(c, write.Node));
+            for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
+            {
+                deadline.Tick(c.All, () => "no leader stayed in office");
+                c.Flow(c.All);
+            }
+
+            if (Leader() is { } leader)
+                return leader;
+        }
+
+        Member? Leader() => LeaderAmong(c.All);
+
+        string Leaderless() => Leader() is null ? ", and no node leads" : "";
+
+        bool HaveCaughtUp() => Leader() is { } leader
+            && c.All.All(node => node.Term == leader.Term && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));
+    }
+
+    /// <summary>Everything is delivered, with a write now and then, until all nodes have applied an index.</summary>
+    /// <param name="elections">Null to wait until the limit of liveness.</param>
+    /// <exception cref="FindingException">That limit is reached.</exception>
+    public static bool AwaitApplied(this Conductor c, long? index, double? elections = null)
+    {
+        var deadline = new Deadline(c) { IsCatchUp = true };
+        for (var tick = 1; c.All.FirstOrDefault(node => node.Applied < index) is { } behind; tick++)
+        {
+            if (tick > elections * c.Habits.Ticks(1))
+                return false;
+            c.Awaited = $"{behind} to catch up";
+            deadline.Tick(c.All, () => $"{behind} did not catch up: it has applied {behind.Applied} of {index} entries");
+
+            // A follower may learn of a commit only with the next entry.
+            var write = tick % c.Habits.Ticks(1) == 0 && LeaderAmong(c.All) is { } leader ? c.Clients.Write(leader, UnreadKey) : null;
+            c.Flow(c.All);
+            c.Clients.Abandon(write is null ? [] : [write]);
+            behind.IsReportOld = true;
+        }
+
+        return true;
+    }
+
+    /// <summary>The node that took a write leads if all others refuse one. If they forward it, heartbeats show the leader.</summary>
+    private static Member FindLeader(Conductor c, Member taker)
+    {
+        if (c.Habits.FollowersForward is null)
+            c.Habits = c.Habits with { FollowersForward = !c.Others(taker).All(RefusesWrite) };
+        return c.Habits.FollowersForward is true ? SenderOfHeartbeats(c) : taker;
+
+        bool RefusesWrite(Member node)
+        {
+            var write = c.Clients.Write(node, UnreadKey);
+            c.Flow(c.All);
+            var isRefused = write.Completion is Completion.Fail;
+            c.Clients.Abandon(write);
+            return isRefused;
+        }
+    }
+
+    /// <summary>Finds the node that most often sends to all others by itself.</summary>
+    private static Member SenderOfHeartbeats(Conductor c)
+    {
+        const int beats = 3;
+        var (counts, tickedNs) = (c.All.ToDictionary(node => node, _ => 0), 0L);
+        var round = c.All.ToDictionary(node => node, _ => new List<Burst>()); // A leader may have a timer for each follower.
+        while (counts.Values.Max() < beats && tickedNs < Math.Max(c.LivenessNs, beats * c.Habits.ElectionNs))
+        {
+            var ns = c.Habits.TickAfter(tickedNs);
+            tickedNs += ns;
+            foreach (var node in c.All)
+            {
+                round[node].AddRange(c.Tick(node, ns));
+                if (!c.SendsToAll(node, [.. round[node]]))
+                    continue;
+                counts[node]++;
+                round[node].Clear();
+            }
+
+            c.Flow(c.All);
+        }
+
+        return c.All.MaxBy(node => counts[node])!;
+    }
+}
+
+/// <summary>Keeps one write open at the leader, or at one node after the other if leaders are not known.</summary>
+internal sealed class ProbeWrite(Conductor c)
+{
+    private Request? _write;
+    private long _sentAtNs;
+    private int _attempts;
+
+    public Request? LastFailed { get; private set; }
+
+    /// <summary>The node of the last write.</summary>
+    public Member Node => c.Named(_write!.Node);
+
+    /// <summary>Lets the traffic of these nodes flow. Called once for each tick.</summary>
+    public bool IsOkAt(Member[] nodes)
+    {
+        c.Flow(nodes);
+        if (_write is not { IsOk: true } && Target(nodes) is { } target && !IsWaitingAt(target))
+        {
+            if (_write is not null)
+                c.Clients.Abandon(LastFailed = _write);
+            (_write, _sentAtNs) = (c.Clients.Write(target, UnreadKey), target.TickedNs);
+            _attempts++;
+            c.Flow(nodes);
+        }
+
+        if (_write is { IsOk: true })
+            c.ConfirmClaim(Node);
+        return _write is { IsOk: true };
+    }
+
+    private Member? Target(Member[] nodes) => c.Abilities.ReportsLeader
+        ? Service.LeaderAmong(nodes) ?? InTurn([.. nodes.Where(node => node.ClaimsToLead && node.IsClaimDoubtful)])
+        : InTurn(nodes);
+
+    private Member? InTurn(Member[] nodes) => nodes.Length == 0 ? null : nodes[_attempts % nodes.Length];
+
+    private bool IsWaitingAt(Member target) =>
+        _write is { IsOpen: true } && Node.TickedNs - _sentAtNs < LongestTimeout * c.Habits.ElectionNs
+        && (target == Node || !c.Abilities.ReportsLeader || !target.Leads);
+}
+
+/// <summary>Ends a wait for service. Real time counts too, because a timer that the harness does not own may be needed.</summary>
+internal sealed class Deadline(Conductor c)
+{
+    /// <summary>Between two ticks while only real time is missing, so that other trials get the processor.</summary>
+    private const long SleepNs = 100 * MsNs;
+
+    private readonly long _startNs = c.Cluster.ElapsedNs;
+
+    /// <summary>Those before the wait. A leader that refuses at once gets one with each tick, which must not put off the limit.</summary>
+    private readonly int _writes = c.Clients.Writes - c.EarlierWrites;
+
+    public long TickedNs { get; private set; }
+
+    /// <summary>Whether the cluster serves, and a follower is awaited.</summary>
+    public bool IsCatchUp { get; init; }
+
+    /// <summary>Ticks each node. Its messages arrive before the next one's tick, or two that time out would split the vote.</summary>
+    /// <param name="until">Ends the round early.</param>
+    /// <exception cref="FindingException">The limit is reached.</exception>
+    public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)
+    {
+        var habits = c.Habits;
+
+        // A leader may go back in a follower's log by one entry a heartbeat.
+        var repairNs = _writes * habits.HeartbeatNs;
+        var limitNs = Math.Max(c.LivenessNs, (habits.IsMeasured ? 15 : 200) * habits.ElectionNs) + repairNs;
+        if (TickedNs > limitNs)
+        {
+            var symptom = IsCatchUp ? Symptoms.Behind : nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader;
+            if (c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
+            {
+                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered";
+                throw new FindingException(LivenessVerdict.Name, message) { Symptom = symptom };
+            }
+
+            c.Cluster.Sleep(SleepNs);
+        }
+
+        // A system may have a timer that is shorter than a tick, such as a candidate's retry. Before it is blamed, it gets small
+        // ticks for a while.
+        var isCareful = habits.IsMeasured && TickedNs / habits.ElectionNs is >= 4 and < 8;
+        var ns = isCareful ? habits.TickNs / 5 : habits.TickAfter(TickedNs);
+        TickedNs += ns;
+        foreach (var node in nodes)
+        {
+            if (c.Tick(node, ns).Length > 0 && c.Exchange(node, nodes, until, rounds: 2))
+                return;
+        }
+    }
+}

@@ -1,0 +1,141 @@
+using static RaftTorture.Lockstep.Clients;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The scenarios of snapshots.</summary>
+internal static class SnapshotScenarios
+{
+    /// <summary>So many keys with large values make a snapshot larger than a request with one entry.</summary>
+    private const int LargeKeys = 4;
+
+    /// <summary>A snapshot arrives when the follower has a newer one, and entries after it that are committed by its copy.</summary>
+    public static void LateSnapshot(RuleTrial trial)
+    {
+        var (c, leader, follower, third) = trial;
+        Need(c.Clients.ValueBytes(LargeBytes) == LargeBytes, $"values of {LargeBytes} bytes, to tell a snapshot from a heartbeat");
+        var count = Lag.CountFor(c, trial.Attempt);
+        for (var key = 1; key < LargeKeys; key++)
+            c.CommitMany(leader, [follower, third], 1, LargeBytes);
+        c.EqualizeLogs(leader);
+        var lag = Lag.Build(c, leader, [third], follower, count);
+        var late = NextLarge();
+        Require(late is not null, $"{leader} sent nothing large to {follower}");
+        c.Say($"{leader} begins to bring {follower} up to date. That is delayed.");
+        c.ParkAndCut(leader, follower);
+
+        // The leader begins again. If that is a snapshot, and begins with as many bytes, the delayed burst is one too.
+        var (lateBytes, nextBytes) = (late!.Bytes, NextLarge()?.Bytes);
+        CatchUp(trial, lag, third);
+        Require(Math.Abs(lateBytes - nextBytes ?? lateBytes) <= lateBytes / 4, $"the delayed {lateBytes} bytes were not like the snapshot");
+        c.FillLog(leader, [follower], lag.Count);
+        c.Commit(leader, [follower]);
+        LogScenarios.ReleaseLate(trial, late, "snapshot");
+
+        Burst? NextLarge() => c.Drive(leader, [follower], () => Large() is not null, 10) ? Large() : null;
+
+        Burst? Large() =>
+            c.Waiting([leader], [follower]).FirstOrDefault(burst => burst.Bytes >= c.Clients.WireBytes(LargeKeys, LargeBytes));
+    }
+
+    /// <summary>A deposed leader gets a snapshot that ends within its own entries, or after them.</summary>
+    public static void SnapshotConflict(RuleTrial trial)
+    {
+        var (c, old, successor, voter) = trial;
+        var count = Lag.CountFor(c, trial.Attempt);
+        LogScenarios.WriteConflict(trial, old, count < 1000 ? count + 10 : 8); // Each is an open request, for which it may need a thread.
+        c.Elect(successor, voter);
+        var lag = Lag.Build(c, successor, [voter], old, count);
+        trial.BeginTest();
+        CatchUp(trial, lag, voter);
+        if (trial.Variant(false, true) && c.Abilities.WhyNoRestart is null)
+        {
+            c.CommitWithRepair(successor, old);
+            c.Restart(old); // What is left of its entries may be only on its disk.
+        }
+
+        trial.Control(c.CommitWithRepair(successor, old), $"{successor} commits with {old} alone");
+    }
+
+    private static void CatchUp(RuleTrial trial, Lag lag, Member follower)
+    {
+        var (c, leader, behind) = (trial.Conductor, lag.Leader, lag.Behind);
+        var applied = leader.Applied;
+        c.Drive(leader, [behind, follower], () => leader.Leads && behind.Applied >= applied, applied is null ? 3 : 10);
+        var hasCaughtUp = applied is null ? c.TryCommit(leader, [behind]).IsOk : behind.Applied >= applied;
+        if (!lag.IsSnapshot)
+            trial.CancelTest();
+        Require(hasCaughtUp, $"{behind} did not catch up");
+        lag.RequireSnapshot(c);
+        c.Say($"{behind} catches up by a snapshot.");
+        trial.Observe(lag.IsSnapshot, $"{behind} installed a snapshot ({lag.Evidence})");
+    }
+}
+
+/// <summary>A node that lacks entries of which its leader may have only a snapshot left.</summary>
+internal sealed class Lag
+{
+    /// <summary>Enough for a node that takes snapshots often or on request, and for one that takes them every 1,000 entries.</summary>
+    public const int FewWrites = 150, ManyWrites = 1200;
+
+    public const string Advice = "let nodes take them sooner and keep fewer entries, or describe 'operator.snapshot'";
+
+    private readonly Func<long> _received;
+    private readonly long _entryBytes;
+    private readonly long? _appliedBefore;
+
+    private Lag(Member leader, Member behind, int count, long entryBytes) =>
+        (Leader, Behind, Count, _entryBytes, _received, _appliedBefore) =
+        (leader, behind, count, entryBytes, behind.CountFrom(leader), behind.Applied);
+
+    public Member Leader { get; }
+
+    public Member Behind { get; }
+
+    /// <summary>The writes that it has missed.</summary>
+    public int Count { get; }
+
+    /// <summary>
+    /// Whether it has caught up by a snapshot, once it has. The leader may report that it sends one. Otherwise the bytes show it,
+    /// because the values alone are more, also if they are compressed, unless the leader reports that it has no such snapshot.
+    /// </summary>
+    public bool IsSnapshot => Leader.HasSentSnapshot || (_received() < 2 * _entryBytes / 3 && !(Leader.Snapshot <= _appliedBefore));
+
+    public string Evidence => Leader.HasSentSnapshot
+        ? $"{Leader} reported to send one"
+        : $"it caught up on {_entryBytes:N0} bytes of values with {_received():N0}";
+
+    /// <summary>The writes that are known to cause a snapshot, or else a guess. Later attempts take more.</summary>
+    public static int CountFor(Conductor c, int attempt)
+    {
+        Need(c.Habits.SnapshotEntries != 0, $"snapshots, but {ManyWrites} writes caused none: {Advice}");
+        return c.Habits.SnapshotEntries is { } known ? Math.Min(known * (1 + attempt), ManyWrites) : attempt == 0 ? FewWrites : ManyWrites;
+    }
+
+    /// <summary>The leader goes on without a node, for long enough to compact its log.</summary>
+    public static Lag Build(Conductor c, Member leader, Member[] followers, Member absent, int count)
+    {
+        c.FillLog(leader, followers, count);
+        return Begin(c, leader, followers, absent, count, LargeBytes);
+    }
+
+    /// <summary>Loses all that was sent to a node while the leader went on without it.</summary>
+    /// <param name="count">The writes that it has missed.</param>
+    /// <param name="bytes">The size of their values.</param>
+    public static Lag Begin(Conductor c, Member leader, Member[] followers, Member absent, int count, int bytes)
+    {
+        c.Lose([leader, absent], [leader, absent]);
+        c.Drive(leader, followers, () => false, elections: 0.5); // What it had queued for the lost connection comes now.
+        c.Lose([leader, absent], [leader, absent]);
+        return new Lag(leader, absent, count, (long)count * c.Clients.ValueBytes(bytes));
+    }
+
+    /// <summary>Ends the scenario unless the node has caught up by a snapshot, and notes that for later trials.</summary>
+    public void RequireSnapshot(Conductor c)
+    {
+        if (c.Habits.SnapshotEntries is null && (IsSnapshot || Count == ManyWrites))
+            c.Habits = c.Habits with { SnapshotEntries = IsSnapshot ? Count : 0 };
+        Need(c.Habits.SnapshotEntries != 0, $"snapshots, but {Count} writes caused none: {Advice}");
+        Require(IsSnapshot, $"{Count} writes caused no snapshot: {Advice}");
+    }
+}

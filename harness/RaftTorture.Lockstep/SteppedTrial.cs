@@ -1,0 +1,194 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>What happens on one cluster in lockstep: it is measured, a situation is built, and the outcome becomes verdicts.</summary>
+/// <param name="known">What earlier trials of the sweep have learned.</param>
+internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits known)
+{
+    private readonly bool _mustMeasure = !known.IsMeasured;
+    private Verdict? _finding;
+    private bool _isCalibrated, _isWhole;
+
+    public Conductor Conductor { get; } = new(cluster, plan, known);
+
+    /// <summary>Whether each move gets the lines that nodes have logged because of it. That takes time.</summary>
+    public virtual bool KeepsLogLines => true;
+
+    /// <summary>Whether the situation was built, with the evidence or the reason; null until that is known.</summary>
+    protected Verdict? Situation { get; set; }
+
+    /// <summary>Whether the situation is so far built that a failure is charged to it.</summary>
+    protected bool HasBegun { get; set; }
+
+    /// <summary>The verdict of a trial that cannot test its rule, because that needs something that is missing.</summary>
+    public static Verdict Untestable(string need) => NotBuilt(need) with { Facts = [RuleOutcome.Untestable] };
+
+    /// <summary>What the trial needs and is known to be missing before a node has started; null for nothing.</summary>
+    public abstract string? WhyUntestable();
+
+    /// <summary>What is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
+    public IEnumerable<Verdict> Verdicts(string clockMethod)
+    {
+        var situation = Situation ?? NotBuilt($"the trial ended while it waited for {Conductor.Awaited}");
+        KeyValuePair<string, string>[] facts =
+        [
+            .. HasBegun ? [RuleOutcome.Reached] : Array.Empty<KeyValuePair<string, string>>(),
+            new(RuleOutcome.Clocks, clockMethod),
+            new(RuleOutcome.Times, Conductor.Habits.Times),
+        ];
+        return new[] { situation with { Facts = [.. situation.Facts, .. _isCalibrated ? facts : []] }, _finding }.OfType<Verdict>();
+    }
+
+    /// <param name="measured">Called as soon as the habits are known, so that other trials can begin.</param>
+    public void Run(Action<Habits>? measured = null)
+    {
+        try
+        {
+            if (_mustMeasure)
+                Calibration.Measure(Conductor);
+            _isWhole = !Conductor.Habits.IsNeverWhole && (_mustMeasure || Calibration.AwaitWhole(Conductor));
+            _isCalibrated = true;
+            measured?.Invoke(Conductor.Habits);
+            Play();
+            _finding = new Verdict(LivenessVerdict.Name, Validity.Valid, "the cluster served again when all traffic was delivered");
+        }
+        catch (TwoLeadersException claim)
+        {
+            if (IsLasting(claim))
+                Note(new FindingException(RuleOutcome.Elections, claim.Message));
+            else
+                Situation = NotBuilt($"the role or the term in the status of {claim.Later} lags, so it cannot show who leads a term");
+        }
+        catch (FindingException finding)
+        {
+            Note(finding);
+        }
+        catch (RestartFailedException failed)
+        {
+            HasBegun = false;
+            Conductor.Habits = Conductor.Habits with { FailsAfterPowerCut = Conductor.Habits.FailsAfterPowerCut || failed.IsAfterPowerCut };
+            Situation = NotBuilt(failed.Message) with { Facts = [RuleOutcome.NoRestart] };
+        }
+    }
+
+    protected static Verdict NotBuilt(string why) => new(RuleOutcome.Situation, Validity.Unknown, why);
+
+    /// <summary>Builds the situation in a cluster that serves, audits it, and sets <see cref="Situation"/>.</summary>
+    protected abstract void Play();
+
+    /// <summary>Scenarios lose messages by ending connections, so a system that does not connect again fails whatever the rule.</summary>
+    protected string WithConnections(string failure) =>
+        Conductor.NeverReconnected ? $"no node connected again after a connection had ended: {failure}" : failure;
+
+    private void Note(FindingException finding)
+    {
+        KeyValuePair<string, string>[] facts = finding.Symptom is { } symptom ? [new(Symptoms.Fact, symptom)] : [];
+        if (finding.Check != LivenessVerdict.Name)
+        {
+            Situation = HasBegun ? new Verdict(RuleOutcome.Situation, Validity.Valid, "built") : NotBuilt("a finding came first");
+            _finding = new Verdict(finding.Check, Validity.Invalid, finding.Message) { Facts = facts };
+            return;
+        }
+
+        // A cluster that has never served is probably described wrongly, and in one that is not whole a majority may lack the votes.
+        // Stopped processes disturb the timers of a sound one.
+        var isFinding = _isWhole && cluster.Abilities.OwnsClocks;
+        var why = WithConnections(finding.Message);
+        HasBegun &= !Conductor.NeverReconnected;
+        Situation = NotBuilt(why);
+        _finding = new Verdict(LivenessVerdict.Name, isFinding ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
+    }
+
+    /// <summary>
+    /// Role and term of a status may each lag behind the other. So the second leader gets time, and hears nobody. It must keep its role
+    /// for two heartbeats, and its term for as long as its role.
+    /// </summary>
+    private bool IsLasting(TwoLeadersException claim)
+    {
+        var (c, node, habits) = (Conductor, claim.Later, Conductor.Habits);
+        c.Habits = habits with { HasTerms = false }; // That ends the check which has thrown.
+        var (heartbeatNs, ledNs) = (Math.Min(habits.HeartbeatNs, habits.ElectionNs / 8), 0L);
+        for (; ledNs < Habits.LongestTimeout * habits.ElectionNs && node.ClaimsToLead && node.Term == claim.Term; ledNs += heartbeatNs)
+            c.Tick(node, heartbeatNs);
+        var isLasting = ledNs > 2 * heartbeatNs && node.Term == claim.Term;
+        c.Habits = habits with { HasTerms = isLasting };
+        return isLasting;
+    }
+}
+
+/// <summary>The nodes do what no correct Raft does.</summary>
+/// <param name="check">The part of the verdict that says so.</param>
+internal sealed class FindingException(string check, string message) : Exception(message)
+{
+    public string Check => check;
+
+    /// <summary>One of <see cref="Symptoms"/>; null if the check has only one.</summary>
+    public string? Symptom { get; init; }
+}
+
+/// <summary>The kinds of findings that one check tells apart. A verdict has its own as a fact.</summary>
+public static class Symptoms
+{
+    public const string Fact = "symptom";
+
+    public const string Behind = "a node stays behind", NoLeader = "no leader", NoService = "a leader does not serve";
+
+    public const string Members = "lists of members differ";
+
+    /// <summary>The history is not linearizable, or digests differ. One mistake may show as either.</summary>
+    public const string State = "wrong state";
+
+    /// <summary>The beginning of a value that only a replica has which has applied entries twice. See <see cref="Chains"/>.</summary>
+    public const string DecoyPrefix = "decoy";
+
+    /// <summary>The part of an invalid trial's verdict that is nearest to the cause: a node that ends also stalls its cluster.</summary>
+    public static Verdict FailedPart(Verdict trial) =>
+        trial.Parts.Where(part => part.Validity == Validity.Invalid).MinBy(part => part.Checker == LivenessVerdict.Name) ?? trial;
+
+    /// <summary>One of the above, or else the name of the check that an invalid trial has failed.</summary>
+    public static string Find(Verdict trial) => FailedPart(trial) switch
+    {
+        var part when part.Facts.FirstOrDefault(fact => fact.Key == Fact).Value is { } symptom => symptom,
+        { Checker: "linearizable" or RuleOutcome.Replicas } => State,
+        var part => part.Checker,
+    };
+}
+
+/// <summary>Two nodes have reported to lead the same term.</summary>
+internal sealed class TwoLeadersException(Member earlier, Member later, long term)
+    : Exception($"{earlier} and {later} both lead term {term}")
+{
+    public Member Later => later;
+
+    public long Term => term;
+}
+
+/// <summary>A node did not become ready after a restart. It is a finding only if the node has ended.</summary>
+internal sealed class RestartFailedException(string message) : Exception(message)
+{
+    public bool IsAfterPowerCut { get; init; }
+}
+
+/// <summary>A move did not have the effect that the scenario needs. That is no fault of the system.</summary>
+internal sealed class NotBuiltException(string message) : Exception(message)
+{
+    /// <summary>Whether the system, its description or the machine lacks something, so that the rule cannot be tested.</summary>
+    public bool IsNeed { get; init; }
+
+    /// <exception cref="NotBuiltException">The condition is false.</exception>
+    public static void Require(bool condition, string otherwise)
+    {
+        if (!condition)
+            throw new NotBuiltException(otherwise);
+    }
+
+    /// <summary>Like <see cref="Require"/>, for something that another attempt would not bring.</summary>
+    public static void Need(bool condition, string what)
+    {
+        if (!condition)
+            throw new NotBuiltException($"needs {what}") { IsNeed = true };
+    }
+}

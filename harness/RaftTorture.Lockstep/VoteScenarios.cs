@@ -1,0 +1,263 @@
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The scenarios in which a vote may count twice.</summary>
+internal static class VoteScenarios
+{
+    /// <summary>Two candidates of one term ask the same voter.</summary>
+    public static void OneVote(RuleTrial trial)
+    {
+        var (c, voter, first, second) = trial;
+        var preVotes = BeginRace(trial, voter, first, second, helper: first, restarts: false);
+        Win(trial, first, voter);
+        if (trial.MakesDecisiveMove)
+            AskInSameTerm(trial, second, voter, preVotes, first.Term);
+    }
+
+    /// <summary>The same, but the voter restarts between their requests.</summary>
+    public static void DurableVote(RuleTrial trial)
+    {
+        var (c, voter, first, second) = trial;
+        var preVotes = BeginRace(trial, voter, first, second, helper: first, restarts: true);
+        Win(trial, first, voter);
+        if (trial.MakesDecisiveMove)
+            c.Restart(voter);
+        AskInSameTerm(trial, second, voter, preVotes, first.Term, "the restarted ");
+    }
+
+    /// <summary>A candidate is asked by a rival of its term: after a restart, after it has won and restarted, or before it wins.</summary>
+    /// <remarks>
+    /// A candidate may give up and vote for the rival, if it has never counted its own vote. So only two leaders are a finding.
+    /// </remarks>
+    public static void OwnVote(RuleTrial trial)
+    {
+        var (c, voter, first, rival) = trial;
+        var (wins, restarts) = trial.Variant((false, true), (true, true), (false, false));
+        var preVotes = BeginRace(trial, voter, first, rival, helper: voter, restarts);
+        var term = first.Term;
+        if (wins)
+            WinWithoutFlush(trial, first, voter);
+        else if (!restarts)
+            DelayVote(c, first, voter);
+        c.Lose([first], [rival]);
+        if (restarts)
+            c.Restart(first);
+        if (!trial.MakesDecisiveMove)
+            return;
+
+        // A node that has led may have a longer log, and then refuses the rival in every term.
+        var title = restarts ? "the restarted candidate " : "the candidate ";
+        var hasWon = AskInSameTerm(trial, rival, first, preVotes, term, title, hasControl: !wins);
+        if (hasWon && !restarts)
+        {
+            c.Say($"{first} votes for it. Then the vote of {voter} arrives.");
+            c.Unpark();
+            WinsItsTerm(c, first, term);
+        }
+
+        Need(!hasWon, $"a look at the code: {first} voted for its rival, which is safe only if it stores its own vote before it counts it");
+    }
+
+    /// <summary>A vote arrives when its candidate runs for the next term, of which nobody has heard.</summary>
+    public static void OldVote(RuleTrial trial)
+    {
+        var (c, voter, candidate, third) = trial;
+        Retire(c, voter);
+        BeginCampaign(c, candidate, voter);
+        var term = candidate.Term;
+        var vote = DelayVote(c, candidate, voter);
+        c.Lose([candidate], [third]);
+        if (c.Habits.HasPreVotes)
+            c.TimeOut(third);
+        c.Lose([third], [candidate]);
+        c.Campaign(candidate, c.Habits.HasPreVotes ? [third] : []);
+        Require(!candidate.Leads, $"{candidate} won before the vote arrived");
+
+        trial.BeginTest();
+        if (!trial.MakesDecisiveMove)
+        {
+            c.LoseParked();
+            return;
+        }
+
+        var hasArrived = c.Unpark().Contains(vote);
+        c.Say($"{candidate} runs for term {candidate.Term}. Its requests are delayed, and the answer of term {term} arrives.");
+        var nextTerm = candidate.Term;
+        trial.Forbid(WinsItsTerm(c, candidate, nextTerm), $"{candidate} leads term {nextTerm}, although no node has heard its request");
+        Need(hasArrived, "a late vote, but a candidate closes its connection before the next term");
+        trial.Observe(hasArrived, $"a vote of term {term} reached {candidate} in term {nextTerm}, and it did not win");
+        trial.Control(c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false), $"it wins when {voter} hears it");
+    }
+
+    /// <summary>The leader steps down without a new term, and is then a voter that knows no leader.</summary>
+    private static void Retire(Conductor c, Member leader)
+    {
+        c.StepDown(leader);
+        c.Release(c.Waiting([leader], c.All));
+        if (!leader.Leads)
+            return;
+        c.Exchange(leader, c.Others(leader), rounds: 1);
+        if (c.Habits.HasPreVotes && c.Abilities.WhyNoRestart is null)
+        {
+            // No pre-vote deposes it, and it may refuse them all.
+            c.Restart(leader);
+            c.TimeOut(leader);
+            c.Lose([leader], c.All);
+        }
+    }
+
+    /// <param name="terms">How often it times out, if that begins a term each time.</param>
+    private static void BeginCampaign(Conductor c, Member candidate, Member voter, Action? beforePreVotes = null, int terms = 1)
+    {
+        var term = candidate.Term;
+        c.TimeOut(candidate);
+        if (c.Habits.HasPreVotes)
+        {
+            beforePreVotes?.Invoke();
+            c.Campaign(candidate, voter);
+        }
+        else
+        {
+            c.Drive(candidate, [], () => candidate.Term >= term + terms, 3 * terms);
+            Require(candidate.Term > term, $"{candidate} did not become a candidate");
+        }
+
+        c.Say($"{candidate} times out, and runs for term {candidate.Term}.");
+    }
+
+    /// <summary>Makes the first node a candidate, and lets the second one become a candidate of the same term later.</summary>
+    /// <param name="helper">Gives the second one its pre-vote, which nobody would give once the term has begun.</param>
+    /// <returns>That pre-vote, which is held; null if the system has none.</returns>
+    private static Burst[]? BeginRace(RuleTrial trial, Member voter, Member first, Member second, Member helper, bool restarts)
+    {
+        var c = trial.Conductor;
+        Burst[]? preVotes = null;
+        Retire(c, voter);
+
+        // Terms in between let the second one use up pooled connections that a restart has ended. But idle ones may time out meanwhile.
+        BeginCampaign(c, first, voter, CollectPreVote, terms: restarts == (trial.Attempt % 2 == 0) ? 4 : 1);
+        return preVotes;
+
+        void CollectPreVote()
+        {
+            c.TimeOut(second);
+            c.Release(c.Waiting([second], [helper]));
+            preVotes = c.Waiting([helper], [second]);
+            c.Lose([second], c.Others(second, helper));
+        }
+    }
+
+    private static void Win(RuleTrial trial, Member candidate, Member voter)
+    {
+        var (c, term) = (trial.Conductor, candidate.Term);
+        Require(c.Drive(candidate, [voter], () => candidate.Leads) && candidate.Term == term, $"{candidate} did not win term {term}");
+        c.Say($"{voter} votes for it, and {candidate} leads term {term}. Its first messages are delayed.");
+        trial.Observe(candidate.Leads, $"{voter} elected {candidate} for term {term}");
+    }
+
+    /// <summary>A candidate may wait for the answers of all before it counts them. So it gets time, until it wins or tries again.</summary>
+    private static bool WinsItsTerm(Conductor c, Member candidate, long term)
+    {
+        c.Drive(candidate, [], () => candidate.Leads || candidate.Term > term);
+        return candidate.Leads && candidate.Term == term;
+    }
+
+    /// <summary>With an entry of its term on its disk, a node would refuse the rival for its log alone.</summary>
+    private static void WinWithoutFlush(RuleTrial trial, Member candidate, Member voter)
+    {
+        var c = trial.Conductor;
+        if (c.CutsPower && c.Abilities.OwnsClocks)
+        {
+            c.HoldFlushes(candidate);
+            if (!c.Exchange(candidate, [voter], () => candidate.Leads))
+                c.AllowFlushes();
+        }
+
+        Win(trial, candidate, voter);
+    }
+
+    /// <returns>The answer of the voter, which is parked.</returns>
+    private static Burst DelayVote(Conductor c, Member candidate, Member voter)
+    {
+        var term = candidate.Term;
+        c.Release(c.Waiting([candidate], [voter]));
+        c.Drive(candidate, [voter], () => voter.Term >= term, elections: 0.3);
+        Require(voter.Term == term && candidate.Term == term && !candidate.Leads, $"{voter} did not hear the request for its vote");
+        var vote = c.Park(voter, candidate).LastOrDefault(burst => burst.Bytes > 0);
+        Require(vote is not null, $"{voter} did not answer the request for its vote");
+        c.Say($"{voter} answers its request for a vote, but the answer is delayed.");
+        return vote!;
+    }
+
+    /// <param name="title">What the evidence calls the voter, before its name.</param>
+    /// <returns>Whether the candidate has won that term.</returns>
+    private static bool AskInSameTerm(
+        RuleTrial trial, Member candidate, Member voter, Burst[]? preVotes, long term, string title = "", bool hasControl = true)
+    {
+        var (c, sinceNs) = (trial.Conductor, voter.TickedNs);
+        Prepare(c, candidate, voter, term, sinceNs);
+        c.Release(preVotes ?? [], () => candidate.Term >= term);
+        c.Drive(candidate, [], () => candidate.Term >= term, elections: preVotes is null ? 12 : LongestTimeout);
+        Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}");
+
+        trial.BeginTest();
+        c.Say($"{candidate} runs for term {term} too, and asks {voter}.");
+        var (asked, answered) = (voter.CountFrom(candidate), candidate.CountFrom(voter));
+        c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // It ends before a later request.
+        var (isAsked, isAnswered) = (asked() > 0 && voter.Term <= term, answered() > 0);
+        if (WinsItsTerm(c, candidate, term))
+            return true;
+        if (!hasControl)
+            return false;
+        var isWilling = c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false);
+
+        // A voter may refuse by silence. It has heard the request then if it grants the very next one.
+        var isHeard = isAsked && (isAnswered || (isWilling && candidate.Term == term + 1));
+        var refusal = isAnswered ? "answered" : "ignored";
+        trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
+        trial.Control(isWilling, $"{voter} elects it for a later term, without more time");
+        if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
+            c.Habits = c.Habits with { VoterWaitNs = voter.TickedNs - sinceNs };
+        return false;
+    }
+
+    /// <summary>Lets candidate and voter connect again, and gives the voter the time that it is known to need before it votes.</summary>
+    private static void Prepare(Conductor c, Member candidate, Member voter, long term, long sinceNs)
+    {
+        // With pre-votes the wait is harmless, but they must be lost. Without, it comes last, because the voter must not time out.
+        if (c.Habits.HasPreVotes && Wait())
+            c.Lose([voter], [candidate]);
+        c.Drive(candidate, [voter], () => candidate.Term >= term, elections: 0.25);
+        Wait();
+        if (voter.Term > term && c.Habits.VoterWaitNs > c.Habits.ElectionNs)
+            c.Habits = c.Habits with { VoterWaitNs = c.Habits.ElectionNs };
+        Require(voter.Term <= term, $"{voter} timed out before it was ready to vote");
+        Require(candidate.Term < term, $"{candidate} was in term {term} too early");
+
+        bool Wait()
+        {
+            var leftNs = sinceNs + c.Habits.VoterWaitNs - voter.TickedNs;
+            for (var ns = 0L; ns < leftNs; ns += c.Habits.TickNs)
+                c.Tick(voter, Math.Min(c.Habits.TickNs, leftNs - ns));
+            return leftNs > 0;
+        }
+    }
+
+    /// <summary>Gives a voter that refuses everybody more and more time, until it elects the candidate.</summary>
+    private static bool WinsAfterWait(Conductor c, Member candidate, Member voter)
+    {
+        // With pre-votes it keeps its term however long it waits, so the steps may be large.
+        var (stepNs, steps) = c.Habits.HasPreVotes ? (c.Habits.ElectionNs, 12) : (c.Habits.TickNs, c.Habits.Ticks(LongestTimeout));
+        for (var step = 0; step < steps; step++)
+        {
+            if (c.SendsToAll(voter, c.Tick(voter, stepNs)))
+                c.Lose([voter], c.All);
+            if (c.TryElect(candidate, [voter], LongestTimeout, votersGetTime: false))
+                return true;
+        }
+
+        return false;
+    }
+}

@@ -1,0 +1,181 @@
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Lockstep.Clients;
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The moves that put entries into logs, and read them back.</summary>
+internal static class WriteMoves
+{
+    /// <summary>The audit reads all keys of so few writes, and of more the first two and the last.</summary>
+    private const int MaxAudited = 6;
+
+    /// <summary>Sends writes of new keys, and does not wait for answers.</summary>
+    /// <param name="bytes">The size of each value; 0 for a short one.</param>
+    public static Request[] Write(this Conductor c, Member node, int count = 1, int bytes = 0)
+    {
+        Request[] requests = [.. Enumerable.Range(0, count).Select(n => c.Clients.Write(node, c.Clients.NewKey(IsAudited(n)), bytes))];
+        if (requests[^1].IsOpen && !c.Waiting([node], c.All).Any(burst => burst.Bytes > 0))
+            c.Tick(node); // A leader may collect entries until its next heartbeat.
+        return requests;
+
+        bool IsAudited(int n) => count <= MaxAudited || n < 2 || n == count - 1;
+    }
+
+    /// <summary>Writes at a leader that talks only to these followers. Ends in the step in which the last write is answered.</summary>
+    /// <returns>That write.</returns>
+    public static Request TryCommit(this Conductor c, Member leader, Member[] followers, int count = 1)
+    {
+        c.Awaited = $"{leader} to commit a write with {Names(followers)}";
+        var writes = new List<Request>();
+        while (writes.Count < count && writes.All(write => write.IsOk))
+        {
+            var isAudited = writes.Count == 0 || writes.Count == count - 1;
+            var write = WriteAndDrive(isAudited);
+
+            // A leader may refuse clients until it has committed its first entry, or give up on them while it connects.
+            var isRefused = write is { IsOk: false, IsOpen: false } && leader.Leads;
+            writes.Add(isRefused && c.WriteUntilOk(leader, followers, LongestTimeout) ? WriteAndDrive(isAudited) : write);
+        }
+
+        var outcome = writes[^1].IsOk ? "acknowledges" : "does not acknowledge";
+        var reach = followers.Length == c.All.Length - 1 ? "" : $"reaches only {Names(followers)}, and ";
+        c.Say($"{leader} {reach}{outcome} {Describe([.. writes])}.");
+        return writes[^1];
+
+        Request WriteAndDrive(bool isAudited)
+        {
+            var write = c.Clients.Write(leader, c.Clients.NewKey(isAudited));
+            c.Drive(leader, followers, () => !write.IsOpen);
+            return write;
+        }
+    }
+
+    /// <inheritdoc cref="TryCommit"/>
+    public static Request Commit(this Conductor c, Member leader, Member[] followers, int count = 1)
+    {
+        var write = c.TryCommit(leader, followers, count);
+        Require(write.IsOk, $"{leader} did not commit a write with {Names(followers)}{ErrorOf(write)}");
+        return write;
+    }
+
+    /// <summary>Commits a write with one follower that has other entries than the leader. They are a majority, and must serve.</summary>
+    /// <returns>Whether the leader did, and not one that was elected afterwards.</returns>
+    /// <exception cref="FindingException">They do not serve.</exception>
+    public static bool CommitWithRepair(this Conductor c, Member leader, Member follower)
+    {
+        if (c.TryCommit(leader, [follower]).IsOk)
+            return true;
+        var term = leader.Term;
+        return c.AwaitService(leader, follower) == leader && leader.Term == term;
+    }
+
+    /// <summary>Gives a leader entries that nobody else gets.</summary>
+    /// <param name="clientsWait">Otherwise they give up, so that a wrong answer to them does not break a rule about the log.</param>
+    public static Request[] WriteAlone(this Conductor c, Member leader, int count, int bytes = 0, bool clientsWait = false)
+    {
+        c.Awaited = $"{leader} to take {count} writes";
+        var writes = c.Write(leader, count, bytes);
+        c.Lose([leader], c.All);
+        c.Say($"{leader} gets {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
+        var isRefused = writes.All(write => write.Completion is Completion.Fail);
+        Require(!isRefused, $"{leader} refused a write{(bytes > 0 ? $" of {bytes} bytes" : "")}{ErrorOf(writes[0])}");
+        c.Clients.Abandon(clientsWait ? [] : writes);
+        return writes;
+    }
+
+    /// <summary>Commits many writes of one key, several at a time.</summary>
+    /// <returns>The key.</returns>
+    public static string CommitMany(this Conductor c, Member leader, Member[] followers, int count, int bytes)
+    {
+        c.Awaited = $"{leader} to commit {count} writes";
+        var (key, batch) = (c.Clients.NewKey(isAudited: true), Math.Min(25, c.Abilities.MaxOpenRequests));
+        c.WriteUntilOk(leader, followers, LongestTimeout);
+        for (var done = 0; done < count; done += batch)
+        {
+            Request[] writes = [.. Enumerable.Range(0, Math.Min(batch, count - done)).Select(_ => c.Clients.Write(leader, key, bytes))];
+            c.Drive(leader, followers, () => !writes.Any(write => write.IsOpen));
+            batch = writes.Count(write => write.IsOk); // A leader may take one write at a time.
+            Require(batch > 0, $"{leader} did not commit writes of {bytes} bytes{ErrorOf(writes[0])}");
+        }
+
+        return key;
+    }
+
+    /// <summary>Commits many large writes of one key, so that a snapshot is much smaller than the log. Then asks for snapshots.</summary>
+    public static void FillLog(this Conductor c, Member leader, Member[] followers, int count)
+    {
+        var key = c.CommitMany(leader, followers, count, LargeBytes);
+        foreach (var node in followers.Prepend(leader))
+            c.Cluster.TakeSnapshot(node.Name);
+        c.Drive(leader, followers, () => false, LongestTimeout); // A node may look at the length of its log only now and then.
+        c.Say($"{leader} commits {count} writes of {key} with {Names(followers)}, and may compact its log.");
+    }
+
+    /// <summary>Drives a node until it acknowledges a write of a key that nobody reads.</summary>
+    /// <inheritdoc cref="ElectionMoves.Drive" path="/param"/>
+    public static bool WriteUntilOk(this Conductor c, Member node, Member[] peers, double elections, double peersAfter = LongestTimeout)
+    {
+        var (write, sentAtNs) = (c.Clients.Write(node, UnreadKey), node.TickedNs);
+        var isOk = c.Drive(node, peers, IsOk, elections, peersAfter);
+        c.Clients.Abandon(write);
+        return isOk;
+
+        bool IsOk()
+        {
+            if (!write.IsOk && node.TickedNs - sentAtNs > (write.IsOpen ? LongestTimeout * c.Habits.ElectionNs : 0))
+            {
+                c.Clients.Abandon(write);
+                (write, sentAtNs) = (c.Clients.Write(node, UnreadKey), node.TickedNs);
+            }
+
+            return write.IsOk;
+        }
+    }
+
+    /// <summary>Lets each follower have the leader's entries in turn, because a reply of one may cause a message to another.</summary>
+    public static void EqualizeLogs(this Conductor c, Member leader)
+    {
+        foreach (var follower in c.Others(leader))
+            c.Exchange(leader, [follower]);
+    }
+
+    /// <summary>Gives a leader the time that it needs to act on what it has received, and to apply what that has committed.</summary>
+    public static void AwaitApplier(this Conductor c, Member leader)
+    {
+        for (var ns = 0L; ns < c.Habits.ApplyNs + c.Habits.ReactionNs; ns += c.Habits.TickNs)
+            c.Tick(leader);
+    }
+
+    /// <summary>Reads at a leader that talks only to these followers. A read without an answer is abandoned.</summary>
+    public static Request TryRead(this Conductor c, Member leader, Member[] followers, string key)
+    {
+        c.Awaited = $"{leader} to answer a read";
+        var read = c.Clients.Read(leader, key);
+        c.Drive(leader, followers, () => !read.IsOpen);
+        c.Clients.Abandon(read);
+        return read;
+    }
+
+    /// <summary>Like <see cref="TryRead"/>, for several keys at once.</summary>
+    public static Request[] TryReadAll(this Conductor c, Member leader, Member[] followers, string[] keys)
+    {
+        c.Awaited = $"{leader} to answer reads";
+        return [.. keys.Chunk(c.Abilities.MaxOpenRequests).SelectMany(Read)];
+
+        Request[] Read(string[] some)
+        {
+            var reads = c.Clients.SendAll(leader, [.. some.Select(key => new Operation(Functions.Read, key, Value.Absent))]);
+            c.Drive(leader, followers, () => !reads.Any(read => read.IsOpen));
+            c.Clients.Abandon(reads);
+            return reads;
+        }
+    }
+
+    private static string Describe(Request[] writes) => writes is [var only]
+        ? $"a write of {only.Operation.Key}"
+        : $"{writes.Length} writes ({writes[0].Operation.Key} to {writes[^1].Operation.Key})";
+}

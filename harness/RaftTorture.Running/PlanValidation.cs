@@ -1,0 +1,143 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Transactions;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Scenarios.Plans;
+
+/// <summary>Checks whether a plan makes sense, before anything is started.</summary>
+public static class PlanValidation
+{
+    /// <summary>A day: longer than any useful phase, and short enough for timers.</summary>
+    private const double MostSeconds = 86_400;
+
+    /// <summary>More than between any two places on earth.</summary>
+    private const double MostLinkLatencyMs = 1000;
+
+    /// <summary>Throws if the plan is invalid.</summary>
+    /// <exception cref="PlanException">All problems, one line each.</exception>
+    public static void Demand(Plan plan)
+    {
+        var problems = Problems(plan);
+        if (!problems.IsEmpty)
+            throw new PlanException(string.Join('\n', problems));
+    }
+
+    /// <summary>Every problem, one line each; empty if there is none.</summary>
+    public static ImmutableArray<string> Problems(Plan plan) => [.. Names(plan), .. NemesisValidation.Problems(plan), .. Nodes(plan), .. Numbers(plan), .. Stability(plan)];
+
+    private static IEnumerable<string> Names(Plan plan)
+    {
+        if (!Plan.CanBeFolder(plan.Name))
+            yield return $"the name '{plan.Name}' cannot be a folder: use letters, digits and dashes";
+        if (!WorldCatalog.Names.Contains(plan.World))
+            yield return $"unknown world '{plan.World}': choose one of {string.Join(", ", WorldCatalog.Names)}";
+        if (!plan.HasOwnWorkload && !WorkloadCatalog.Names.Concat(WorkloadCatalog.MaelstromNames).Contains(plan.Workload))
+            yield return WorkloadCatalog.WhyUnknown(plan);
+        foreach (var name in (plan.QueueGuarantees ?? []).Except(QueueWorkload.Guarantees))
+            yield return $"unknown queue guarantee '{name}': choose from {string.Join(", ", QueueWorkload.Guarantees)}";
+        if (plan.QueueGuarantees is [_, ..] && plan.Workload != QueueWorkload.Name)
+            yield return $"queue guarantees are for the workload {QueueWorkload.Name}, not for {plan.Workload}";
+        if (!plan.HasOwnWorkload && WorkloadCatalog.MaelstromNames.Contains(plan.Workload) && !plan.Traits().SpeaksMaelstrom)
+            yield return $"the {plan.Workload} workload is for programs that speak Maelstrom's protocol: name one with --bin";
+        if (ConsistencyLevel.Parse(plan.Consistency) is null)
+            yield return $"unknown consistency level '{plan.Consistency}': choose one of {string.Join(", ", ConsistencyLevel.Names)}";
+        if (ConsistencyLevel.Parse(plan.Consistency) is { NeedsLists: true } && plan.Workload == TransactionWorkload.Register)
+            yield return $"{plan.Consistency} is decided only for lists: use the workload {TransactionWorkload.Append}";
+        if (!plan.Traits().HasRemoteHosts && (plan.Username ?? plan.SshPrivateKey ?? plan.SshConfig) is not null)
+            yield return $"a username, an ssh key and an ssh configuration are for --world {WorldCatalog.Ssh}";
+        if (plan.Revision is < 1 or > PlanDefaults.LatestRevision)
+            yield return $"unknown revision {plan.Revision}: this version of raft-torture has 1 to {PlanDefaults.LatestRevision}";
+        foreach (var problem in Messages(plan).Concat(Rules(plan)))
+            yield return problem;
+    }
+
+    private static IEnumerable<string> Rules(Plan plan)
+    {
+        if (!plan.Traits().IsStepped)
+        {
+            if (plan.Rules is not null || plan.Trial is not null)
+                yield return $"rules and trials are for --world {WorldCatalog.Lockstep}, or for `raft-torture rules`";
+            if (plan.IsFuzz)
+                yield return $"activities and episodes are for --world {WorldCatalog.Lockstep}, or for `raft-torture fuzz`";
+            yield break;
+        }
+
+        if (plan.Workload != PlanDefaults.Register || plan.Nemesis.Any(name => name != "none") || plan.Scenario is [_, ..])
+            yield return $"the {plan.World} world has scenarios of its own, on registers: leave out workload, nemesis and steps";
+        if (plan.Trial is not null && (plan.Trial < 0 || plan.Rules is not [_]))
+            yield return "a trial has a number from 0, and is of exactly one rule";
+        foreach (var problem in plan.IsFuzz ? Episode.Problems(plan) : Rule.Problems(plan))
+            yield return problem;
+    }
+
+    private static IEnumerable<string> Messages(Plan plan)
+    {
+        if (!Latency.Distributions.Contains(plan.LatencyDist))
+            yield return $"unknown latency distribution '{plan.LatencyDist}': choose one of {string.Join(", ", Latency.Distributions)}";
+        foreach (var name in plan.Logged.Except(MessageLogKinds.Names))
+            yield return $"'{name}' cannot be logged: choose from {string.Join(", ", MessageLogKinds.Names)}";
+        if (plan.Topology is { } topology && !Topology.Names.Contains(topology))
+            yield return $"unknown topology '{topology}': choose one of {string.Join(", ", Topology.Names)}";
+        if (plan.Traits().SpeaksMaelstrom)
+            yield break;
+        if (plan.Topology is not null || plan.ReadsPerElement is not null)
+            yield return "a topology and reads per element are for programs that speak Maelstrom's protocol: name one with --bin";
+        if (!plan.Logged.IsEmpty)
+            yield return $"logs of messages are for --world {WorldCatalog.Maelstrom}, where the harness is the network";
+        if (!plan.Traits().HasPackets && plan.LatencyMs != 0)
+            yield return $"the {plan.World} world has no latency of its own: use --world netns or docker, or --nemesis packet";
+        else if (plan.LatencyMs != Math.Truncate(plan.LatencyMs) || plan.LatencyMs > MostLinkLatencyMs || plan.LatencyDist == Latency.Exponential)
+            yield return $"in the {plan.World} world the latency is constant or uniform, in whole milliseconds, and at most {MostLinkLatencyMs}";
+    }
+
+    private static IEnumerable<string> Nodes(Plan plan)
+    {
+        if (plan.Nodes.IsEmpty)
+            yield return "there are no nodes: name at least one";
+        if (plan.Nodes.Any(string.IsNullOrWhiteSpace))
+            yield return "a node has an empty name";
+        foreach (var name in plan.Nodes.Where(name => !string.IsNullOrWhiteSpace(name) && !Plan.CanBeFolder(name)))
+            yield return $"the node name '{name}' cannot be a folder: use letters, digits and dashes";
+        foreach (var twice in plan.Nodes.GroupBy(node => node).Where(group => group.Count() > 1))
+            yield return $"node '{twice.Key}' is named {twice.Count()} times: name each once";
+    }
+
+    private static IEnumerable<string> Numbers(Plan plan)
+    {
+        (string Name, double Value, double Least, double Most)[] bounds =
+        [
+            ("concurrency", plan.Concurrency, 1, 10_000),
+            ("snapshot threshold (entries)", plan.SnapshotThreshold, 0, int.MaxValue),
+            ("time limit (seconds)", plan.TimeLimitSeconds, 0, MostSeconds),
+            ("rate (operations a second)", plan.RateHz, plan.Traits().SpeaksMaelstrom ? 0 : double.Epsilon, 10_000_000),
+            ("nemesis interval (seconds)", plan.NemesisIntervalSeconds, double.Epsilon, MostSeconds),
+            ("nemesis stable period (seconds)", plan.NemesisStablePeriodSeconds, 0, MostSeconds),
+            ("quiet period (seconds)", plan.QuietSeconds, 0, MostSeconds),
+            ("liveness limit (seconds)", plan.LivenessSeconds, double.Epsilon, MostSeconds),
+            ("latency (ms)", plan.LatencyMs, 0, MostSeconds * 1000),
+            ("operation timeout (ms)", plan.OperationTimeoutMs, 1, MostSeconds * 1000),
+            ("number of keys", plan.KeyCount, 1, 1_000_000_000),
+            ("operations per key", plan.OperationsPerKey, 1, 1_000_000_000),
+            ("length of transactions", plan.MaxTransactionLength, 1, 128),
+            ("number of reads per element", plan.ReadsPerElement ?? 1, 1, int.MaxValue),
+            ("availability", plan.Availability, 0, 1),
+            ("share of successes (percent)", plan.MinOk ?? 0, 0, 100),
+            ("check limit (seconds)", plan.CheckSeconds, double.Epsilon, MostSeconds),
+            ("check memory (bytes)", plan.CheckBytes, 1, long.MaxValue),
+        ];
+        return bounds
+            .Where(bound => !(bound.Value >= bound.Least && bound.Value <= bound.Most))
+            .Select(bound => $"the {bound.Name} is {bound.Value}: it must be {(bound.Value > bound.Most ? $"at most {bound.Most}" : Least(bound.Least))}");
+    }
+
+    private static IEnumerable<string> Stability(Plan plan)
+    {
+        if (plan.NemesisStablePeriodSeconds > plan.TimeLimitSeconds)
+            yield return $"the nemesis stable period of {plan.NemesisStablePeriodSeconds} s is longer than the time limit of {plan.TimeLimitSeconds} s: "
+                + "no mixture would last its period; make it shorter, or leave it out";
+    }
+
+    private static string Least(double least) => least is > 0 and < 1 ? "more than 0" : $"at least {least}";
+}
