@@ -29,6 +29,12 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>Of a sweep of rules, as it is run: those that earlier ones have left undecided; null for all.</summary>
     public IReadOnlyList<string>? Rules { get; init; }
 
+    /// <summary>Of a search of <c>fuzz</c>, as it is run: the episodes that earlier ones have tried.</summary>
+    public IReadOnlyList<string> Tried { get; init; } = [];
+
+    /// <summary>Of a search of <c>fuzz</c>, as it is run: the ids of findings that need no shrinking, because they have a story.</summary>
+    public IReadOnlyList<string> Explained { get; init; } = [];
+
     /// <summary>
     /// All cases, grouped by world. Seeds are the outer loop, so that every system has had the same number of runs whenever the time is up.
     /// Known findings come first, so that the time limit never makes one look gone.

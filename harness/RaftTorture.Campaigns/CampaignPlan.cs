@@ -65,6 +65,16 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Method>? Methods { get; init; }
 
+    /// <summary>Of a <see cref="Validation"/>: the kinds of its runs besides the default; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<RunLoad>? Loads { get => Defaults is { Methods: not null } begun ? begun.Loads : field; init; }
+
+    /// <summary>Of a <see cref="Validation"/>: what the target file lists as expected; null for nothing.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Expectations? Expected { get => Defaults is { Methods: not null } begun ? begun.Expected : field; init; }
+
     /// <summary>Has what this plan does not name: the defaults of its runs and the next seeds, or what it began with.</summary>
     internal CampaignPlan? Defaults { get; init; }
 
@@ -142,9 +152,9 @@ public sealed record KnownFinding(string World, string System, string Signature,
             Workload = first.Workload,
             Nemesis = first.Nemesis,
             Nodes = first.NodesIn(plan),
-            Plan = shrunk?.Plan ?? first.Known?.Plan,
+            Plan = shrunk?.Plan ?? bug.Result.Sighting?.ReplayPlan ?? first.Known?.Plan,
             Flags = bug.Result.Sighting?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
-            Method = first.Method,
+            Method = bug.Result.Sighting?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
         };
     }
 }

@@ -15,9 +15,10 @@ public sealed record CampaignResults(IReadOnlyList<CaseResult> Results, IReadOnl
         [.. parts.SelectMany(part => part.Reruns)],
         [.. parts.SelectMany(part => part.Stories)]);
 
-    /// <summary>The result of each case, by its number.</summary>
+    /// <summary>The result of each case, by its number. One that ran to its end has all that its earlier attempts have found.</summary>
     internal IReadOnlyDictionary<int, CaseResult> Verdicts() => Results.GroupBy(result => result.Case)
-        .ToDictionary(same => same.Key, same => same.MaxBy(result => (result.Validity, result.Details?.SpentSeconds))!);
+        .ToDictionary(same => same.Key, same => same.MaxBy(
+            result => (result.Details is not { IsInterrupted: true }, result.Validity, result.Details?.SpentSeconds))!);
 }
 
 /// <summary>The result of a case: one line of the campaign's journal.</summary>
@@ -56,7 +57,7 @@ public sealed record CaseResult(int Case, Validity Validity)
 
     /// <summary>Null unless the campaign is a <see cref="Validation"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public CaseDetails? Details { get; init; }
+    public MethodResult? Details { get; init; }
 
     /// <summary>Of a result in a finding of a validation; otherwise null.</summary>
     [JsonIgnore]

@@ -12,6 +12,12 @@ namespace RaftTorture.Campaigns;
 /// <param name="IsControl">Whether the system is a control.</param>
 public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool IsControl)
 {
+    /// <summary>Why the target file expects this finding of a validation; null if it does not.</summary>
+    public string? Expected { get; init; }
+
+    /// <summary>The worst that a validation has seen of it.</summary>
+    public Harm Harm => Seen.SelectMany(seen => seen.Runs).Min(run => run.Result.Sighting?.Harm ?? Harm.Other);
+
     public CampaignCase First => Seen[0].Runs[0].Case;
 
     public CaseResult Result => Seen[0].Runs[0].Result;
@@ -27,7 +33,8 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     public IReadOnlyList<long> Seeds => [.. Seen.SelectMany(failureGroup => failureGroup.Seeds).Order()];
 
     /// <summary>The shortest result of shrinking; null if nothing was shrunk.</summary>
-    public ShrunkFailure? Story => Seen.Select(failureGroup => failureGroup.Story).OfType<ShrunkFailure>().MinBy(story => story.Lines.Count);
+    public ShrunkFailure? Story => Seen.Take(First.Method is null ? Seen.Count : 1) // A validation's others have another cause.
+        .Select(failureGroup => failureGroup.Story).OfType<ShrunkFailure>().MinBy(story => story.Lines.Count);
 
     public string SystemName => SystemCount.NameOf(First.World, First.System, IsControl);
 

@@ -21,7 +21,7 @@ public sealed record Gap(string Title, string Gain, IReadOnlyList<string> Names)
 /// <param name="Besides">What it gains besides rules, activities and situations; null for nothing.</param>
 public sealed record Unlock(string Id, string Advice, string? Besides = null)
 {
-    /// <summary>The entry in the environment of a sweep that has the ids of those that are missing, with commas.</summary>
+    /// <summary>The entry in the environment of a sweep that has the ids of those that are missing, with commas. Nothing reads it.</summary>
     public const string EnvironmentName = "lacks";
 
     public static readonly Unlock
@@ -34,6 +34,9 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         Root = Disks("root", "Run as root"),
         Data = Disks("data", "Name the directory of the nodes' data with 'data' in the target file"),
         Digest = new("digest", "Describe 'digest' in the target file", "a comparison of the whole state of all replicas"),
+        WorkingDigest = new(
+            "working-digest", "Correct 'digest', which was ignored: it must change with each write, and be equal at equal positions",
+            "a comparison of the whole state of all replicas"),
         Term = new("term", "Describe 'term' under 'leader' in the target file")
         {
             Rules = rule => rule.Needs.HasFlag(RuleNeeds.Terms),
@@ -50,7 +53,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         Cas = new("cas", "Describe 'cas' in the target file", "most entries that a node skips or applies twice");
 
     /// <summary>The largest gain first.</summary>
-    private static readonly Unlock[] All = [Leader, Root, Data, Digest, Term, Members, Threshold, Snapshot, Transfer, Cas];
+    private static readonly Unlock[] All = [Leader, Root, Data, WorkingDigest, Digest, Term, Members, Threshold, Snapshot, Transfer, Cas];
 
     private Func<Rule, bool> Rules { get; init; } = _ => false;
 
@@ -63,12 +66,17 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     internal static IReadOnlyList<Gap> Find(ValidationAnswer answer, IReadOnlyCollection<string> lacks)
     {
         var missing = All.Where(unlock => lacks.Contains(unlock.Id)).ToList();
-        var items = Untested(answer).ToLookup(item => missing.Find(item.Needs));
+        var untested = Untested(answer).ToList();
+        Item[] late = [.. untested.Where(item => item.LackedTime && !missing.Exists(item.Needs))];
+        var items = untested.Except(late).ToLookup(item => missing.Find(item.Needs));
+        var pairs = answer.Activities.Where(item => item.LackedTime).Sum(item => Math.Max(0, item.Pairs - item.Tried.Count));
+        var time = Create(
+            answer.HasStopped ? $"Leave out {Validation.StopFlag}" : "The time was up; a larger budget tests more", late,
+            answer.HasStopped ? "everything after the first finding" : pairs > 0 ? $"{ValidationAnswer.Count(pairs, "accident")}" : null);
         var undecided = answer.ResultsOf(Method.Run).Where(result => result.Validity == Validity.Unknown).ToList();
         return answer.FailedCheck is not null ? [] :
         [
-            .. !answer.HasStopped ? Array.Empty<Gap>()
-                : [new($"Leave out {Validation.StopFlag}", "everything after the first finding", []) { IsMajor = true }],
+            .. time.Gain == "" ? Array.Empty<Gap>() : [time with { IsMajor = true }],
             .. answer.LeftOut.Select(each => new Gap(each.Why, $"all of {each.Method.Word()}", []) { IsMajor = true }),
             .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
                 .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
@@ -113,13 +121,15 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
            select new Item(
                item.Name, item.Why,
                rule is not null ? ("rule", null) : activity is not null ? ("activity", "activities") : ("strike", null),
-               unlock => rule is not null ? unlock.Rules(rule) : activity is not null && unlock.Activities(activity)),
+               unlock => rule is not null ? unlock.Rules(rule) : activity is not null && unlock.Activities(activity),
+               item.LackedTime),
         .. from same in answer.Situations.GroupBy(each => each.Name)
            where same.All(each => each.WhyNot is not null)
            let situation = Scenarios.Faults.Paced.Situations.All.FirstOrDefault(each => each.Name == same.Key)
            select new Item(
-               same.Key, same.First().WhyNot!, ("situation", null), unlock => situation is not null && unlock.Situations(situation)),
+               same.Key, same.First().WhyNot!, ("situation", null), unlock => situation is not null && unlock.Situations(situation),
+               same.Any(each => each.WhyNot == Coverage.NoTurn)),
     ];
 
-    private sealed record Item(string Name, string Why, (string One, string? Many) Kind, Predicate<Unlock> Needs);
+    private sealed record Item(string Name, string Why, (string One, string? Many) Kind, Predicate<Unlock> Needs, bool LackedTime);
 }

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -14,8 +12,11 @@ public enum Method
     Points,
 }
 
-/// <summary>The campaign of <c>validate</c>: which method comes when, and for how long. That depends only on the plan.</summary>
-/// <remarks>It has rounds of the rules, a search of <c>fuzz</c> and some paced runs, each with new seeds.</remarks>
+/// <summary>The campaign of <c>validate</c>: its cases, which depend only on the plan.</summary>
+/// <remarks>
+/// It has rounds of the rules, a search of <c>fuzz</c> and some paced runs, each with new seeds. <see cref="ValidationSchedule"/> fits them
+/// into the budget.
+/// </remarks>
 public static class Validation
 {
     public const int DefaultMinutes = 10, MaxMinutes = 7 * 24 * 60;
@@ -33,7 +34,7 @@ public static class Validation
     private const int ReplaysOfEpisode = 3;
 
     /// <param name="world">That of the paced runs.</param>
-    /// <param name="methods">Those that the caller can run.</param>
+    /// <param name="methods">Those that the system allows.</param>
     /// <exception cref="PlanException">The budget is out of range.</exception>
     public static CampaignPlan Create(string name, string system, string world, int minutes, IEnumerable<Method> methods) => new()
     {
@@ -68,15 +69,26 @@ public static class Validation
         var first = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, plan.FirstSeed);
         var known =
             from finding in plan.Known ?? []
+            where finding.Method != Method.Check
             from _ in Enumerable.Range(0, finding.Method == Method.Fuzz ? ReplaysOfEpisode : 1)
-            select first with { Method = finding.Method, Seed = finding.Seed, Known = finding };
+            select first with
+            {
+                Method = finding.Method, Seed = finding.Seed, Workload = finding.Workload, Nemesis = finding.Nemesis, Known = finding,
+            };
         var runs = RunsOfRound * Math.Clamp(plan.BudgetMinutes / DefaultMinutes, 1, 4);
-        var rounds = Enumerable.Range(0, plan.Seeds / runs).SelectMany(round => Round(round).Select((each, n) => first with
-        {
-            Method = each.Method,
-            Seed = plan.FirstSeed + (round * runs) + each.Offset,
-            Turn = round + n,
-        }));
+        var rounds =
+            from round in Enumerable.Range(0, plan.Seeds / runs)
+            from each in Round(round).Index()
+            let number = (round * runs) + each.Item.Offset
+            let load = each.Item.Method == Method.Run ? LoadOf(plan, number) : null
+            select first with
+            {
+                Method = each.Item.Method,
+                Seed = plan.FirstSeed + number,
+                Workload = load?.Workload,
+                Nemesis = load?.Nemesis,
+                Turn = round + each.Index,
+            };
         return known.Concat(rounds).Prepend(first with { Method = Method.Check })
             .Where(each => each.Method is { } method && plan.Methods!.Contains(method));
 
@@ -88,64 +100,18 @@ public static class Validation
             .. round == 0 ? [(Method.Points, 0)] : Array.Empty<(Method, int)>(),
         ];
     }
+
+    /// <summary>The default takes turns with the others. The turns shift, or each load could always get the same size of cluster.</summary>
+    /// <returns>Null for the default.</returns>
+    private static RunLoad? LoadOf(CampaignPlan plan, int number)
+    {
+        var count = 1 + (plan.Loads?.Count ?? 0);
+        var turn = (number + (count % 3 == 0 ? number / count : 0)) % count;
+        return turn == 0 ? null : plan.Loads![turn - 1];
+    }
 }
 
-/// <summary>What one case of a validation has shown, besides its verdict.</summary>
-public sealed record CaseDetails
-{
-    /// <summary>How much of the budget was used when it ended. A resumed validation goes on from there.</summary>
-    public double SpentSeconds { get; init; }
-
-    /// <summary>Whether it is a sweep that was interrupted after a finding. A resumed validation runs it again.</summary>
-    public bool IsInterrupted { get; init; }
-
-    /// <summary>Whether its method cannot run here, or not with this system. The sentence of the result says why.</summary>
-    public bool IsLeftOut { get; init; }
-
-    /// <summary>The first step that a shipped system failed in its check, or null. The validation goes on, but is not valid.</summary>
-    public string? FailedStep { get; init; }
-
-    public IReadOnlyList<Sighting> Sightings { get; init; } = [];
-
-    /// <summary>Its rules, activities or strikes; of the check of a description, the lines that it has printed.</summary>
-    public IReadOnlyList<TestedItem> Items { get; init; } = [];
-
-    /// <summary>What the system, its description or the machine lacks, by the ids of <see cref="Unlock"/>.</summary>
-    public IReadOnlyList<string> Lacks { get; init; } = [];
-
-    /// <summary>The size of the cluster of a paced run.</summary>
-    public int? Nodes { get; init; }
-}
-
-/// <summary>A rule, an activity or a strike, as one case has tested it.</summary>
-/// <param name="Why">The evidence, the failure, or why it was not tested.</param>
-public sealed record TestedItem(string Name, Validity Validity, string Why)
-{
-    /// <summary>Whether it needs something that is missing, so that more time would not test it.</summary>
-    public bool IsSkipped { get; init; }
-
-    /// <summary>Whether it was not tested although nothing is missing for that.</summary>
-    [JsonIgnore]
-    public bool IsUndecided => Validity == Validity.Unknown && !IsSkipped;
-
-    /// <summary>Of an activity: for each accident, the steps at which it was seen to hit.</summary>
-    public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
-}
-
-/// <summary>A failure as one method has met it.</summary>
-/// <param name="Where">The rule, the episode, the seed or the strike.</param>
-/// <param name="Cause">Sightings with the same id are one finding.</param>
-/// <param name="Story">Its last sentence is the failure.</param>
-/// <param name="Directory">Its run or trial, relative to the campaign's directory.</param>
-/// <param name="Repeat">The command that shows it again.</param>
-public sealed record Sighting(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
-{
-    /// <summary>Stands for any other cause in <see cref="ExplainedBy"/>.</summary>
-    public const string Any = "*";
-
-    /// <summary>The ids of causes that would have this effect. If one of them was found, this sighting belongs to its finding.</summary>
-    public IReadOnlyList<string> ExplainedBy { get; init; } = [];
-
-    /// <summary>The flags of <c>run</c> with which a later campaign tries it again.</summary>
-    public IReadOnlyList<string> ReplayFlags { get; init; } = [];
-}
+/// <summary>A kind of paced run besides the default one, for something that the system's description has.</summary>
+/// <param name="Workload">Null for the default.</param>
+/// <param name="Nemesis">As for <c>--nemesis</c>; null for the default.</param>
+public sealed record RunLoad(string? Workload, string? Nemesis);

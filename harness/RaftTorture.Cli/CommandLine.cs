@@ -110,7 +110,8 @@ public static partial class CommandLine
     /// <summary>Only the command that the arguments name, because creating all of them is a large part of a short process.</summary>
     private static IEnumerable<Command> CommandsFor(IReadOnlyList<string> arguments)
     {
-        var all = Groups.SelectMany(group => group.Commands).Append(new("agent", AgentCommand.Create)).ToArray();
+        var all = Groups.SelectMany(group => group.Commands).Append(new("agent", AgentCommand.Create))
+            .Append(new(ValidateCommand.MethodCommand, ValidateCommand.CreateMethod)).ToArray();
         var named = Array.Find(all, command => command.Name != "completion" && arguments is [var first, ..] && command.Name == first);
         return (named is null ? all : [named]).Select(command => command.Create());
     }

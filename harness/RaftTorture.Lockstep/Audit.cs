@@ -9,19 +9,23 @@ namespace RaftTorture.Lockstep;
 internal static class Audit
 {
     /// <summary>Every node must catch up and have the same state. Then each one leads in turn and is asked for the keys.</summary>
-    /// <param name="isShort">Whether only the leader is asked if the digests are equal, and no node is asked twice.</param>
+    /// <param name="isShort">Whether no node is asked twice, and equal digests stand in for a follower that cannot be asked.</param>
+    /// <param name="trustsDigests">Whether only the leader is asked if the digests are equal.</param>
     /// <returns>Null, or what could not be done.</returns>
     /// <exception cref="FindingException">The cluster does not serve, a node stays behind, or replicas differ.</exception>
-    public static string? Run(Conductor c, bool isShort = false)
+    public static string? Run(Conductor c, bool isShort = false, bool trustsDigests = false)
     {
         var first = Heal(c);
         var areEqual = CompareDigests(c);
         CompareMembers(c, c.All);
 
         // The first one leads twice, because its first answers may come from a state that it has had since before the scenario.
-        Member[] readers = !isShort ? [first, .. c.Others(first), first] : areEqual ? [first] : [first, .. c.Others(first)];
+        Member[] readers = !isShort ? [first, .. c.Others(first), first]
+            : areEqual && trustsDigests ? [first]
+            : [first, .. c.Others(first)];
         c.Say(readers is [_] ? $"{first} is asked for the keys." : "Each node is made the leader in turn, and is asked for the keys.");
-        return readers.Select(node => ReadAsLeader(c, node)).ToList().Find(gap => gap is not null);
+        var gaps = readers.Select(node => ReadAsLeader(c, node)).ToList();
+        return isShort && areEqual ? gaps[0] : gaps.Find(gap => gap is not null);
     }
 
     /// <summary>Checks the keys of the audit now. The whole history is checked when the cluster has ended.</summary>
@@ -33,17 +37,23 @@ internal static class Audit
         return new LinearizabilityChecker().Check(history, new(maxBytes, () => c.Cluster.ElapsedNs > endNs)).Validity == Validity.Invalid;
     }
 
-    /// <summary>Nodes that have applied the same entries must list the same members. A status that lags gets some time.</summary>
+    /// <summary>Nodes that have applied the same entries must list the same members.</summary>
     /// <exception cref="FindingException">They do not.</exception>
     public static void CompareMembers(Conductor c, Member[] nodes)
     {
+        if (c.Habits.AreMembersComparable && FindDifferentMembers(c, nodes) is { } difference)
+            throw new FindingException(RuleOutcome.Replicas, difference) { Symptom = Symptoms.Members };
+    }
+
+    /// <summary>Gives a status that lags some time.</summary>
+    /// <returns>Null if the lists agree.</returns>
+    public static string? FindDifferentMembers(Conductor c, Member[] nodes)
+    {
         c.Awaited = "the members that the nodes list";
-        for (var attempt = 1; c.Abilities.CanChangeMembers && Difference() is { } difference; attempt++)
-        {
-            if (attempt > 2 * Habits.LongestTimeout)
-                throw new FindingException(RuleOutcome.Replicas, difference) { Symptom = Symptoms.Members };
+        var difference = Difference();
+        for (var attempt = 1; difference is not null && attempt <= 2 * Habits.LongestTimeout; attempt++, difference = Difference())
             c.Elapse(nodes, elections: 1);
-        }
+        return difference;
 
         string? Difference() => nodes.Select(node => (Node: node, List: c.Cluster.AskMembers(node.Name)))
             .Where(each => each.List is not null)
@@ -82,6 +92,8 @@ internal static class Audit
     /// <returns>Whether all nodes have reported a digest of the same position.</returns>
     private static bool CompareDigests(Conductor c)
     {
+        if (!c.Habits.HasDigests)
+            return false;
         c.Awaited = "the digests of the nodes";
         var byPosition = c.Cluster.ReadDigests().GroupBy(digest => digest.Position).ToList();
         if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is not { } differing)

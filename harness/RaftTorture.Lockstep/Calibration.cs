@@ -41,6 +41,9 @@ internal static class Calibration
         if (c.Abilities.ReportsLeader)
             MeasureRoles(c);
         MeasureReconnect(c);
+        MeasureDigests(c);
+        var listsMembers = c.All.Count(node => c.Cluster.AskMembers(node.Name) is not null) > 1;
+        c.Habits = c.Habits with { AreMembersComparable = listsMembers && Audit.FindDifferentMembers(c, c.All) is null };
     }
 
     /// <summary>
@@ -222,6 +225,8 @@ internal static class Calibration
         var leader = c.Stabilize();
         Member[] pair = [leader, c.Others(leader)[0]];
         c.Awaited = $"{Names(pair)} to connect again";
+        c.EqualizeLogs(leader);
+        Func<int>[] largest = [pair[0].LargestFrom(pair[1]), pair[1].LargestFrom(pair[0])];
         for (var round = 0; round < 2; round++)
         {
             c.Drive(leader, [], () => c.Waiting(pair, pair).Length > 0, elections: 0.5);
@@ -236,6 +241,33 @@ internal static class Calibration
 
             c.Habits = c.Habits with { ReconnectNs = received() > 0 ? waitedNs : 0 };
         }
+
+        c.Flow(c.All);
+        c.Habits = c.Habits with { GreetingBytes = largest.Max(bytes => bytes()) };
+    }
+
+    /// <summary>Reads the digests right after each of some writes. They replace one value, so a count of the keys does not pass.</summary>
+    private static void MeasureDigests(Conductor c)
+    {
+        const int rounds = 3;
+        if (c.Cluster.ReadDigests().Count == 0)
+            return;
+        var (leader, digests) = (c.Stabilize(), new List<(string Node, string Position, string Value)>());
+        for (var round = 0; round < rounds; round++)
+        {
+            c.WriteUntilOk(leader, c.Others(leader), LongestTimeout);
+            digests.AddRange(c.Cluster.ReadDigests());
+            c.Stabilize();
+            digests.AddRange(c.Cluster.ReadDigests());
+        }
+
+        var states = digests.Where(each => each.Node == leader.Name).Distinct().ToList();
+        var problem =
+            states.Count < 2 || states.DistinctBy(each => each.Value).Count() < states.Count ? "it does not change with each write"
+            : digests.GroupBy(each => each.Position).Any(same => same.DistinctBy(each => each.Value).Count() > 1)
+                ? "it differs at one position although nothing has disturbed the cluster"
+            : null;
+        c.Habits = c.Habits with { HasDigests = problem is null, DigestProblem = problem };
     }
 
     /// <summary>Measures what needs a status: how followers apply, when a leader steps down, and whether there are pre-votes.</summary>

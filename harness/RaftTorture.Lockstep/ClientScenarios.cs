@@ -25,6 +25,8 @@ internal static class ClientScenarios
             var read = c.TryRead(successor, [voter], key);
             c.Say($"Before {successor} has committed anything, a client asks it for {key}, and gets: {AnswerOf(read)}.");
             trial.Observe(isEarly, $"{successor} was asked for {key} before it knew it to be committed (answer: {AnswerOf(read)})");
+            if (!IsStale(read))
+                trial.CancelTest();
         }
 
         c.TryCommit(successor, [voter]);
@@ -173,8 +175,12 @@ internal static class ClientScenarios
 
         // A leader that refuses at once has no need to ask anybody.
         var isHeard = !read.IsOpen || replies.All(count => count() > 0);
-        var isStale = read.Completion is Completion.Ok { Value: Checking.Histories.Value.Nil };
         var seen = $"{old}{company} was asked for {key}, which its successor had written (answer: {AnswerOf(read)})";
-        trial.Observe(isHeard && !isStale, seen);
+        trial.Observe(isHeard && !IsStale(read), seen);
+        if (!read.IsOpen && !IsStale(read))
+            trial.CancelTest();
     }
+
+    /// <summary>The key was written once.</summary>
+    private static bool IsStale(Request read) => read.Completion is Completion.Ok { Value: Checking.Histories.Value.Nil };
 }

@@ -23,6 +23,12 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>The keys that the audit reads.</summary>
     public List<string> Keys { get; } = [];
 
+    /// <summary>The size of a value by which a burst with its entry also differs from the greeting on a new connection.</summary>
+    public int MarkedBytes => Math.Max(LargeBytes, 2 * conductor.Habits.GreetingBytes);
+
+    /// <summary>Whether the system takes such values.</summary>
+    public bool CanMarkEntries => WireBytes(1, MarkedBytes) > conductor.Habits.GreetingBytes;
+
     private ILockstepCluster Cluster => conductor.Cluster;
 
     /// <summary>What a client was told, for a sentence.</summary>

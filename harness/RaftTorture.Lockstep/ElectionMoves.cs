@@ -182,7 +182,7 @@ internal static class ElectionMoves
         int[] connections = [.. bursts.Reverse().Select(burst => burst.Connection).Distinct()];
         if (connections.Length > 0)
             c.Release(c.Waiting([leader], [node]).Where(burst => burst.Connection == connections[guess % connections.Length]));
-        return c.Drive(leader, [node], () => !node.Leads && node.Term == leader.Term);
+        return c.Drive(leader, [node], () => !node.Leads && c.IsInTermOf(node, leader));
     }
 
     /// <summary>
@@ -203,6 +203,10 @@ internal static class ElectionMoves
 
     /// <summary><c> for term 4</c>, or nothing if terms are not known.</summary>
     public static string ForTerm(this Conductor c, Member node) => c.Habits.HasTerms ? $" for term {node.Term}" : "";
+
+    /// <summary>Also true if only leaders report their terms, so that a follower's is that in which it last led.</summary>
+    public static bool IsInTermOf(this Conductor c, Member node, Member leader) =>
+        node.Term == leader.Term || (!c.Abilities.ReportsFollowerTerms && node.Term < leader.Term);
 
     public static bool SendsToAll(this Conductor c, Member node, Burst[] sent) =>
         c.Others(node).All(other => sent.Any(burst => burst.To == other.Name));

@@ -104,15 +104,16 @@ internal static class ElectionScenarios
         Require(old.Leads, $"{old} stepped down too early");
 
         trial.BeginTest();
-        var (received, term) = (voter.CountFrom(old), old.Term);
-        var write = c.Write(old, bytes: Clients.LargeBytes)[0];
+        var (largest, term, bytes) = (voter.LargestFrom(old), old.Term, c.Clients.MarkedBytes);
+        var write = c.Write(old, bytes: bytes)[0];
         c.Drive(old, [voter], () => write.IsOk || !old.Leads);
         c.Say($"{old} gets a write of {write.Operation.Key} and reaches only {voter}. Its client gets: {Clients.AnswerOf(write)}.");
+        c.Clients.Abandon(write); // A wrong answer after the step-down would break deposed-answer, and not this rule.
 
         // Only the voter can have told it the later term. A voter may also ignore an old leader; then the entry must have reached it.
         var isTold = !old.Leads && old.Term > term;
         var refusal = isTold ? $"made it step down from term {term}" : "got its entry, but did not commit it";
-        var isRefused = !write.IsOk && (isTold || received() >= c.Clients.WireBytes(1, Clients.LargeBytes));
+        var isRefused = !write.IsOk && (isTold || (c.Clients.CanMarkEntries && largest() >= c.Clients.WireBytes(1, bytes)));
         trial.Observe(isRefused, $"the deposed {old} reached {(restarts ? "the restarted " : "")}{voter}, which {refusal}");
         c.Lose([old], c.All);
         var (leader, follower) = hasEntries ? (voter, old) : (successor, voter);

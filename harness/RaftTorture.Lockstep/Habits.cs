@@ -50,6 +50,18 @@ internal sealed record Habits
     /// <summary>Whether the cluster was never seen to need exactly a majority for a write, so that nobody waits for that.</summary>
     public bool IsNeverWhole { get; init; }
 
+    /// <summary>The largest burst without a large value that follows a lost connection, such as the greeting of TLS.</summary>
+    public int GreetingBytes { get; init; }
+
+    /// <summary>Whether digests were seen to change with each write, and to agree at each position. Otherwise none is compared.</summary>
+    public bool HasDigests { get; init; }
+
+    /// <summary>Why the digests that nodes report prove nothing; null if they work, or if there are none.</summary>
+    public string? DigestProblem { get; init; }
+
+    /// <summary>Whether several nodes list the members, and agree on them while nothing happens.</summary>
+    public bool AreMembersComparable { get; init; }
+
     /// <summary>Whether followers forward writes; null before that was tried. Only for a system that reports no roles.</summary>
     public bool? FollowersForward { get; init; }
 

@@ -131,6 +131,9 @@ internal sealed record LockstepAbilities(
     /// <summary>False if the target file switches off <c>one-leader</c>. Reported roles and terms then prove nothing.</summary>
     public bool ChecksOneLeader { get; init; } = true;
 
+    /// <summary>False if the term is known only from the line that a new leader logs.</summary>
+    public bool ReportsFollowerTerms { get; init; } = true;
+
     public bool HasCas { get; init; } = true;
 
     /// <summary>Whether the operator has the command for it.</summary>

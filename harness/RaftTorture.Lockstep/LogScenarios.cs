@@ -30,7 +30,9 @@ internal static class LogScenarios
     public static void LateRequest(RuleTrial trial)
     {
         var (c, leader, follower, _) = trial;
-        var key = c.Write(leader, bytes: LargeBytes)[0].Operation.Key;
+        var bytes = c.Clients.MarkedBytes;
+        Need(c.Clients.CanMarkEntries, $"values of {bytes} bytes, to tell a request with an entry from the other messages");
+        var key = c.Write(leader, bytes: bytes)[0].Operation.Key;
         if (trial.Variant(false, true))
             c.Lose([leader], [follower]);
         c.Drive(leader, [follower], () => c.Waiting([leader], [follower]).Any(HasEntry), elections: 0.5);
@@ -40,7 +42,7 @@ internal static class LogScenarios
         c.Commit(leader, [follower], 2);
         ReleaseLate(trial, late!, "request");
 
-        bool HasEntry(Burst burst) => burst.Bytes >= c.Clients.WireBytes(1, LargeBytes);
+        bool HasEntry(Burst burst) => burst.Bytes >= c.Clients.WireBytes(1, bytes);
     }
 
     /// <summary>
@@ -95,7 +97,8 @@ internal static class LogScenarios
     {
         var (c, first, rival, voter) = trial;
         var (count, bytes) = trial.Variant(
-            (110, LargeBytes), (ManyEntries, LargeBytes), (24, 60 * LargeBytes), (1, LargeBytes), (2 * ManyEntries, LargeBytes));
+            (110, LargeBytes), (ManyEntries, LargeBytes), (24, 60 * LargeBytes), (1, c.Clients.MarkedBytes),
+            (2 * ManyEntries, LargeBytes));
         c.WriteAlone(first, count, bytes);
         c.Elect(rival, voter);
         c.WriteAlone(rival, 1);
@@ -135,12 +138,12 @@ internal static class LogScenarios
         const int count = 8;
         var (c, leader, late, successor) = trial;
         var (fourth, fifth) = (trial.Nodes[3], trial.Nodes[4]);
-        var received = late.CountFrom(leader);
-        var writes = c.Write(leader, count, LargeBytes);
+        var (received, bytes) = (late.CountFrom(leader), c.Clients.MarkedBytes);
+        var writes = c.Write(leader, count, bytes);
         for (var round = 0; round < 4 * count; round++)
         {
             c.Release(c.Waiting([leader], [late]));
-            if (received() >= c.Clients.WireBytes(count, LargeBytes))
+            if (received() >= c.Clients.WireBytes(count, bytes))
                 break;
             c.Release(c.Waiting([late], [leader])); // A request may hold only the first entries.
             if (c.Waiting([leader], [late]).Length == 0)
@@ -150,7 +153,7 @@ internal static class LogScenarios
         for (var step = 0; step < 10; step++)
             c.Tick(late, Habits.MsNs); // A node that writes asynchronously seems to rest before it has answered.
         var reply = c.Park(late, leader).LastOrDefault(burst => burst.Bytes > 0);
-        Require(reply is not null && received() >= c.Clients.WireBytes(count, LargeBytes), $"{late} did not answer {count} entries");
+        Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not answer {count} entries");
         c.Say($"{leader} gets {count} writes, which reach only {late}. Its reply is delayed.");
         c.Clients.Abandon(writes);
         c.Lose([leader], c.Others(leader, late));
@@ -169,6 +172,7 @@ internal static class LogScenarios
         c.Exchange(leader, [fourth], () => !write.IsOpen, rounds: 2 * count);
         c.AwaitApplier(leader);
         c.Say($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}; its client gets: {AnswerOf(write)}.");
+        c.Clients.Abandon(write);
         if (write.IsOk)
         {
             c.Lose([leader], c.All);
@@ -189,8 +193,15 @@ internal static class LogScenarios
         c.HoldFlushes(victim);
         var write = c.Write(leader)[0];
         c.Drive(leader, [follower], () => !write.IsOpen, elections: 0.2);
+        for (var tick = 0; tick < c.Habits.Ticks(0.5) && write.IsOpen && !Hangs(); tick++)
+        {
+            c.Tick(victim); // It may flush on a timer.
+            c.Exchange(leader, [follower]);
+        }
+
         if (write.IsOpen)
             c.AwaitApplier(leader);
+        var hasWaited = Hangs() && !write.IsOk;
         if (write.IsOk)
         {
             c.Say($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no flush of {victim} has returned.");
@@ -212,8 +223,14 @@ internal static class LogScenarios
         var commits = c.TryCommit(successor, [voter]).IsOk;
         var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not start after one";
         Need(c.CutsPower || !trial.MakesDecisiveMove, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
-        trial.Observe(write.IsOk, $"{victim} lost power in the step after the acknowledgement of {write.Operation.Key}");
+
+        // Data that survive prove nothing by themselves: a write with O_DSYNC may have come after the acknowledgement.
+        Need(hasWaited || !trial.MakesDecisiveMove, $"an fsync that a write waits for, but none of {victim} was seen; O_DSYNC is not");
+        trial.Observe(hasWaited, $"no write was acknowledged while a flush of {victim} hung");
+        trial.Observe(write.IsOk, $"it lost power in the step after the acknowledgement of {write.Operation.Key}");
         trial.Control(commits, $"the cluster goes on without {other}, which had the only other copy");
+
+        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
     }
 
     /// <summary>Gives a leader entries that will conflict with those of its successor, unless this is the baseline.</summary>

@@ -4,6 +4,7 @@ namespace RaftTorture.Lockstep;
 internal sealed class Member(string name, Action<Member> askRole)
 {
     private readonly Dictionary<string, long> _received = [];
+    private readonly List<(string Sender, int Bytes)> _bursts = [];
 
     public string Name => name;
 
@@ -69,7 +70,18 @@ internal sealed class Member(string name, Action<Member> askRole)
         return () => ReceivedFrom(sender) - before;
     }
 
-    public void CountReceived(string sender, int bytes) => _received[sender] = _received.GetValueOrDefault(sender) + bytes;
+    /// <returns>Gives the size of the largest burst from another node that has arrived since this call.</returns>
+    public Func<int> LargestFrom(Member sender)
+    {
+        var before = _bursts.Count;
+        return () => _bursts.Skip(before).Where(burst => burst.Sender == sender.Name).Select(burst => burst.Bytes).DefaultIfEmpty().Max();
+    }
+
+    public void CountReceived(string sender, int bytes)
+    {
+        _received[sender] = _received.GetValueOrDefault(sender) + bytes;
+        _bursts.Add((sender, bytes));
+    }
 
     public override string ToString() => name;
 }

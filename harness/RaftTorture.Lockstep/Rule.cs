@@ -15,40 +15,47 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("one-vote", "A node votes once a term.", "§5.2")
         {
             Violation = "A node voted twice in one term.",
+            Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OneVote, DecisiveMove = "the second candidate's request", Needs = Terms,
         },
         new("durable-vote", "A vote survives a restart.", "figure 2")
         {
             Violation = "A node forgot its vote at a restart.",
+            Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.DurableVote, DecisiveMove = "the restart", Needs = Terms | Restarts,
             FollowsFrom = ["one-vote", "durable-term"],
         },
         new("own-vote", "A candidate's own vote binds it, also after a restart.", "figure 2")
         {
             Violation = "A node counted its own vote, and also voted for a rival.",
+            Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OwnVote, DecisiveMove = "the rival's request", Needs = Terms | Restarts,
             Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"],
         },
         new("durable-term", "The term survives a restart.", "figure 2")
         {
             Violation = "A node forgot its term at a restart.",
+            Prevents = [Harm.WrongData, Harm.TwoLeaders],
             Scenario = ElectionScenarios.DurableTerm, DecisiveMove = "the restart", Needs = Leader | Restarts, FollowsFrom = ["old-leader"],
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
         },
         new("old-vote", "Votes of an old term do not count.", "§5.1")
         {
             Violation = "A candidate counted a vote of an earlier term.",
+            Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OldVote, DecisiveMove = "the late vote", Needs = Terms,
         },
         new("up-to-date", "Only an up-to-date log wins an election.", "§5.4.1")
         {
             Violation = "A voter compared two logs wrongly.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = ElectionScenarios.UpToDate, DecisiveMove = "the election with unequal logs",
             Cases = ["a shorter log", "a longer but older log"],
         },
         new("majority", "Half of the nodes are no majority.", "§5.2")
         {
             Violation = "Half of the nodes were taken for a majority.",
+            Prevents = [Harm.WrongData, Harm.TwoLeaders],
             Scenario = ElectionScenarios.Majority, DecisiveMove = "the split", NodeCount = 4,
         },
         new("old-leader", "Requests of an old term are refused.", "§5.1")
@@ -60,16 +67,19 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("previous-entry", "The previous entry must match.", "§5.3")
         {
             Violation = "A follower's conflicting entries were not replaced correctly.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.PreviousEntry, DecisiveMove = "the conflicting entries",
         },
         new("late-request", "A late request truncates nothing.", "figure 2")
         {
             Violation = "A late request damaged a follower's log.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.LateRequest, DecisiveMove = "the late request", Cases = ["", ""],
         },
         new("follower-commit", "A follower commits only what it has matched.", "figure 2")
         {
             Violation = "A follower committed entries that its leader does not have.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.FollowerCommit, DecisiveMove = "the conflicting entries", Needs = Leader,
             Cases = ["the newest connection first", "another connection first", "a long log", "a long log and a further leader"],
             FollowsFrom = ["previous-entry"],
@@ -87,6 +97,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("durable-entry", "Nothing is acknowledged before it is durable.", "figure 2")
         {
             Violation = "A write was acknowledged before it was durable.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.DurableEntry, DecisiveMove = "the power cut", Needs = Restarts,
             Cases = ["a power cut of the follower", "a power cut of the leader"],
         },
@@ -116,17 +127,20 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("deposed-append", "A deposed leader appends nothing.", "§5.1")
         {
             Violation = "A leader appended a write after it had heard of its successor.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = ClientScenarios.DeposedAppend, DecisiveMove = "the last byte of the write", Needs = Leader,
             Cases = ["the newest connection first", "another connection first"],
         },
         new("late-snapshot", "A late snapshot does not set a follower back.", "§7")
         {
             Violation = "A late snapshot damaged a follower's state or log.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = SnapshotScenarios.LateSnapshot, DecisiveMove = "the late snapshot", Needs = Snapshots,
         },
         new("snapshot-conflict", "A snapshot replaces a conflicting log.", "§7")
         {
             Violation = "A node kept conflicting entries beside a snapshot.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = SnapshotScenarios.SnapshotConflict, DecisiveMove = "the conflicting entries", Needs = Snapshots,
             Cases = ["while it runs", "also after a restart, if nodes can restart"],
         },
@@ -137,6 +151,21 @@ public sealed record Rule(string Name, string Statement, string Source)
     {
         Violation = "A node did not start again with its data.",
     };
+
+    /// <summary>The name of a node's end in any other step of a trial. That is a finding of its own, and breaks no rule.</summary>
+    public static Rule Crash { get; } = new("crash", "A node ends only by a fault.", "")
+    {
+        Violation = "A node ended by itself, or logged a failure.",
+    };
+
+    /// <summary>False for <see cref="Restart"/> and <see cref="Crash"/>.</summary>
+    public bool HasScenario => Find(Name) is not null;
+
+    /// <summary>Whether it is <see cref="Crash"/>, also under a name with a number.</summary>
+    public bool IsCrash => Statement == Crash.Statement;
+
+    /// <summary>How it shows if the rule is broken. Any other failure in its scenario comes from another mistake.</summary>
+    public ImmutableArray<Harm> Prevents { get; private init; } = [Harm.WrongData];
 
     /// <summary>What has happened if the rule is broken, as a sentence.</summary>
     public string Violation { get; private init; } = "";
@@ -171,6 +200,11 @@ public sealed record Rule(string Name, string Statement, string Source)
 
     /// <returns>Null if there is no such rule.</returns>
     public static Rule? Find(string? name) => All.FirstOrDefault(rule => rule.Name == name);
+
+    /// <summary><see cref="Restart"/> or <see cref="Crash"/>. Further ones of a sweep have a number, as in <c>crash-2</c>.</summary>
+    /// <returns>Null for any other name.</returns>
+    public static Rule? FindExit(string name) =>
+        Array.Find([Restart, Crash], each => each.Name == name.Split('-')[0]) is { } rule ? rule with { Name = name } : null;
 
     /// <summary>The rule of a plan that is one trial; null for any other plan.</summary>
     public static Rule? OfTrial(Plan plan) => plan is { Trial: not null, Rules: [var name] } ? Find(name) : null;

@@ -11,7 +11,7 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>Nodes draw their own timeouts, so a failure to build a situation is not final.</summary>
     private const int MaxAttempts = 6;
 
-    /// <summary>How often a variant must lack something before that is believed, and how often a case is built if there is time.</summary>
+    /// <summary>How often a variant must lack something or crash before it is given up, and how often a case is built.</summary>
     private const int FewAttempts = 2;
 
     /// <summary>An unrelated failure need not show in every trial. So more than one baseline must pass.</summary>
@@ -26,6 +26,9 @@ internal sealed class RuleTally(Rule rule)
     public Rule Rule => rule;
 
     public int Trials { get; private set; }
+
+    /// <summary>Whether its first trial has begun.</summary>
+    public bool HasBegun => _variants.Any(variant => variant.Attempts > 0);
 
     public int BuiltVariants => _variants.Count(variant => variant.Built > 0);
 
@@ -76,7 +79,7 @@ internal sealed class RuleTally(Rule rule)
         var variant = VariantOf(choice);
         variant.Running--;
         variant.Built += outcome.State == RuleState.Held ? 1 : 0;
-        variant.Untestable += outcome.State == RuleState.Untestable ? 1 : 0;
+        variant.Untestable += outcome.State == RuleState.Untestable || outcome.HasCrashed ? 1 : 0;
         variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
         if (outcome.State <= RuleState.Held && !(outcome.State < variant.Outcome?.State))
             variant.Outcome = outcome;
@@ -213,18 +216,28 @@ public sealed record RuleOutcome(RuleState State, string Why)
 
     internal static readonly KeyValuePair<string, string> NoRestart = new("a node did not start again", "yes");
 
-    public static RuleOutcome From(Verdict trial)
+    /// <summary>Whether the rule was not tested because a node ended. That is a finding by itself.</summary>
+    public bool HasCrashed { get; init; }
+
+    /// <param name="rule">Null for a trial of episodes.</param>
+    public static RuleOutcome From(Verdict trial, Rule? rule)
     {
-        var situation = SituationOf(trial);
+        var (situation, wrong) = (SituationOf(trial), Symptoms.WrongPart(trial));
         return trial.Validity switch
         {
-            Validity.Invalid when IsFailedRestart(trial) => new(RuleState.NotTested, "a node did not start again (see 'restart')"),
-            Validity.Invalid when situation?.Facts.Contains(Reached) is true => new(RuleState.Broken, trial.Summary),
-            Validity.Invalid => new(RuleState.FailedEarlier, trial.Summary),
+            Validity.Invalid when wrong is null => new(RuleState.NotTested, WhyCrashed()) { HasCrashed = true },
+            Validity.Invalid when situation?.Facts.Contains(Reached) is true && BreaksRule(wrong) => new(RuleState.Broken, wrong.Summary),
+            Validity.Invalid => new(RuleState.FailedEarlier, wrong.Summary),
             Validity.Valid when situation is not null => new(RuleState.Held, situation.Summary),
             _ when situation?.Facts.Contains(Untestable) is true => new(RuleState.Untestable, situation.Summary),
             _ => new(RuleState.NotTested, situation is { Validity: Validity.Unknown } ? situation.Summary : trial.Summary),
         };
+
+        string WhyCrashed() =>
+            IsFailedRestart(trial) ? "a node did not start again (see 'restart')" : "a node ended, or logged a failure (see 'crash')";
+
+        bool BreaksRule(Verdict part) =>
+            rule is null || (rule.Prevents.Contains(Symptoms.HarmOf(part)) && Symptoms.Find(part) != Symptoms.Members);
     }
 
     /// <summary>Whether a trial is invalid because a node has ended at a restart. That is no fault of its rule.</summary>

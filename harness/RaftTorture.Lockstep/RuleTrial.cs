@@ -31,7 +31,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     /// <summary>Marks the moment from which the rule is put to the test. A failure before it is not one of this rule.</summary>
     public void BeginTest() => HasBegun = true;
 
-    /// <summary>Takes that back, because it has turned out that the situation is not the rule's.</summary>
+    /// <summary>Takes that back, because the situation is not the rule's, or because the rule was seen to hold.</summary>
     public void CancelTest() => HasBegun = false;
 
     /// <summary>States a part of the situation. If it was not seen, the rule is not tested; the scenario goes on all the same.</summary>

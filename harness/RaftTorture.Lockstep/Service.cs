@@ -77,7 +77,7 @@ internal static class Service
         string Leaderless() => Leader() is null ? ", and no node leads" : "";
 
         bool HaveCaughtUp() => Leader() is { } leader
-            && c.All.All(node => node.Term == leader.Term && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));
+            && c.All.All(node => c.IsInTermOf(node, leader) && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));
     }
 
     /// <summary>Everything is delivered, with a write now and then, until all nodes have applied an index.</summary>

@@ -13,10 +13,12 @@ internal static class SnapshotScenarios
     public static void LateSnapshot(RuleTrial trial)
     {
         var (c, leader, follower, third) = trial;
-        Need(c.Clients.ValueBytes(LargeBytes) == LargeBytes, $"values of {LargeBytes} bytes, to tell a snapshot from a heartbeat");
+        var bytes = c.Clients.MarkedBytes;
+        Need(c.Clients.ValueBytes(bytes) == bytes, $"values of {bytes} bytes, to tell a snapshot from a heartbeat");
+        var leastBytes = c.Clients.WireBytes(LargeKeys - 1, bytes) + c.Clients.WireBytes(1, LargeBytes);
         var count = Lag.CountFor(c, trial.Attempt);
         for (var key = 1; key < LargeKeys; key++)
-            c.CommitMany(leader, [follower, third], 1, LargeBytes);
+            c.CommitMany(leader, [follower, third], 1, bytes);
         c.EqualizeLogs(leader);
         var lag = Lag.Build(c, leader, [third], follower, count);
         var late = NextLarge();
@@ -34,8 +36,7 @@ internal static class SnapshotScenarios
 
         Burst? NextLarge() => c.Drive(leader, [follower], () => Large() is not null, 10) ? Large() : null;
 
-        Burst? Large() =>
-            c.Waiting([leader], [follower]).FirstOrDefault(burst => burst.Bytes >= c.Clients.WireBytes(LargeKeys, LargeBytes));
+        Burst? Large() => c.Waiting([leader], [follower]).FirstOrDefault(burst => burst.Bytes >= leastBytes);
     }
 
     /// <summary>A deposed leader gets a snapshot that ends within its own entries, or after them.</summary>

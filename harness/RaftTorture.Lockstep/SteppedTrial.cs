@@ -1,4 +1,6 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -144,9 +146,22 @@ public static class Symptoms
     /// <summary>The beginning of a value that only a replica has which has applied entries twice. See <see cref="Chains"/>.</summary>
     public const string DecoyPrefix = "decoy";
 
-    /// <summary>The part of an invalid trial's verdict that is nearest to the cause: a node that ends also stalls its cluster.</summary>
+    /// <summary>The part of an invalid trial's verdict with the worst harm; the verdict itself if it is such a part.</summary>
     public static Verdict FailedPart(Verdict trial) =>
-        trial.Parts.Where(part => part.Validity == Validity.Invalid).MinBy(part => part.Checker == LivenessVerdict.Name) ?? trial;
+        trial.Checker == "run" ? trial.Parts.Where(part => part.Validity == Validity.Invalid).MinBy(HarmOf) ?? trial : trial;
+
+    /// <summary>The same; null if a node has ended and nothing worse was seen. Its end also stalls the cluster.</summary>
+    public static Verdict? WrongPart(Verdict trial) => FailedPart(trial) is var part && HarmOf(part) != Harm.NodeEnds ? part : null;
+
+    /// <param name="part">An invalid part of the verdict of a run or a trial.</param>
+    public static Harm HarmOf(Verdict part) => part.Checker switch
+    {
+        RuleOutcome.Elections or StatusVerdict.Name => Harm.TwoLeaders,
+        ProcessesVerdict.Name or LogsVerdict.Name => Harm.NodeEnds,
+        LivenessVerdict.Name or LivenessVerdict.ProgressName or AvailabilityVerdict.Name or "stats" => Harm.Stall,
+        ResourcesVerdict.Name => Harm.Other,
+        _ => Harm.WrongData,
+    };
 
     /// <summary>One of the above, or else the name of the check that an invalid trial has failed.</summary>
     public static string Find(Verdict trial) => FailedPart(trial) switch

@@ -34,11 +34,11 @@ internal static class WriteMoves
         while (writes.Count < count && writes.All(write => write.IsOk))
         {
             var isAudited = writes.Count == 0 || writes.Count == count - 1;
-            var write = WriteAndDrive(isAudited);
+            var write = WriteAndDrive(isAudited, out var isAnswered);
 
             // A leader may refuse clients until it has committed its first entry, or give up on them while it connects.
-            var isRefused = write is { IsOk: false, IsOpen: false } && leader.Leads;
-            writes.Add(isRefused && c.WriteUntilOk(leader, followers, LongestTimeout) ? WriteAndDrive(isAudited) : write);
+            var isRefused = isAnswered && !write.IsOk && leader.Leads;
+            writes.Add(isRefused && c.WriteUntilOk(leader, followers, LongestTimeout) ? WriteAndDrive(isAudited, out _) : write);
         }
 
         var outcome = writes[^1].IsOk ? "acknowledges" : "does not acknowledge";
@@ -46,10 +46,11 @@ internal static class WriteMoves
         c.Say($"{leader} {reach}{outcome} {Describe([.. writes])}.");
         return writes[^1];
 
-        Request WriteAndDrive(bool isAudited)
+        Request WriteAndDrive(bool isAudited, out bool isAnswered)
         {
             var write = c.Clients.Write(leader, c.Clients.NewKey(isAudited));
-            c.Drive(leader, followers, () => !write.IsOpen);
+            isAnswered = c.Drive(leader, followers, () => !write.IsOpen);
+            c.Clients.Abandon(write); // A wrong answer in a later term is no fault of the rule at hand.
             return write;
         }
     }

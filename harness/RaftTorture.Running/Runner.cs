@@ -41,6 +41,7 @@ internal sealed class Runner : IDisposable
     /// <summary>Started when the cluster is up, because only then it is known whether its leader can be found.</summary>
     private readonly Lazy<ScheduleRun> _schedule;
     private ReplicaCheck? _replicas;
+    private IReadOnlyList<StateDigest> _initialDigests = [];
     private long _statusDueNs = StatusIntervalNs;
     private IReadOnlyList<CommittedLog> _logs = [];
 
@@ -127,6 +128,7 @@ internal sealed class Runner : IDisposable
         if (!await IsUpAsync(interrupt))
             return null;
         _journal.NoticeNew(_cluster.Notices);
+        _initialDigests = _schedule.Value.Exam is null ? [] : await _cluster.ReadDigestsAsync(CancellationToken.None);
         using var stopWatch = new CancellationTokenSource();
         var polling = _watch?.PollAsync(Finding, stopWatch.Token) ?? Task.CompletedTask;
         var watching = Task.WhenAll(_leaders.WatchAsync(stopWatch.Token), polling);
@@ -304,7 +306,7 @@ internal sealed class Runner : IDisposable
 
         // The final reads come after the restart, where they also show that every acknowledged write was durable.
         var keys = FinalReadsCheck.KeysOf(workload, history);
-        _replicas = new ReplicaCheck(_cluster, workload, exam, RunAsync, _livenessLimit);
+        _replicas = new ReplicaCheck(_cluster, workload, exam, RunAsync, _livenessLimit, _initialDigests);
         await _replicas.ExamineAsync("at the end", keys, interrupt);
         if (_watch is not null && _replicas.Verdict is { Validity: Validity.Invalid } difference)
             await _watch.StopAsync(difference);

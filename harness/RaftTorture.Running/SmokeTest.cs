@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Running.Clusters;
@@ -12,7 +11,10 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Running;
 
 /// <summary>Tests a running cluster without faults: performs each operation once and compares the result with the expected one.</summary>
-/// <remarks>A failure here usually means a mistake in the system's description, not in the system.</remarks>
+/// <remarks>
+/// A failure here usually means a mistake in the system's description. Once a written value has been read back, the description of both
+/// works, and a wrong value is a finding.
+/// </remarks>
 /// <param name="cluster">Already started.</param>
 /// <param name="timeLimit">The time limit of each step, because the cluster may be electing a leader.</param>
 public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
@@ -27,7 +29,10 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
     /// <summary>What the system has answered for the key before it was written; null if that is not known.</summary>
     private RawAnswer? _absent;
-    private bool _hasWritten;
+    private bool _hasWritten, _hasReadBack;
+
+    /// <summary>Whether a node has kept answering with an old value. Later reads then try the others too.</summary>
+    private bool _hasStaleNode;
 
     /// <summary>The node that has served a write whose outcome another node had left open; null if that never happened.</summary>
     private string? _writer;
@@ -48,7 +53,14 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             if (step.IsRight || exits.Count == 0)
                 yield return step;
             foreach (var exit in exits)
-                yield return new SmokeTestStep(false, $"{exit.Node} crashed, during or before this step ({step.What})", exit.Sentence);
+            {
+                yield return new SmokeTestStep(false, $"{exit.Node} crashed, during or before this step ({step.What})", exit.Sentence)
+                {
+                    Meaning = _hasWritten && !exit.IsFromOutside ? StepMeaning.Crash : StepMeaning.Unusable,
+                    Exit = exit,
+                };
+            }
+
             if (exits.Count > 0)
                 yield break;
         }
@@ -59,12 +71,12 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         yield return await ExpectAsync("read of a key that is absent", First, Read(Key), new Completion.Ok(Value.Absent), cancellation);
         var written = Value.Of("1-amber");
         yield return await ExpectAsync("write", First, new Operation(Functions.Write, Key, written), new Completion.Ok(written), cancellation);
-        foreach (var node in cluster.Nodes)
-            yield return await ExpectAsync("read of what was written", node, Read(Key), new Completion.Ok(written), cancellation);
+        await foreach (var step in ReadThroughEachAsync(written, cancellation))
+            yield return step;
         if (await LocalReadAsync(written, cancellation) is { } local)
-            yield return local;
+            yield return local with { Meaning = StepMeaning.Doubt };
         if (await LogAsync(written, cancellation) is { } log)
-            yield return log;
+            yield return log with { Meaning = StepMeaning.Doubt };
         if (cluster.Operations.Contains(Functions.Cas))
         {
             await foreach (var finding in CasAsync(written, cancellation))
@@ -77,7 +89,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             yield return large;
         yield return await LeaderAsync(cancellation);
         await foreach (var finding in FieldsAsync(cancellation))
-            yield return finding;
+            yield return finding with { Meaning = StepMeaning.Doubt };
         if (cluster.WhyUnsupported(FaultKind.Kill) is null)
         {
             await foreach (var finding in KillAllAsync(cancellation))
@@ -86,6 +98,42 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
         if (await ReadWithoutMajorityAsync(cancellation) is { } alone)
             yield return alone;
+    }
+
+    private async IAsyncEnumerable<SmokeTestStep> ReadThroughEachAsync(Value written, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        var expected = new Completion.Ok(written);
+        _hasReadBack = _hasWritten
+            && (await AskEachAsync(Read(Key), cancellation)).Any(each => SmokeTestComparison.IsRight(each.Result, expected));
+        var hasStaleNode = false;
+        foreach (var node in cluster.Nodes)
+        {
+            var limit = _hasReadBack && hasStaleNode ? timeLimit / 8 : timeLimit;
+            var step = await ExpectAsync("read of what was written", node, Read(Key), expected, cancellation, limit, timeLimit / 4);
+            _hasReadBack |= step.IsRight;
+            hasStaleNode |= IsWrongValue(step);
+            yield return IsWrongValue(step) ? step with { Meaning = StepMeaning.StaleNode } : step;
+        }
+
+        _hasStaleNode = hasStaleNode;
+    }
+
+    /// <summary>Whether a read has returned another value, although reads are known to work and no rule has misread its answer.</summary>
+    private bool IsWrongValue(SmokeTestStep read) => _hasReadBack && read is { IsRight: false, Result: Completion.Ok, Remedy: null };
+
+    /// <summary>Sends an operation once to each node, without following a redirect.</summary>
+    /// <returns>The leader first.</returns>
+    private async Task<(string Name, Completion Result, RawAnswer? Answer)[]> AskEachAsync(Operation operation, CancellationToken cancellation)
+    {
+        var leader = (await cluster.ObserveAsync(cancellation)).Where(status => status.IsLeader).MaxBy(status => status.Term)?.Node;
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(timeLimit / 8);
+        return await Task.WhenAll(cluster.Nodes.OrderBy(node => node != leader).Select(async (node, number) =>
+        {
+            await using var client = cluster.OpenDirectClient(new ProcessId(number + 1), node);
+            var result = await InvokeAsync(client, operation, timeout.Token);
+            return (node == leader ? $"{node}, the leader" : node, result, client.LastAnswer);
+        }));
     }
 
     /// <summary>Clients of a run write through every node, and followers answer otherwise than the leader.</summary>
@@ -108,7 +156,11 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         var limit = ReadableTestData.MinValueBytes;
         foreach (var bytes in SmallerSizes.Where(bytes => !(bytes >= cluster.MaxValueBytes) && limit == ReadableTestData.MinValueBytes))
             limit = (await WriteAndReadAsync(bytes)).IsRight ? bytes : limit;
-        return step with { Remedy = $"a run writes such values: if the system limits their size, add 'max-value-bytes: {limit}'" };
+        return step with
+        {
+            Meaning = step.IsRead && IsWrongValue(step) ? StepMeaning.WrongLargeValue : StepMeaning.Doubt,
+            Remedy = $"a run writes such values: if the system limits their size, add 'max-value-bytes: {limit}'",
+        };
 
         async Task<SmokeTestStep> WriteAndReadAsync(int? maxBytes)
         {
@@ -169,20 +221,23 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     /// Repeats the operation until the result is as expected, because the cluster may be electing a leader. One that the node refuses, or
     /// whose outcome its answer leaves open, goes to the others, because only the leader may serve. One without an answer is not repeated.
     /// </summary>
+    /// <param name="staleLimit">For how long a wrong value may be read, once reads are known to work; null for the whole limit.</param>
     private async Task<SmokeTestStep> ExpectAsync(
-        string what, string node, Operation operation, Completion expected, CancellationToken cancellation, TimeSpan? limit = null)
+        string what, string node, Operation operation, Completion expected, CancellationToken cancellation, TimeSpan? limit = null,
+        TimeSpan? staleLimit = null)
     {
+        var start = Stopwatch.GetTimestamp();
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(limit ?? timeLimit);
         var first = operation.F != Functions.Read && node == First ? _writer ?? node : node;
         await using var client = new FailoverClient(cluster, new ProcessId(0), first);
-        Completion actual;
+        Completion? actual = null;
         Completion? answer = null; // The last one. An attempt that the time limit ended has none, and says nothing about the mistake.
         string? remedy = null;
         var (isOpen, wasOpen) = (false, false);
         do
         {
-            if (isOpen)
+            if (isOpen || (_hasStaleNode && actual is Completion.Ok))
                 client.MoveOn();
             actual = await InvokeAsync(client, operation, timeout.Token);
             isOpen = !timeout.IsCancellationRequested && SmokeTestComparison.LeavesOpen(actual, client.LastAnswer);
@@ -208,13 +263,25 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
                 break;
             }
 
+            if (_hasReadBack && actual is Completion.Ok && Stopwatch.GetElapsedTime(start) > staleLimit)
+                break;
             await Task.Delay(RetryInterval, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         while ((isOpen || SmokeTestComparison.MayRepeat(operation, actual))
             && !timeout.IsCancellationRequested && cluster.UnexpectedExits.Count == 0);
         cancellation.ThrowIfCancellationRequested();
         var words = $"{SmokeTestComparison.Words(answer)}; it must be {SmokeTestComparison.Words(expected)}";
-        return new SmokeTestStep(false, $"{what}, through {Route()}", words) { Remedy = remedy };
+
+        // A compare-and-set that is sent again may have another result.
+        var answers = operation.F == Functions.Cas || cluster.UnexpectedExits.Count > 0 ? [] : await AskEachAsync(operation, cancellation);
+        return new SmokeTestStep(false, $"{what}, through {Route()}", words)
+        {
+            Remedy = remedy is null || answer is Completion.Ok ? remedy
+                : answers.Select(each => SmokeTestComparison.MissingRule(operation, expected, each.Answer)).FirstOrDefault() ?? remedy,
+            Answers = [.. answers.Select(each => $"{each.Name}: {SmokeTestComparison.Words(each.Result, each.Answer)}")],
+            Result = answer,
+            IsRead = operation.F == Functions.Read,
+        };
 
         string Route() => client.Node == node ? node
             : $"{client.Node}, because {node} {(wasOpen || first != node ? "leaves the outcome open" : "refuses")}";
@@ -330,8 +397,13 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         var killed = await cluster.ApplyAsync(new Fault.Kill([.. cluster.Nodes]), cancellation);
         yield return new SmokeTestStep(killed.Confirmed, "kill of all nodes", killed.Evidence);
         var started = await cluster.ApplyAsync(new Fault.Start([.. cluster.Nodes]), cancellation);
-        yield return new SmokeTestStep(started.Confirmed, "start with the existing data", started.Evidence);
-        var read = await ExpectAsync("read of the last write", First, Read(Key), new Completion.Ok(last), cancellation);
+        yield return new SmokeTestStep(started.Confirmed, "start with the existing data", started.Evidence)
+        {
+            Meaning = started.ExitsAtStart.IsEmpty ? StepMeaning.Unusable : StepMeaning.Crash,
+            Exit = started.ExitsAtStart.FirstOrDefault(),
+        };
+        var read = await ExpectAsync(
+            "read of the last write", First, Read(Key), new Completion.Ok(last), cancellation, staleLimit: timeLimit / 2);
         yield return read.IsRight ? read : await ReadAfterWriteAsync(read, last, cancellation);
     }
 
@@ -351,92 +423,14 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             return before;
         var what = "read of the last write, after another write";
         var after = await ExpectAsync(what, First, Read(Key), new Completion.Ok(last), cancellation, timeLimit / 4);
-        if (!after.IsRight)
-            return after.Remedy is null && Says(after, "absent") ? after with { Remedy = gone } : after;
-        return Says(before, "absent") || Says(before, "ok") ? before with { Remedy = before.Remedy ?? late } : after;
-
-        static bool Says(SmokeTestStep step, string word) => step.Words.StartsWith(word, StringComparison.Ordinal);
+        if (IsWrongValue(after))
+            return after with { Meaning = StepMeaning.LostAfterRestart, Remedy = after.Result is Completion.Ok { Value: Value.Nil } ? gone : null };
+        return !after.IsRight || before.Result is not Completion.Ok ? after
+            : IsWrongValue(before) ? before with { Meaning = StepMeaning.StaleAfterRestart, Remedy = late }
+            : before;
     }
 
     private static Operation Read(string key) => new(Functions.Read, key, Value.Absent);
 
     private static Operation Cas(string key, Value expected, Value next) => new(Functions.Cas, key, Value.Cas(expected, next));
-}
-
-/// <summary>The result of one step.</summary>
-/// <param name="IsRight">Whether it was as expected.</param>
-/// <param name="What">The step.</param>
-/// <param name="Words">The result, and the expected one if it was wrong.</param>
-public sealed record SmokeTestStep(bool IsRight, string What, string Words)
-{
-    /// <summary>What to change in the description; null if that is not known.</summary>
-    public string? Remedy { get; init; }
-}
-
-/// <summary>Compares and formats completions.</summary>
-internal static partial class SmokeTestComparison
-{
-    private const int MaxValueShown = 40, MaxBodyShown = 120;
-
-    /// <summary>A write may return any value, and a missed cas need not report the value that it found.</summary>
-    public static bool IsRight(Completion actual, Completion expected) => (actual, expected) switch
-    {
-        (Completion.Ok ok, Completion.Ok wanted) => ok.Value.Equals(wanted.Value),
-        (Completion.Fail { Error: HistoryEvent.CasMiss } miss, Completion.Fail wanted) => miss.Observed is null || miss.Observed.Equals(wanted.Observed),
-        _ => false,
-    };
-
-    /// <summary>Only reads, and operations that certainly did not happen, may be repeated. A read may have come too early.</summary>
-    public static bool MayRepeat(Operation operation, Completion actual) =>
-        operation.F == Functions.Read || actual is Completion.Fail { Error: not HistoryEvent.CasMiss };
-
-    /// <summary>
-    /// Whether the system has left the outcome open, so that no rule could say more: by a server error, an answer that a rule calls
-    /// unknown, a closed connection, or <c>INFO</c>. An answer that cannot be read, and a client program that fails, are mistakes.
-    /// </summary>
-    public static bool LeavesOpen(Completion actual, RawAnswer? answer) => actual is Completion.Unknown { IsUnreadable: false } unknown
-        && (answer is null
-            ? !unknown.Error.StartsWith("the client program", StringComparison.Ordinal)
-            : answer is { RuleLine: not null } or { Status: 408 or >= 500 });
-
-    /// <summary>Whether two answers differ only in numbers, such as a revision or a time, and in identifiers made of them.</summary>
-    public static bool IsAlike(RawAnswer one, RawAnswer other) =>
-        one.Status == other.Status && Varying().Replace(one.Body, "") == Varying().Replace(other.Body, "");
-
-    /// <summary>The rule to add for an answer that has none; null if it has one.</summary>
-    public static string? MissingRule(Operation operation, Completion expected, RawAnswer? answer)
-    {
-        if (answer is not { RuleLine: null, Status: var status })
-            return null;
-        var (meaning, condition) = (expected, status) switch
-        {
-            (_, >= 300 and < 400) => ("redirect", ""),
-            (Completion.Ok { Value: Value.Nil }, < 500) => ("absent", "if it is the answer for an absent key, "),
-            (Completion.Fail, < 500) => ("miss", "if it says that the key has another value, "),
-            (_, < 300) => (operation.F == Functions.Read ? "ok, value: body" : "ok", "if it is a success, "),
-            _ => (null, ""),
-        };
-        var rule = $"{{status: {status}, then: {meaning}}}";
-        return meaning is not null ? $"{condition}add {rule} to the answers of '{operation.F}'"
-            : operation.F == Functions.Read ? "check 'request' and 'port' of 'read'"
-            : $"if the node refuses before it writes anything, as a follower does, add {{status: {status}, matches: TEXT, then: fail}} "
-                + $"to the answers of '{operation.F}', or 'then: redirect' with the 'value' that names the leader";
-    }
-
-    public static string Words(RawAnswer answer) => $"{answer.Status} {Shorten(answer.Body.ReplaceLineEndings(" "), MaxBodyShown)}".Trim();
-
-    public static string Words(Completion completion) => completion switch
-    {
-        Completion.Ok { Value: Value.Nil } => "absent",
-        Completion.Ok ok => $"ok, {Shorten($"{ok.Value}", MaxValueShown)}",
-        Completion.Fail { Error: HistoryEvent.CasMiss } miss => miss.Observed is null ? "a miss" : $"a miss that found {miss.Observed}",
-        Completion.Fail fail => $"failed: {fail.Error}",
-        Completion.Unknown unknown => $"unknown: {unknown.Error}",
-        _ => throw new UnreachableException($"{completion}"),
-    };
-
-    private static string Shorten(string text, int max) => text.Length <= max ? text : $"{text[..max]}... ({text.Length} bytes)";
-
-    [GeneratedRegex(@"[\w-]*\d[\w-]*")]
-    private static partial Regex Varying();
 }

@@ -37,6 +37,9 @@ public interface ISystem
     /// <summary>Whether the status comes from the nodes' logs, so that it outlasts their processes.</summary>
     internal bool LogsStatus => false;
 
+    /// <inheritdoc cref="ICluster.ReportsFollowerTerms"/>
+    internal bool ReportsFollowerTerms => true;
+
     /// <summary>Whether the harness may send operations of its own to find out who leads.</summary>
     internal bool MayInferLeader => false;
 

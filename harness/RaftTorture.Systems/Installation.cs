@@ -33,7 +33,12 @@ internal sealed record Installation(string System, ImmutableArray<string> Files,
         if (Files.FirstOrDefault(file => ExternalProgram.Locate(file) is null) is { } missing)
             return Hint is null ? null : throw Unavailable($"{missing} is missing");
         if (VersionCommand.IsEmpty)
-            return Files is [.., var last] ? HashOf(ExternalProgram.Locate(last)!) : null;
+        {
+            return Files is [.., var last] && ExternalProgram.Locate(last) is { } path && HashOf(path) is { } hash
+                ? $"{path}, SHA-256 {hash}"
+                : null;
+        }
+
         var command = VersionCommand.SetItem(0, ToStart(VersionCommand[0]));
         var (whyFailed, printed, errors) = await ExternalProgram.TryRunAsync(command, Timeout, cancellationToken);
         var output = $"{printed}\n{errors}";
@@ -50,12 +55,13 @@ internal sealed record Installation(string System, ImmutableArray<string> Files,
     private ClusterException Unavailable(string reason) =>
         new($"{System} is not available: {reason}{(Hint is null ? "" : $". To install it: {Hint}")}");
 
-    private static string? HashOf(string path)
+    /// <returns>Null if the file cannot be read.</returns>
+    public static string? HashOf(string path)
     {
         try
         {
             using var file = File.OpenRead(path);
-            return $"{path}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(file))[..16]}";
+            return Convert.ToHexStringLower(SHA256.HashData(file))[..16];
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {

@@ -139,6 +139,7 @@ internal sealed record BuiltInSystem(string Name, string Program, string Hint, F
             Options = Options,
             Checks = _ => Checks,
             Installation = _ => installation,
+            Files = _ => ExternalProgram.Locate(program) is { } path ? [path] : [],
         };
     }
 }

@@ -44,6 +44,12 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>What a run with a plan needs on this machine; null if nothing is known, or if an image has it all.</summary>
     internal Func<Plan, Installation?> Installation { get; init; } = _ => null;
 
+    /// <summary>The files of this machine that decide how it behaves in a run: its description, and the programs that this names.</summary>
+    internal Func<Plan, IEnumerable<string>> Files { get; init; } = _ => [];
+
+    /// <summary>What its description lists as expected; null for nothing.</summary>
+    internal Expectations? Expected { get; init; }
+
     /// <summary>The services that are its nodes, if a Compose file starts it; otherwise null.</summary>
     internal ImmutableArray<string>? ComposeNodes { get; init; }
 

@@ -22,12 +22,19 @@ internal static class NetnsProcess
     public static async Task<RunRecord> PlayAsync(
         Delegate makeSystem, Plan plan, Func<RunDirectory> createDirectory, CancellationToken interrupt)
     {
-        var type = TypeOf(makeSystem);
-        var (ability, arguments) = new NetnsAbility().Probe();
-        if (!ability.Works)
-            throw new ClusterException($"the netns world cannot be had: {ability.Words}; {ability.Remedy}");
+        TypeOf(makeSystem);
+        Namespaces();
         var directory = createDirectory();
         directory.WritePlan(plan);
+        await RunAsync(makeSystem, directory, interrupt);
+        return RunDirectory.Load(directory.Path);
+    }
+
+    /// <summary>Starts the process for a directory that has a plan, and waits for its end.</summary>
+    /// <inheritdoc cref="PlayAsync" path="/param|/exception"/>
+    public static async Task RunAsync(Delegate makeSystem, RunDirectory directory, CancellationToken interrupt)
+    {
+        var (type, arguments) = (TypeOf(makeSystem), Namespaces());
         string[] command = ["unshare", .. arguments, .. Self(type.Assembly), directory.Path, type.AssemblyQualifiedName!, makeSystem.Method.Name];
         var start = ExternalProgram.StartInfo(["setpriv", "--pdeathsig", "KILL", .. command]);
         NetnsReexec.Mark(start);
@@ -38,12 +45,8 @@ internal static class NetnsProcess
             var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(CancellationToken.None), process.StandardError.ReadToEndAsync(CancellationToken.None));
             await process.WaitForExitAsync(CancellationToken.None);
             Console.Write(said[0]);
-            return process.ExitCode switch
-            {
-                0 => RunDirectory.Load(directory.Path),
-                ExitCode.BadArguments => throw new PlanException(said[1].Trim()),
-                _ => throw new ClusterException(said[1].Trim()),
-            };
+            if (process.ExitCode != 0)
+                throw process.ExitCode == ExitCode.BadArguments ? new PlanException(said[1].Trim()) : new ClusterException(said[1].Trim());
         }
     }
 
@@ -58,10 +61,8 @@ internal static class NetnsProcess
         _ = Task.Run(Console.In.ReadToEnd, CancellationToken.None).ContinueWith(_ => interrupt.Cancel(), TaskScheduler.Default);
         try
         {
-            var directory = RunDirectory.Open(path);
-            var plan = PlanYaml.Parse(YamlFile.Read(directory.Plan), directory.Plan);
             var owner = Type.GetType(type, throwOnError: true)!;
-            await Torture.PlayAsync(plan, Make(owner, function), () => directory, interrupt.Token, () => Make(owner, function));
+            await Torture.RunInAsync(RunDirectory.Open(path), () => Make(owner, function), interrupt.Token);
             return 0;
         }
         catch (Exception refused) when (refused is PlanException or ClusterException)
@@ -70,6 +71,11 @@ internal static class NetnsProcess
             return refused is PlanException ? ExitCode.BadArguments : ExitCode.InternalError;
         }
     }
+
+    /// <summary>The arguments of <c>unshare</c>.</summary>
+    private static IEnumerable<string> Namespaces() => new NetnsAbility().Probe() is var (ability, arguments) && ability.Works
+        ? arguments
+        : throw new ClusterException($"the netns world cannot be had: {ability.Words}; {ability.Remedy}");
 
     private static TortureTest Make(Type type, string function)
     {

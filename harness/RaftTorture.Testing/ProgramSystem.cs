@@ -132,6 +132,8 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
             Trace = target.Trace,
             NeedsImages = NeedsImages,
             Warnings = target.Warnings,
+            Expected = target.Expected,
+            DescribedWorkloads = [.. target.WorkloadOperations.Select(each => each.Syntax.Workload).Distinct()],
             Checks = _ => target.Checks,
             Checkers = (run, directory) => DescribedSystem.CheckersOf(target, run, directory),
         };

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.ExceptionServices;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
@@ -121,7 +122,7 @@ public static class Torture
     private static Plan WithWorkload(Plan plan, TortureTest test) =>
         test.Workload is { } own ? plan with { Workload = own.Name, HasOwnWorkload = true } : plan;
 
-    private static SystemFactory FactoryOf(TortureTest test, Plan plan)
+    internal static SystemFactory FactoryOf(TortureTest test, Plan plan)
     {
         var factory = test.System is ProgramSystem program ? program.ToFactory(plan) : SystemFactory.Of(test.System);
         return factory with
@@ -138,28 +139,34 @@ public static class Torture
         var text => throw new PlanException($"{FailedRun.SeedVariable} must be an integer, not '{text}'"),
     };
 
+    /// <summary>Runs the plan of a directory in this process, or the case of a validation that the directory holds.</summary>
+    /// <inheritdoc cref="PlayAsync" path="/exception"/>
+    internal static async Task RunInAsync(RunDirectory directory, Func<TortureTest> makeTest, CancellationToken interrupt)
+    {
+        var (plan, test) = (PlanYaml.Parse(YamlFile.Read(directory.Plan), directory.Plan), makeTest());
+        if (MethodRun.Open(directory) is not { } method)
+        {
+            await PlayAsync(plan, test, () => directory, interrupt, makeTest);
+            return;
+        }
+
+        using var owned = test.System as IDisposable;
+        Exception? cleanupFailure = null;
+        var run = CreateRun(plan, test, () => directory, makeTest, failure => cleanupFailure = failure);
+        await method.RunAsync(run with { WritesReport = _ => true }, interrupt);
+        if (cleanupFailure is not null)
+            throw new ClusterException(cleanupFailure.Message, cleanupFailure);
+    }
+
     /// <summary>Runs a plan in this process.</summary>
     /// <exception cref="ClusterException">
     /// The cluster does not start; or it cannot be taken down, and there is no violation to report.
     /// </exception>
-    internal static async Task<RunRecord> PlayAsync(
+    private static async Task<RunRecord> PlayAsync(
         Plan plan, TortureTest test, Func<RunDirectory> createDirectory, CancellationToken interrupt, Func<TortureTest>? makeAnother = null)
     {
-        var program = test.System as ProgramSystem;
-        if (plan.Traits().HasContainers && program is { Container: null, TargetFile: null })
-            throw new PlanException("the docker world needs an image: set Container = new ContainerBuilder(\"my-raft:dev\")");
         Exception? cleanupFailure = null;
-        var run = new TestRun(WithWorkload(plan, test), createDirectory)
-        {
-            // A cluster disposes its system, and a test of rules has many clusters.
-            System = plan.Traits().IsStepped && program is null && makeAnother is not null
-                ? new SystemFactory(test.System.Name, _ => makeAnother().System) { Checkers = (_, _) => test.Checkers }
-                : FactoryOf(test, plan),
-            Workload = test.Workload,
-            Container = program?.Container,
-            Warn = Console.WriteLine,
-            CleanupFailed = failure => cleanupFailure = failure,
-        };
+        var run = CreateRun(plan, test, createDirectory, plan.Traits().IsStepped ? makeAnother : null, failure => cleanupFailure = failure);
         var (record, _, startFailure) =
             await (Sweep.IsFor(plan) ? Sweep.For(run).RunAsync(interrupt) : run.RunAsync(interrupt));
         if (cleanupFailure is not null)
@@ -167,6 +174,25 @@ public static class Torture
         if ((startFailure ?? cleanupFailure) is { } failure && record.Verdict.Validity != Validity.Invalid)
             ExceptionDispatchInfo.Throw(failure);
         return record;
+    }
+
+    /// <param name="makeAnother">For a method with many clusters, each of which disposes its system; otherwise null.</param>
+    private static TestRun CreateRun(
+        Plan plan, TortureTest test, Func<RunDirectory> createDirectory, Func<TortureTest>? makeAnother, Action<Exception> cleanupFailed)
+    {
+        var program = test.System as ProgramSystem;
+        if (plan.Traits().HasContainers && program is { Container: null, TargetFile: null })
+            throw new PlanException("the docker world needs an image: set Container = new ContainerBuilder(\"my-raft:dev\")");
+        return new TestRun(WithWorkload(plan, test), createDirectory)
+        {
+            System = program is null && makeAnother is not null
+                ? new SystemFactory(test.System.Name, _ => makeAnother().System) { Checkers = (_, _) => test.Checkers }
+                : FactoryOf(test, plan),
+            Workload = test.Workload,
+            Container = program?.Container,
+            Warn = Console.WriteLine,
+            CleanupFailed = cleanupFailed,
+        };
     }
 
     /// <summary>Keeps the directory of a run only if it is not valid.</summary>

@@ -104,7 +104,7 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
     {
         var start = Stopwatch.GetTimestamp();
         NodeEndpoint[] endpoints = [.. nodes.Select(node => node.Endpoint)];
-        var (isWriteLost, why) = (false, "no read was answered");
+        var (isWriteLost, errors) = (false, new Dictionary<string, string>());
         for (var attempt = 0; ; attempt++)
         {
             var node = nodes[attempt % nodes.Count].Id;
@@ -128,12 +128,12 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
             }
 
             if (!isWriteLost)
-                why = $"a read through {node}: {(completion as Completion.Fail)?.Error ?? (completion as Completion.Unknown)?.Error}";
+                errors[node] = $"{(completion as Completion.Fail)?.Error ?? (completion as Completion.Unknown)?.Error}";
             var mayBeStarting = _program is { HasAnswered: false } && Stopwatch.GetElapsedTime(begun) > _attemptTimeout / 2;
             if (mayBeStarting && _attemptTimeout < timeout)
                 _attemptTimeout *= 2;
             else if (Stopwatch.GetElapsedTime(start) > timeout || HasLostMajority)
-                return why;
+                return errors.Count == 0 ? "no read was answered" : await DescribeAsync(errors, cancellationToken);
             await Task.Delay(RetryInterval, cancellationToken);
         }
     }
@@ -167,6 +167,16 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
         }
     }
 
+    /// <summary>The last error of a read through each node, the leader's first, because a follower may only refuse.</summary>
+    private async Task<string> DescribeAsync(Dictionary<string, string> errors, CancellationToken cancellationToken)
+    {
+        var statuses = await Task.WhenAll(nodes.Select(node => system.ObserveAsync(node.Endpoint, cancellationToken)));
+        var leader = statuses.Where(status => status is { IsLeader: true }).MaxBy(status => status!.Term)?.Node;
+        return string.Join("; ", errors.OrderBy(each => each.Key != leader)
+            .GroupBy(each => each.Value, each => each.Key == leader ? $"the leader {each.Key}" : each.Key)
+            .Select(same => $"a read through {string.Join(", ", same)}: {same.Key}"));
+    }
+
     /// <returns>The nodes that have exited, with the last lines of the first; null if all are up.</returns>
     private async Task<string?> EndedNodesAsync() =>
         nodes.Where(node => node.Process is { IsAlive: false }).ToArray() is [var first, ..] ended
@@ -174,9 +184,8 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
                 + $"{first.Id} with code {await first.Process!.Ended}; {first.Log.Tail}"
             : null;
 
-    /// <summary>A node whose status is too slow comes first, because it may be the leader.</summary>
-    private string WhyNoStatus() => nodes.OrderBy(node => system.WhyStatusIsLate(node.Endpoint) is null)
-        .FirstOrDefault(node => system.WhyNoStatus(node.Endpoint) is not null) is { } first
-        ? $", and the role of {first.Id} is unknown because {system.WhyNoStatus(first.Endpoint)}"
-        : "";
+    /// <summary>Has each node's own reason. One whose status is too slow comes first, because it may be the leader.</summary>
+    private string WhyNoStatus() => string.Concat(nodes.OrderBy(node => system.WhyStatusIsLate(node.Endpoint) is null)
+        .GroupBy(node => system.WhyNoStatus(node.Endpoint), node => node.Id).Where(same => same.Key is not null)
+        .Select(same => $", and the role of {string.Join(", ", same)} is unknown because {same.Key}"));
 }

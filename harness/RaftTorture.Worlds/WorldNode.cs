@@ -100,7 +100,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         }
 
         var why = process.IsAlive ? $"did not serve on {_system.ReadyAddressOf(Endpoint)} within {patience.TotalSeconds} s" : $"ended with code {await process.Ended} before it was ready";
-        throw new ClusterException($"node {Id} {why}; {Log.Tail}") { HasNodeEnded = !process.IsAlive };
+        throw new ClusterException($"node {Id} {why}; {Log.Tail}") { HasNodeEnded = !process.IsAlive, Log = Log.LastLines };
     }
 
     public async Task SendAsync(Signal signal, CancellationToken cancellation)

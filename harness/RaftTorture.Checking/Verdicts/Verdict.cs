@@ -40,6 +40,10 @@ public sealed record Verdict(string Checker, Validity Validity, string Summary)
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal NodeFailure? NodeFailure { get; init; }
 
+    /// <summary>That node and those after it, each different failure once; null in the results of earlier versions.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<NodeFailure>? NodeFailures { get; init; }
+
     /// <summary>The status of the answer that a target file took for an absent key, if the violation rests on one.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal int? AnswerStatus { get; init; }
@@ -88,4 +92,13 @@ public sealed record Verdict(string Checker, Validity Validity, string Summary)
 /// <summary>A node that ended by itself, or logged a failure.</summary>
 /// <param name="TimeNs">Nanoseconds since the start of the run.</param>
 /// <param name="IsAtStart">Whether it ended when it was started again, before it was ready.</param>
-internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = false);
+internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = false)
+{
+    /// <summary>128 + n stands for signal n. Null if it only logged a failure, or if that is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ExitCode { get; init; }
+
+    /// <summary>The last lines of its log, or the line with the failure; null if they are not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Log { get; init; }
+}

@@ -18,6 +18,9 @@ internal sealed class CampaignOptions
     /// <summary>For schedulers such as Docker Swarm, which can number their tasks only in an environment variable.</summary>
     private const string ShardVariable = "RAFTTORTURE_SHARD";
 
+    /// <summary>So long after an interrupt the files are written, also if runs are still healing. A CI server kills after a few more.</summary>
+    private static readonly TimeSpan MaxStopDelay = TimeSpan.FromSeconds(4);
+
     /// <summary>The assemblies that decide how a seed is played.</summary>
     private static readonly Type[] Deciding =
     [
@@ -57,9 +60,11 @@ internal sealed class CampaignOptions
     /// <summary>Opens the directory of a campaign, runs what it lacks, and writes the result.</summary>
     /// <param name="isBisection">Whether it is one of several that must have the same seeds.</param>
     /// <param name="runCasesAsync">Runs the cases, and returns whether the campaign is complete.</param>
+    /// <param name="fingerprint">See <see cref="CampaignIdentity.Fingerprint"/>.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(
-        ParseResult parsed, CampaignPlan plan, bool isBisection, Func<CampaignDirectory, CancellationToken, Task<bool>> runCasesAsync)
+        ParseResult parsed, CampaignPlan plan, bool isBisection, Func<CampaignDirectory, CancellationToken, Task<bool>> runCasesAsync,
+        string? fingerprint = null)
     {
         var part = parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
         var shard = string.IsNullOrEmpty(part) ? Shard.Whole : Shard.Parse(part);
@@ -69,14 +74,17 @@ internal sealed class CampaignOptions
         var trend = parsed.GetValue(Trend) ?? (isWhole && parsed.GetValue(Out) is null
             ? Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(Store), plan.Name, TrendFile.DefaultName))
             : null); // A part of a campaign would say that findings of other parts are gone.
-        var identity = new CampaignIdentity(isWhole && trend is not null ? TrendFile.Continue(trend, plan) : plan, BuildName, shard);
+        var identity = new CampaignIdentity(isWhole && trend is not null ? TrendFile.Continue(trend, plan) : plan, BuildName, shard)
+        {
+            Fingerprint = fingerprint,
+        };
+        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var directory = parsed.GetValue(Out) is { } path
             ? CampaignDirectory.At(isBisection ? Path.Combine(path, plan.Name) : path, identity)
-            : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), plan.Name, identity, DateTimeOffset.UtcNow);
+            : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), plan.Name, identity, DateTimeOffset.UtcNow, Warn);
         using var claim = directory.Claim();
         plan = directory.Identity.Plan;
-        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
-        var before = directory.Journal(notice => Failure.Say(notice, error)).Results.Count;
+        var before = directory.Journal(Warn).Results.Count;
         var resumed = before > 0 ? $", resumed after {before} runs" : "";
         var seeds = (shard == Shard.Whole ? "" : $", shard {shard}") + (plan.FirstSeed == 1 ? "" : $", from seed {plan.FirstSeed}")
             + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
@@ -84,11 +92,16 @@ internal sealed class CampaignOptions
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
             : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
         using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
-        var isComplete = directory.IsFinished || await runCasesAsync(directory, interrupt.Token);
-        var outcome = CampaignSummary.Of(plan, shard, directory.Journal());
-        if (!isComplete)
-            return CampaignResultWriter.TellInterrupted(outcome, directory.Path, output, error);
-        var exitCode = CampaignResultWriter.Write(outcome, directory.Path, trend, output, error);
-        return !parsed.GetValue(DefersVerdict) ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
+        var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
+        await Task.WhenAny(running, Task.Delay(Timeout.Infinite, interrupt.Token));
+        if (await Task.WhenAny(running, Task.Delay(MaxStopDelay)) != running)
+            CampaignOutput.Save(Summarize(), directory.Path, trend, isComplete: false, Warn);
+        var isComplete = await running;
+        var exitCode = CampaignResultWriter.Write(Summarize(), directory.Path, trend, output, error, isComplete);
+        return !parsed.GetValue(DefersVerdict) || !isComplete ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
+
+        CampaignSummary Summarize() => CampaignSummary.Of(plan, shard, directory.Journal());
+
+        void Warn(string line) => Failure.Say(line, error);
     }
 }

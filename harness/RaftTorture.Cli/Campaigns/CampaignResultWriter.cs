@@ -3,10 +3,8 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
-using RaftTorture.Running.Files;
 
 namespace RaftTorture.Cli.Campaigns;
 
@@ -17,24 +15,20 @@ internal static class CampaignResultWriter
     /// <param name="trend">A file with a line for each campaign, to which this one is added; null for none.</param>
     /// <param name="output">Receives the result.</param>
     /// <param name="error">Receives problems with the files, which do not affect the verdict.</param>
+    /// <param name="isComplete">False if it was interrupted. Only its findings are certain then.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
-    public static int Write(CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error)
+    public static int Write(
+        CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error, bool isComplete = true)
     {
-        // A validation that has tested nothing would say that all findings are gone.
-        var campaigns = trend is null || outcome.Answer?.FailedCheck is not null
-            ? []
-            : TrendFile.Add(trend, TrendPoint.Of(outcome, DateTimeOffset.UtcNow), line => Failure.Say(line, error));
-        Print(outcome, FindingLife.Of(campaigns), directory, isComplete: true, output);
-        Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)), error);
-        foreach (var (name, text) in CampaignFiles.Of(outcome, campaigns))
+        var (lives, summary) = CampaignOutput.Save(outcome, directory, trend, isComplete, line => Failure.Say(line, error));
+        Print(outcome, lives, directory, isComplete, output);
+        if (summary is not null)
         {
-            Try(() => AtomicFile.Write(Path.Combine(directory, name), text), error);
-            if (name == RunExports.Summary)
-                Try(() => CiJobOutput.Summarize(text), error);
+            Try(() => CiJobOutput.Summarize(summary), error);
+            CiJobOutput.Annotate(CampaignTrials.Of(outcome, isComplete), output);
         }
 
-        CiJobOutput.Annotate(CampaignTrials.Of(outcome), output);
-        return ExitCode.Of(outcome.Validity);
+        return ExitCode.Of(CampaignPage.ValidityOf(outcome, isComplete));
     }
 
     /// <summary>Writes something. A failure is printed, and does not affect the verdict.</summary>
@@ -48,16 +42,6 @@ internal static class CampaignResultWriter
         {
             Failure.Say(refused.Message, error);
         }
-    }
-
-    /// <summary>Prints the result of an incomplete campaign, and writes its page. Only its findings are certain.</summary>
-    /// <returns>One of <see cref="ExitCode"/>.</returns>
-    public static int TellInterrupted(CampaignSummary outcome, string directory, TextWriter output, TextWriter error)
-    {
-        var page = CampaignPage.Render(outcome, [], isComplete: false);
-        Try(() => AtomicFile.Write(Path.Combine(directory, CampaignPage.FileName), page), error);
-        Print(outcome, [], directory, isComplete: false, output);
-        return outcome.Validity == Validity.Invalid ? ExitCode.Invalid : ExitCode.Unknown;
     }
 
     /// <summary>One line if the campaign is valid. Its files have the rest, such as the bugs of controls.</summary>

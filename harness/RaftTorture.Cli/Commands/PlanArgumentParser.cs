@@ -61,7 +61,12 @@ internal sealed class PlanArgumentParser
     /// <summary>The plan that the arguments and the plan file describe. <see cref="PlanValidation"/> checks whether it makes sense.</summary>
     /// <param name="drawSeed">Called only if neither an option nor a plan file gives a seed.</param>
     /// <exception cref="PlanException">An argument or the file cannot be read: which, and what it should be.</exception>
-    public ResolvedPlan Read(ParseResult parsed, Func<long> drawSeed)
+    public ResolvedPlan Read(ParseResult parsed, Func<long> drawSeed) =>
+        ResolvedPlan.Resolve(ReadWritten(parsed, drawSeed), parsed.GetValue(_file) is null ? PlanOrigin.CommandLine : PlanOrigin.File);
+
+    /// <summary>The same without the defaults that depend on the system.</summary>
+    /// <inheritdoc cref="Read" path="/param|/exception"/>
+    public Plan ReadWritten(ParseResult parsed, Func<long> drawSeed)
     {
         var path = parsed.GetValue(_file) is { } named ? ShippedFiles.Resolve(ShippedFiles.Plans, named) : null;
         var file = path is null ? null : YamlFile.RootOf(PlanOptions.TextOf("--plan", path), path, mayBeEmpty: true);
@@ -75,14 +80,13 @@ internal sealed class PlanArgumentParser
             plan = plan with { Name = parsed.GetRequiredValue(_name) };
         var afterDashes = AfterDashes(parsed, plan.Traits());
         var keepsArguments = afterDashes.Length == 0 || parsed.GetResult("--node-arg") is not null || file is null;
-        plan = plan with
+        return plan with
         {
             Seed = parsed.GetResult(_seed) is not null ? parsed.GetValue(_seed)
                 : file?.Children.ContainsKey("seed") == true ? plan.Seed
                 : drawSeed(),
             NodeArguments = [.. keepsArguments ? plan.NodeArguments : [], .. afterDashes],
         };
-        return ResolvedPlan.Resolve(plan, file is null ? PlanOrigin.CommandLine : PlanOrigin.File);
     }
 
     /// <summary>Sets the fields that no option gives as Maelstrom does (its <c>core.clj</c>, <c>client.clj</c> and workloads).</summary>

@@ -4,7 +4,6 @@ using RaftTorture.Cli.Help;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 
@@ -13,22 +12,6 @@ namespace RaftTorture.Cli.Commands;
 /// <summary><c>raft-torture points</c>: strikes every point at which a node touches its disk.</summary>
 public sealed class PointsCommand
 {
-    /// <summary>Short, because each point has a run of its own. Few entries make a snapshot, so that each run has some.</summary>
-    private static readonly Plan Usual = new()
-    {
-        Seed = 1,
-        Nodes = ["n1", "n2", "n3"],
-        Concurrency = 3,
-        Workload = RegisterWorkload.Name,
-        Nemesis = [],
-        QuietSeconds = 1,
-        TimeLimitSeconds = 0.5,
-        SnapshotThreshold = 30,
-        RateHz = 60,
-        KeyCount = 20,
-        Name = "",
-    };
-
     private readonly ImmutableArray<PlanOption> _options = [.. PlanOptions.Create().Where(option => option.Heading is "Cluster" or "Clients" && option.Option.Name != "--bin")];
     private readonly Option<string> _store = CommonOptions.Store();
     private readonly Option<int?> _jobs = CommonOptions.Jobs();
@@ -88,19 +71,13 @@ public sealed class PointsCommand
 
     private Plan PlanOf(ParseResult parsed)
     {
-        var plan = _options.Aggregate(Usual with { Seed = parsed.GetValue(_seed) }, (plan, option) => option.Apply(parsed, plan));
+        var plan = _options.Aggregate(PointSweep.DefaultPlan with { Seed = parsed.GetValue(_seed) }, (plan, option) => option.Apply(parsed, plan));
         var system = SystemName.Parse(plan.System);
         return plan with
         {
             // Stored sweeps are found by this name, so only a system with the path of a program has its label.
             Name = $"points-{(system.Versions.Any(SystemName.IsPath) ? system.Label : Path.GetFileNameWithoutExtension(plan.System))}",
-            World = parsed.GetResult("--world") is not null ? plan.World
-                : SystemCatalog.Find(plan) is not { NeedsImages: true } ? UsualWorld
-                : throw new PlanException("points needs nodes that are processes of this machine, not an image: use fuzz"),
+            World = parsed.GetResult("--world") is not null ? plan.World : PointSweep.DefaultWorld(SystemCatalog.Find(plan)),
         };
     }
-
-    /// <summary>Only nodes with disks of their own can lose power, which shows most.</summary>
-    private static string UsualWorld =>
-        OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? WorldCatalog.Netns : WorldCatalog.Local;
 }

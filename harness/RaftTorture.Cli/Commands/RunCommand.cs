@@ -18,12 +18,18 @@ public static class RunCommand
 
     /// <summary>The plan that <c>run</c> would have with these arguments.</summary>
     /// <exception cref="PlanException">They are wrong.</exception>
-    internal static ResolvedPlan Resolve(string[] arguments)
+    internal static ResolvedPlan Resolve(string[] arguments) => Read(arguments, (flags, parsed) => flags.Read(parsed, drawSeed: () => 0));
+
+    /// <summary>The same without its defaults.</summary>
+    /// <inheritdoc cref="Resolve" path="/exception"/>
+    internal static Plan Parse(string[] arguments) => Read(arguments, (flags, parsed) => flags.ReadWritten(parsed, drawSeed: () => 0));
+
+    private static T Read<T>(string[] arguments, Func<PlanArgumentParser, ParseResult, T> read)
     {
         var flags = new PlanArgumentParser();
         var command = Create(flags);
         var parsed = command.Parse(Typing.LastOfEach(arguments, command));
-        return parsed.Errors is [var error, ..] ? throw new PlanException(error.Message) : flags.Read(parsed, drawSeed: () => 0);
+        return parsed.Errors is [var error, ..] ? throw new PlanException(error.Message) : read(flags, parsed);
     }
 
     private static DocumentedCommand Create(PlanArgumentParser flags)

@@ -2,13 +2,12 @@ using System.CommandLine;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Compose;
-using RaftTorture.Engine.Verdicts;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
-using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
@@ -17,11 +16,6 @@ namespace RaftTorture.Cli.Commands;
 /// <summary><c>raft-torture target</c>: writes a file that describes a system, and tests such a file.</summary>
 public static class TargetCommand
 {
-    private static readonly Plan SmokeTestPlan = new() { Seed = 1, Nodes = ["n1", "n2", "n3"], Nemesis = ["kill"], Concurrency = 1 };
-
-    /// <summary>For each operation of the smoke test.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
     public static Command Create() =>
         new DocumentedCommand("target", "Describe your own Raft in a file, and test the description.") { New(), Check(), List() };
 
@@ -109,7 +103,7 @@ public static class TargetCommand
 
     private static async Task<string> StateOfAsync(string name, CancellationToken cancellationToken)
     {
-        var plan = SmokeTestPlan with { System = name };
+        var plan = DescriptionCheck.DefaultPlan with { System = name };
         if (SystemCatalog.Find(plan) is not { } system)
             return "ready: the included node";
         try
@@ -147,7 +141,7 @@ public static class TargetCommand
         var hosts = new HostOptions(command);
         command.SetAction(async parsed =>
         {
-            var plan = SmokeTestPlan with { System = parsed.GetRequiredValue(path), World = WorldCatalog.Netns };
+            var plan = DescriptionCheck.DefaultPlan with { System = parsed.GetRequiredValue(path), World = WorldCatalog.Netns };
             plan = options.Aggregate(plan, (rest, option) => option.Apply(parsed, rest));
             if (SystemCatalog.Find(plan) is { NeedsImages: true } system)
                 plan = plan with { Nodes = system.ComposeNodes ?? plan.Nodes, World = WorldCatalog.Docker };
@@ -163,53 +157,25 @@ public static class TargetCommand
         return command;
     }
 
-    /// <summary>A run without faults for each workload that the file describes, and one with its own faults and checkers.</summary>
-    private static IEnumerable<(string What, Plan Plan)> ShortRuns(Plan plan, SystemFactory system)
-    {
-        plan = plan with { Nemesis = [], Concurrency = 2 * plan.Nodes.Length, RateHz = 30, TimeLimitSeconds = 2, QuietSeconds = 1 };
-        foreach (var workload in system.DescribedWorkloads)
-            yield return ($"workload {workload}", plan with { Workload = workload });
-        if (!system.HasCustomCommands)
-            yield break;
-        var faults = system.Ask(plan, made => made.Faults.Length);
-        yield return faults == 0
-            ? ("own checkers", plan)
-            : ("own faults", plan with
-            {
-                Nemesis = [NemesisCatalog.Custom],
-                NodeTargets = ["one"],
-                NemesisIntervalSeconds = 1,
-                TimeLimitSeconds = 5 * faults,
-            });
-    }
-
     private static async Task<Validity> TestAsync(
         Plan plan, Lazy<RunDirectory> directory, RunProblems problems, TextWriter output, CancellationToken interrupt)
     {
-        var (wrong, isRight) = (0, false);
-        string? lastRun = null;
-        var remedies = new HashSet<string>();
+        var (check, isRight) = (new DescriptionCheck(problems.TestRunOf(plan, () => directory.Value), output.WriteLine), false);
         try
         {
-            var system = SystemCatalog.Find(plan);
-            var first = system is null ? plan : SystemCatalog.WithSupportedWorkload(plan, system);
-            if (first.Workload == plan.Workload)
-            {
-                await problems.TestRunOf(plan, () => directory.Value).WithClusterAsync(TestClusterAsync, interrupt);
-                if (system?.Trace is { } file && TraceVerdictBuilder.Check(plan, directory.Value, file) is { } traces)
-                    Print(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary));
-            }
-
-            foreach (var (what, trial) in system is null || wrong > 0 ? [] : ShortRuns(first, system))
-                Print(await RunAsync(what, trial));
+            await check.RunAsync(interrupt);
+            var wrong = check.WrongSteps.Count();
             isRight = wrong == 0;
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
-            var isDefaultWorld = plan.World == (system is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
+            var isDefaultWorld = plan.World == (SystemCatalog.Find(plan) is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
             var next = isDefaultWorld ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
-            output.WriteLine(isRight
-                ? $"The description is right. Test the system with `{next}`."
-                : $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong. Correct {plan.System}, or the system.");
+            var things = $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong.";
+            output.WriteLine(
+                isRight ? $"The description is right. Test the system with `{next}`."
+                : check.WrongSteps.All(step => step.Meaning > StepMeaning.Doubt)
+                    ? $"{things} The description works, so that is most likely a bug of the system. Test the rest with `{next}`."
+                : $"{things} Correct {plan.System}, or the system.");
             return isRight ? Validity.Valid : Validity.Invalid;
         }
         finally
@@ -217,36 +183,7 @@ public static class TargetCommand
             if (isRight)
                 Directory.Delete(directory.Value.Path, recursive: true);
             else if (directory.IsValueCreated)
-                output.WriteLine($"The logs of the nodes are in {lastRun ?? Path.Combine(directory.Value.Path, "nodes")}.");
-        }
-
-        async Task<SmokeTestStep> RunAsync(string what, Plan trial)
-        {
-            var run = problems.TestRunOf(trial, () => RunDirectory.Create(directory.Value.Path, trial.Workload, DateTimeOffset.UtcNow));
-            var (record, files, _) = await run.RunAsync(interrupt);
-            var isValid = record.Verdict.Validity == Validity.Valid;
-            lastRun = isValid ? lastRun : Path.Combine(files.Path, "nodes");
-            var error = record.History.FirstOrDefault(e => !e.Process.IsNemesis && e.Error is not null);
-            var hint = isValid || error is null ? "" : $"; the first error, of a {error.F}: {error.Error}";
-            return new SmokeTestStep(isValid, what, record.Verdict.Summary + hint);
-        }
-
-        async Task TestClusterAsync(ICluster cluster)
-        {
-            await cluster.StartAsync(interrupt);
-            output.WriteLine($"ok     {plan.Nodes.Length} nodes run in the {plan.World} world, and answer");
-            await foreach (var step in new SmokeTest(cluster, Patience).PlayAsync(interrupt))
-                Print(step);
-            foreach (var notice in cluster.Notices)
-                output.WriteLine($"note   {VisibleText.Sentence(notice)}");
-        }
-
-        void Print(SmokeTestStep step)
-        {
-            wrong += step.IsRight ? 0 : 1;
-            output.WriteLine($"{(step.IsRight ? "ok   " : "WRONG")}  {step.What}: {VisibleText.Sentence(step.Words)}");
-            if (step.Remedy is { } remedy && remedies.Add(remedy))
-                output.WriteLine($"       -> {VisibleText.Of(remedy)}");
+                output.WriteLine($"The logs of the nodes are in {Path.Combine(check.FailedRun ?? directory.Value.Path, "nodes")}.");
         }
     }
 }

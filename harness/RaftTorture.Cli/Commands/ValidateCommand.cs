@@ -1,11 +1,14 @@
 using System.CommandLine;
 using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 
@@ -14,6 +17,8 @@ namespace RaftTorture.Cli.Commands;
 /// <summary><c>raft-torture validate</c>: all methods within one budget, and one answer.</summary>
 public sealed class ValidateCommand
 {
+    internal const string MethodCommand = "validate-case";
+
     private const string SystemHeading = "The system", RunHeading = "Paced runs";
 
     /// <summary>The flags of <c>run</c> that it passes on, each with another description or null.</summary>
@@ -84,41 +89,75 @@ public sealed class ValidateCommand
             .. _passedOn.SelectMany(option => (parsed.GetResult(option)?.Tokens ?? []).Select(token => $"{option.Name}={token.Value}")),
             .. parsed.GetValue(_stops) ? [Validation.StopFlag] : Array.Empty<string>(),
         ];
-        var run = RunCommand.Resolve([.. CampaignDefaults.FlagsOf(system), .. flags]);
+        var written = RunCommand.Parse([.. CampaignDefaults.FlagsOf(system), .. flags]);
+        var run = ResolvedPlan.Resolve(written, PlanOrigin.CommandLine);
         PlanValidation.Demand(run.Plan);
         if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
             throw new PlanException($"--world {run.World.Name} is not for validate: choose netns, docker or local");
-        var methods = Enum.GetValues<Method>().Where(method => method != Method.Check || run.System is not null);
-        var name = Plan.UsualName(system, "validate");
-        var plan = Validation.Create(name, system, run.Plan.World, parsed.GetValue(_budget), methods) with { RunFlags = [.. flags] };
+        var subject = new ValidationSubject(written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan);
+        var plan = subject.CreateCampaign(system, parsed.GetValue(_budget)) with { RunFlags = [.. flags] };
         plan = parsed.GetValue(_seed) is { } seed ? plan with { FirstSeed = seed } : plan;
         if (string.Join('\n', plan.Problems()) is { Length: > 0 } problems)
             throw new PlanException(problems);
         foreach (var warning in run.Notes.AddRange(run.System?.Warnings ?? []))
             Failure.Say(warning, parsed.InvocationConfiguration.Error);
-        return _options.RunAsync(parsed, plan, isBisection: false, (directory, interrupt) => RunCasesAsync(parsed, directory, interrupt));
+        return _options.RunAsync(
+            parsed, plan, isBisection: false, (directory, interrupt) => RunCasesAsync(parsed, subject, directory, interrupt),
+            subject.Fingerprint([]));
     }
 
-    private async Task<bool> RunCasesAsync(ParseResult parsed, CampaignDirectory directory, CancellationToken interrupt)
+    /// <summary>The command that runs one case in a process of its own. Nobody types it.</summary>
+    internal static Command CreateMethod()
+    {
+        var path = new Argument<string>("directory");
+        var command = new Command(MethodCommand, "Run the case of a validation that a directory holds.") { path };
+        command.Hidden = true;
+        command.SetAction(async parsed =>
+        {
+            var files = RunDirectory.Open(parsed.GetRequiredValue(path));
+            var method = MethodRun.Open(files) ?? throw new PlanException($"{files.Path} is not the directory of a case");
+            var resolved = ResolvedPlan.Resolve(PlanYaml.Parse(YamlFile.Read(files.Plan), files.Plan), PlanOrigin.File);
+            WorldSelector.Enter(resolved);
+            using var interrupt = new Interrupt();
+            var problems = new RunProblems(parsed.InvocationConfiguration.Error);
+            method.Program = OwnProgram.Command();
+            var run = problems.TestRunOf(resolved.Plan, () => files) with { System = resolved.System, WritesReport = _ => true };
+            await method.RunAsync(run, interrupt.Token);
+            return problems.ExitCodeOf(Validity.Valid);
+        });
+        return command;
+    }
+
+    private static async Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt) =>
+        await ChildRun.RunAsync([.. OwnProgram.Command(), MethodCommand, files.Path], interrupt) is { ExitCode: not ExitCode.Valid } child
+            ? $"its process failed: {child.LastError}"
+            : null;
+
+    private async Task<bool> RunCasesAsync(
+        ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, CancellationToken interrupt)
     {
         var (plan, maxJobs) = (directory.Identity.Plan, parsed.GetValue(_options.Jobs));
-        var jobs = JobPool.For(plan.Worlds[0], maxJobs, _ => { });
-        var cases = new ValidationCases(plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, jobs, maxJobs);
-        var run = new ValidationRun(directory, cases);
+        var cases = new ValidationCases(subject, directory, StartAsync, maxJobs)
+        {
+            Shrinker = new RealCases(
+                plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, JobPool.For(plan.Worlds[0], maxJobs, _ => { })),
+        };
+        var run = new CampaignRun(plan, directory.Identity.Shard, directory, _ => cases, report: _ => { });
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
-        var running = Task.Run(() => run.RunAsync(interrupt), CancellationToken.None);
+        var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
         while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)
         {
-            var sweep = cases.SweepProgress;
-            var found = string.Join(", ", run.Findings.Select(finding => finding.Id).Union(sweep.Skip(1)));
-            var doing = run.Current is not { Method: { } method } current ? "shrinking"
-                : current.Known is not null ? "a known finding"
-                : method == Method.Run ? $"run, seed {current.Seed}"
-                : method.Word();
-            var state = $"{(found == "" ? "" : $"found {found}; ")}{doing}";
-            var time = $"{(int)run.Elapsed.TotalMinutes}:{run.Elapsed.Seconds:00} of {plan.BudgetMinutes}:00";
-            line.Show(VisibleText.Of($"{time}  {state}{(sweep.Count > 0 ? $": {sweep[0]}" : "")}"), state);
+            if (run.Schedule is not { Elapsed: var elapsed } schedule)
+                continue;
+            var sweep = run.Running.Select(cases.ProgressOf).FirstOrDefault(progress => progress is not null);
+            var found = string.Join(", ", schedule.Answer.Findings.Select(finding => finding.Id)
+                .Union(sweep?.Findings.Where(id => !schedule.Answer.WasSeen(id)) ?? []));
+            var doing = run.Running.OrderByDescending(each => each.Method).Select(each =>
+                each.Known is not null ? "a known finding" : each.Method == Method.Run ? $"run of seed {each.Seed}" : each.Method!.Value.Word());
+            var state = $"{(found == "" ? "" : $"found {found}; ")}{string.Join(", ", doing.DefaultIfEmpty("finishing"))}";
+            var time = $"{(int)elapsed.TotalMinutes}:{elapsed.Seconds:00} of {plan.BudgetMinutes}:00";
+            line.Show(VisibleText.Of($"{time}  {state}{(sweep is var (counts, _) ? $": {counts}" : "")}"), state);
         }
 
         return await running;

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running.Files;
@@ -38,15 +39,20 @@ public sealed class CampaignDirectory
     /// <param name="store">The root of the store.</param>
     /// <param name="name">The name of the campaign.</param>
     /// <param name="identity">The identity of the campaign to run.</param>
-    public static CampaignDirectory InStore(string store, string name, CampaignIdentity identity, DateTimeOffset now)
+    /// <param name="notice">Receives a line if that campaign is not resumed because its system has changed.</param>
+    public static CampaignDirectory InStore(
+        string store, string name, CampaignIdentity identity, DateTimeOffset now, Action<string>? notice = null)
     {
         var folder = System.IO.Path.GetFullPath(System.IO.Path.Combine(store, name));
         var begun = (Directory.Exists(folder) ? Directory.EnumerateDirectories(folder) : [])
             .Where(path => System.IO.Path.GetFileName(path) != Latest)
             .OrderDescending(StringComparer.Ordinal)
             .Select(Load)
-            .FirstOrDefault(each => each is not null && each.Identity.DifferenceFrom(identity) is null);
-        var directory = begun is { IsFinished: false }
+            .FirstOrDefault(each => each is not null && (each.Identity with { Fingerprint = null }).DifferenceFrom(identity) is null);
+        var change = begun is { IsFinished: false } ? begun.Identity.DifferenceFrom(identity) : null;
+        if (change is not null)
+            notice?.Invoke($"{begun!.Path} is not resumed: {change}");
+        var directory = begun is { IsFinished: false } && change is null
             ? begun
             : At(System.IO.Path.Combine(folder, now.UtcDateTime.ToString(TimeFormat) + Part(identity.Shard)), identity);
         RunDirectory.Link(System.IO.Path.Combine(folder, Latest), directory.Path);
@@ -125,14 +131,19 @@ public sealed class CampaignDirectory
 /// <param name="Shard">The shard that this directory holds.</param>
 public sealed record CampaignIdentity(CampaignPlan Plan, string Program, Shard Shard)
 {
+    /// <summary>Of a validation: a hash of the system's program and description; null if it is not known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Fingerprint { get; init; }
+
     internal string Json => JsonSerializer.Serialize(this, RunJson.Document);
 
     /// <summary>Describes the difference; null if there is none. Lists of a plan are compared by content.</summary>
     /// <param name="other">What its plan does not name is taken from this one, so that a campaign resumes as it began.</param>
     public string? DifferenceFrom(CampaignIdentity other) =>
-        (this with { Program = "", Shard = other.Shard }).Json
+        (this with { Program = "", Shard = other.Shard, Fingerprint = other.Fingerprint }).Json
         != (other with { Program = "", Plan = other.Plan with { Defaults = Plan } }).Json ? "the plan differs"
         : Shard != other.Shard ? $"it is shard {Shard}"
+        : Fingerprint is not null && Fingerprint != other.Fingerprint ? "the program or the target file has changed since it began"
         : Program != other.Program && Plan.Worlds.Contains(CampaignPlan.SimulatedWorld) ? "another build started it"
         : null;
 }

@@ -1,6 +1,8 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
@@ -18,30 +20,44 @@ public sealed class CampaignRun(
     /// <summary>
     /// The share of the budget for running cases. The rest is for shrinking failures, and for repeating those that cannot be shrunk.
     /// </summary>
-    internal const double RunShare = 0.8;
+    private const double RunShare = 0.8;
 
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(0.25);
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly Dictionary<string, ICaseRunner> _runners = [];
-    private TimeSpan _lastReport;
+    private volatile ImmutableList<CampaignCase> _running = [];
+
+    /// <summary>The cases that have begun and not ended.</summary>
+    public IReadOnlyList<CampaignCase> Running => _running;
+
+    /// <summary>Null unless the campaign is a <see cref="Validation"/> that has begun.</summary>
+    public ValidationSchedule? Schedule { get; private set; }
+
+    /// <summary>For tests; null for the real time since the start.</summary>
+    internal Func<TimeSpan>? Clock { get; init; }
 
     private TimeSpan Budget => TimeSpan.FromMinutes(plan.BudgetMinutes);
+
+    private TimeSpan Elapsed => Clock?.Invoke() ?? _watch.Elapsed;
 
     /// <param name="interrupt">Ends the campaign early. It can be resumed.</param>
     /// <returns>True if the campaign is complete: every case ran and every failure was examined, or the time was up.</returns>
     public async Task<bool> PlayAsync(CancellationToken interrupt)
     {
+        Schedule = plan.Methods is null ? null : new ValidationSchedule(plan, shard, directory.Journal().Results, () => Elapsed);
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
-            for (var world = 0; world < plan.Worlds.Length; world++)
-            {
-                var left = ((Budget * RunShare) - _watch.Elapsed) / (plan.Worlds.Length - world);
-                await RunWorldAsync(plan.Worlds[world], _watch.Elapsed + left, journal, interrupt);
-            }
+            foreach (var (index, world) in plan.Worlds.Index())
+                await RunCasesAsync(Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, interrupt);
         }
 
-        await new FailureTriage(plan, shard, directory, RunnerOf, report).ExamineAsync(() => Budget - _watch.Elapsed, interrupt);
+        if (Schedule is not { Answer.HasStopped: true })
+        {
+            await new FailureTriage(plan, shard, directory, RunnerOf, report)
+                .ExamineAsync(() => Budget - (Schedule?.Elapsed ?? Elapsed), interrupt);
+        }
+
         return !interrupt.IsCancellationRequested;
     }
 
@@ -49,30 +65,80 @@ public sealed class CampaignRun(
     private ICaseRunner RunnerOf(string world) =>
         _runners.TryGetValue(world, out var runner) ? runner : _runners[world] = new SafeCaseRunner(runners(world));
 
-    private async Task RunWorldAsync(string world, TimeSpan until, JsonLineWriter<CaseResult> journal, CancellationToken interrupt)
+    /// <param name="worldsLeft">They share the rest of the time equally.</param>
+    private ICaseSchedule ScheduleOf(string world, int worldsLeft)
     {
-        var runner = RunnerOf(world);
         var played = directory.Journal().Results.Select(result => result.Case).ToHashSet();
-        CampaignCase[] cases = [.. CampaignCase.Of(plan).Where(each => each.World == world && shard.Has(each) && !played.Contains(each.Number))];
-        var controls = cases.Where(each => plan.IsControl(each.System)).Select(each => each.Number).ToHashSet();
-        var estimate = new CampaignProgress(world, cases.Length, controls);
-        await runner.Jobs.ForEachAsync(
-            cases.TakeWhile(_ => _watch.Elapsed <= until && !interrupt.IsCancellationRequested),
-            each => runner.PlayAsync(each, interrupt),
-            (_, result) => Record(result),
-            each => SystemName.Parse(each.System).Name);
+        var cases = CampaignCase.Of(plan).Where(each => each.World == world && shard.Has(each) && !played.Contains(each.Number));
+        var until = Elapsed + (((Budget * RunShare) - Elapsed) / worldsLeft);
+        return new WorldSchedule(plan, world, [.. cases], () => until - Elapsed, report);
+    }
 
-        void Record(CaseResult? result)
+    private Task RunCasesAsync(ICaseSchedule schedule, ICaseRunner runner, JsonLineWriter<CaseResult> journal, CancellationToken interrupt)
+    {
+        return runner.Jobs.RunAsync(Next, RunAsync, Record, each => SystemName.Parse(each.System).Name);
+
+        CampaignCase? Next()
         {
-            if (result is null)
-                return;
-            journal.Append(result);
-            estimate.Add(result);
-            if (_watch.Elapsed - _lastReport < ReportInterval)
-                return;
-            _lastReport = _watch.Elapsed;
-            report(estimate.Words(until - _watch.Elapsed, runner.Jobs.Limit));
+            var next = interrupt.IsCancellationRequested ? null : schedule.TakeNext(_running, runner.Jobs.Limit);
+            _running = next is null ? _running : _running.Add(next);
+            return next;
         }
+
+        async Task<(CaseResult?, Overload)> RunAsync(CampaignCase each)
+        {
+            if (schedule.MustEnd(each))
+                return (null, Overload.None); // It has waited to run again alone.
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+            var playing = runner.PlayAsync(each, end.Token);
+            while (!playing.IsCompleted && await Task.WhenAny(playing, Task.Delay(PollInterval, CancellationToken.None)) != playing)
+            {
+                if (schedule.MustEnd(each))
+                    await end.CancelAsync();
+            }
+
+            return await playing;
+        }
+
+        void Record(CampaignCase each, CaseResult? result)
+        {
+            _running = _running.Remove(each);
+            if (result is not null && schedule.Add(each, result) is { } line)
+                journal.Append(line);
+        }
+    }
+}
+
+/// <summary>The cases of a campaign in one world, in their order, until the time is up. It reports the progress.</summary>
+file sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCase[] cases, Func<TimeSpan> timeLeft, Action<string> report)
+    : ICaseSchedule
+{
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);
+
+    private readonly CampaignProgress _progress =
+        new(world, cases.Length, cases.Where(each => plan.IsControl(each.System)).Select(each => each.Number).ToHashSet());
+
+    private readonly Stopwatch _sinceReport = Stopwatch.StartNew();
+    private int _taken, _limit = 1;
+
+    public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
+    {
+        _limit = limit;
+        return _taken < cases.Length && timeLeft() >= TimeSpan.Zero ? cases[_taken++] : null;
+    }
+
+    public bool MustEnd(CampaignCase each) => false;
+
+    public CaseResult Add(CampaignCase each, CaseResult result)
+    {
+        _progress.Add(result);
+        if (_sinceReport.Elapsed >= ReportInterval)
+        {
+            _sinceReport.Restart();
+            report(_progress.Words(timeLeft(), _limit));
+        }
+
+        return result;
     }
 }
 
@@ -95,15 +161,20 @@ internal sealed class FailureTriage(
         var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Mistakes; // Without shrunk runs, each signature is a bug of its own.
         FoundBug[] open =
         [
-            .. bugs.Where(bug => !shrunk.Contains(bug.First.Number) && bug.First.Method is null or Method.Run)
+            .. bugs.Where(bug => !shrunk.Contains(bug.First.Number) && (bug.First.Method is null || ValidationSchedule.NeedsShrinking(bug)))
                 .OrderBy(bug => bug.IsControl),
         ];
         foreach (var (index, bug) in open.Index().TakeWhile(_ => !interrupt.IsCancellationRequested))
         {
+            if (bug.First.Method is not null && timeLeft() <= TimeSpan.Zero)
+                return;
             report($"examining {bug.First}: {bug.Signature}");
             var runner = runners(bug.First.World);
             var shares = bug.Result.Directory is null ? 1 : Math.Max(1, open.Skip(index).Count(other => !other.IsControl));
-            if (await runner.ShrinkAsync(bug, timeLeft() / shares, report, interrupt) is not { } story)
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
+            if (bug.First.Method is not null)
+                end.CancelAfter(TimeSpan.FromTicks(Math.Max(0, timeLeft().Ticks))); // A validation keeps its budget.
+            if (await runner.ShrinkAsync(bug, timeLeft() / shares, report, end.Token) is not { } story)
                 await RerunAsync(runner, bug, reruns, timeLeft, interrupt);
             else if (!interrupt.IsCancellationRequested)
                 stories.Append(story);

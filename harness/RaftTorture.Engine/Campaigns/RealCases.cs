@@ -34,13 +34,12 @@ public sealed class RealCases(
     public JobPool Jobs => jobs;
 
     /// <summary>Those of the flags of <c>run</c> that say what the nodes are, with their values.</summary>
-    /// <param name="more">Further flags with a value that are to stay.</param>
-    internal static IEnumerable<string> SystemFlags(IEnumerable<string> runFlags, params string[] more)
+    private static IEnumerable<string> SystemFlags(IEnumerable<string> runFlags)
     {
         var isValue = false;
         foreach (var word in runFlags)
         {
-            var isFlag = !isValue && SystemFlagNames.Concat(more).Contains(word.Split('=')[0]);
+            var isFlag = !isValue && SystemFlagNames.Contains(word.Split('=')[0]);
             if (isFlag || isValue || word == "--trace")
                 yield return word;
             isValue = isFlag && !word.Contains('=');
@@ -53,18 +52,14 @@ public sealed class RealCases(
         var run = await RunAsync(each, files, interrupt);
         if (run.IsRefused && each.Known is null) // The plan of a known finding may be outdated, which must not end the campaign.
             throw new PlanException($"{each} cannot be run: {run.Problem}");
-        return Conclude(ResultOf(each, run, files), run, interrupt);
-    }
+        var result = ResultOf(each, run, files) with { Seconds = run.Seconds };
 
-    /// <summary>Of an interrupted run, only a certain failure counts.</summary>
-    internal static (CaseResult? Result, Overload Overload) Conclude(CaseResult result, ChildRun run, CancellationToken interrupt)
-    {
-        result = result with { Seconds = run.Seconds };
+        // Of an interrupted run, only a certain failure counts.
         return !interrupt.IsCancellationRequested ? (result, run.Record.ToOverload())
             : (result.Validity == Validity.Invalid && run.Record.ToOverload() != Overload.MayHaveDecided ? result : null, Overload.None);
     }
 
-    internal Task<ChildRun> RunAsync(CampaignCase each, RunDirectory files, CancellationToken interrupt) =>
+    private Task<ChildRun> RunAsync(CampaignCase each, RunDirectory files, CancellationToken interrupt) =>
         each.Known is { Plan: { } shrunk }
             ? ChildRun.RunAsync(
                 [.. program, "run", .. flagsOf(each.System), .. SystemFlags(plan.RunFlags)], ReplayPlan(each, shrunk), files, interrupt)
@@ -109,15 +104,14 @@ public sealed class RealCases(
         .. each.NodesIn(plan) is { } nodes && SystemCatalog.ComposeNodesOf(new Plan { Seed = 0, System = each.System }) is null
             ? ["--node-count", $"{nodes}"]
             : Array.Empty<string>(),
-        .. each.TimeLimitSeconds is { } seconds ? ["--time-limit", $"{seconds}"] : Array.Empty<string>(),
         .. plan.RunFlags,
     ];
 
-    internal static CaseResult ResultOf(CampaignCase each, ChildRun run, RunDirectory files) => run is { Problem: null, Record: { } record }
-        ? ResultOf(each, record, files)
+    private static CaseResult ResultOf(CampaignCase each, ChildRun run, RunDirectory files) => run is { Problem: null, Record: { } record }
+        ? ResultOf(each, record, $"runs/{NameOf(each)}/{Path.GetFileName(files.Path)}")
         : new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = run.Problem! };
 
-    internal static CaseResult ResultOf(CampaignCase each, RunRecord run, RunDirectory files) => new(each.Number, run.Verdict.Validity)
+    internal static CaseResult ResultOf(CampaignCase each, RunRecord run, string directory) => new(each.Number, run.Verdict.Validity)
     {
         Signature = run.Verdict.Validity == Validity.Invalid ? RunVerdict.SignatureOf(run.Verdict) : null,
         Cause = run.Incidents.FirstOrDefault()?.Cause,
@@ -125,6 +119,6 @@ public sealed class RealCases(
         Sentence = $"{Headline.Create(run)}",
         Faults = run.Receipts.Count(receipt => receipt is { IsHeal: false, Confirmed: true }),
         Operations = run.History.Count(e => e.Type == EventType.Invoke && !e.Process.IsNemesis),
-        Directory = $"runs/{NameOf(each)}/{Path.GetFileName(files.Path)}",
+        Directory = directory,
     };
 }

@@ -33,10 +33,12 @@ public static class ShardMerger
 
     private static void Demand(CampaignDirectory part, CampaignIdentity first, Action<string> notice)
     {
-        if ((part.Identity with { Shard = first.Shard, Program = first.Program }).DifferenceFrom(first) is { } difference)
+        if ((part.Identity with { Shard = first.Shard, Program = first.Program, Fingerprint = null }).DifferenceFrom(first) is { } difference)
             throw new PlanException($"{part.Path} is not a part of the same campaign as the first: {difference}");
         if (part.Identity.Shard.Count != first.Shard.Count)
             throw new PlanException($"{part.Path} is shard {part.Identity.Shard}, and the first is {first.Shard}: they overlap");
+        if (part.Identity.Fingerprint != first.Fingerprint)
+            notice($"{part.Path} has tested another program or target file than the first");
         if (part.Identity.Program != first.Program)
             notice($"{part.Path} was run by another build than the first");
     }

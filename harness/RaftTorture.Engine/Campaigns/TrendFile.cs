@@ -20,7 +20,11 @@ public static class TrendFile
         try
         {
             TrendPoint[] before = [.. JsonLines.Read<TrendPoint>(path, notice: null).Where(campaign => campaign.Name == plan.Name)];
-            var known = before.TakeLast(ReplayedFor).Reverse().SelectMany(campaign => campaign.Replays)
+            var untried = FindingLife.Of(before).Where(life => life.Stage == FindingTrend.NotTried).Select(life => life.Signature).ToHashSet();
+
+            // What was not tried comes first, and stays known until it is.
+            var known = before.Reverse().SelectMany(campaign => campaign.Replays).Where(finding => untried.Contains(finding.Signature))
+                .Concat(before.TakeLast(ReplayedFor).Reverse().SelectMany(campaign => campaign.Replays))
                 .DistinctBy(finding => (finding.World, finding.System, finding.Signature));
             return before.Max(campaign => campaign.NextSeed) is { } seed ? plan.ContinueAt(seed, known) : plan;
         }
@@ -34,11 +38,14 @@ public static class TrendFile
     /// <param name="path">The file. The chart has the same name with <c>.svg</c>, and the badge with <c>.badge.svg</c>.</param>
     /// <param name="campaign">The line to add.</param>
     /// <param name="warn">Receives the reason if no new chart can be drawn.</param>
+    /// <param name="replaces">The <see cref="TrendPoint.Interrupted"/> of a line that this one replaces; null for none.</param>
     /// <returns>All campaigns up to this one.</returns>
-    public static IReadOnlyList<TrendPoint> Add(string path, TrendPoint campaign, Action<string> warn)
+    public static IReadOnlyList<TrendPoint> Add(string path, TrendPoint campaign, Action<string> warn, string? replaces = null)
     {
         try
         {
+            if (replaces is not null && JsonLines.Read<TrendPoint>(path, notice: null) is var old && old.Any(IsReplaced))
+                AtomicFile.Write(path, old.Where(each => !IsReplaced(each)).Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n"));
             if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder)
                 Directory.CreateDirectory(folder);
             using (var lines = JsonLines.Continue<TrendPoint>(path))
@@ -58,6 +65,8 @@ public static class TrendFile
             warn($"the trend chart was not updated: {damage.Message}");
             return [];
         }
+
+        bool IsReplaced(TrendPoint line) => line.Interrupted == replaces;
     }
 
     /// <returns>All campaigns of the file up to this one; empty if the file does not have it.</returns>

@@ -1,194 +1,71 @@
-using System.Globalization;
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
-using RaftTorture.Engine.Points;
-using RaftTorture.Engine.Sweeps;
-using RaftTorture.Engine.Verdicts;
-using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Rules;
-using RaftTorture.Reporting.Summaries;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems;
-using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Campaigns;
 
-/// <summary>Runs each case of a <see cref="Validation"/> as the command of its method, in a process of its own.</summary>
-/// <param name="program">The command that starts <c>raft-torture</c>.</param>
-/// <param name="flagsOf">The flags that select the system.</param>
-/// <param name="jobs">Decides how many paced runs are side by side.</param>
-/// <param name="maxJobs">For the trials of a sweep; null for its default.</param>
+/// <summary>Runs the cases of a <see cref="Validation"/>: it writes the plan of each, has it started, and reads its result.</summary>
+/// <param name="startAsync">
+/// Runs the <see cref="MethodRun"/> of a directory, and returns why that has failed, or null. The command and a unit test differ only in this.
+/// </param>
+/// <param name="maxJobs">For the trials of a sweep, and for the cases side by side; null for the default.</param>
 public sealed class ValidationCases(
-    CampaignPlan plan, CampaignDirectory directory, string[] program, Func<string, string[]> flagsOf, JobPool jobs, int? maxJobs)
-    : ICaseRunner
+    ValidationSubject subject, CampaignDirectory directory, Func<Plan, RunDirectory, CancellationToken, Task<string?>> startAsync,
+    int? maxJobs = null) : ICaseRunner
 {
-    private readonly RealCases _runs = new(plan, directory, program, flagsOf, jobs);
-    private volatile RunDirectory? _sweep;
-    private string[] _progress = [];
+    private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
 
-    public JobPool Jobs => jobs;
+    /// <summary>One sweep, and a paced run for every two cores. Fewer while the runs are late.</summary>
+    public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + Math.Max(1, Environment.ProcessorCount / 2)), _ => { });
 
-    /// <summary>The counts of the sweep that is running, and then the names of its findings; empty if there is none.</summary>
-    public IReadOnlyList<string> SweepProgress
-    {
-        get
-        {
-            try
-            {
-                return _progress = _sweep is { } sweep ? File.ReadAllLines(Path.Combine(sweep.Path, Sweep.ProgressFile)) : [];
-            }
-            catch (IOException)
-            {
-                return _progress; // It has had no trial yet, or has just ended.
-            }
-        }
-    }
+    /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
+    public ICaseRunner? Shrinker { get; init; }
 
-    private string[] SweepFlags =>
-        [.. plan.RunFlags.Intersect([Validation.StopFlag]), .. maxJobs is null ? [] : (string[])["--jobs", $"{maxJobs}"]];
-
-    /// <summary>The result of a case that is a sweep, a trial or a paced run.</summary>
-    public static CaseResult ResultOf(CampaignCase each, RunRecord record, RunDirectory files)
-    {
-        if (RunVerdict.IsFailedStart(record.Verdict) && each.Method != Method.Run)
-            return LeftOut(each, $"the cluster does not start in lockstep: {record.Verdict.Summary}");
-        var result = RealCases.ResultOf(each, record, files);
-        var (folder, rows) = (result.Directory!, SweepRow.AllIn(record.Verdict));
-        IEnumerable<Sighting> sightings =
-            rows.Count > 0 ? rows.Select(SightingOf).OfType<Sighting>()
-            : result.Validity != Validity.Invalid ? []
-            : each.Method == Method.Fuzz ? [Sightings.FromEpisodes(record, folder, RepeatCommand.For(record))]
-            : [Sightings.FromRun(record, each.Known is null ? $"seed {each.Seed}" : "a known finding", result.Signature!, folder)];
-        return result with
-        {
-            Details = new()
-            {
-                Sightings = [.. sightings],
-                Items = [.. rows.Where(IsItem).Select(ItemOf)],
-                Lacks = record.Environment.FirstOrDefault(entry => entry.Key == Unlock.EnvironmentName).Value?.Split(',') ?? [],
-                Nodes = each.Method == Method.Run ? record.Plan.Nodes.Length : null,
-            },
-        };
-
-        Sighting? SightingOf(SweepRow row) => row switch
-        {
-            RuleRow { Validity: Validity.Invalid } rule => Sightings.FromRule(rule, folder),
-            FuzzRow { State: FuzzState.Finding } => Sightings.FromEpisodes(
-                RunDirectory.Load(Path.Combine(files.Path, row.Directory!)), $"{folder}/{row.Directory}", row.Repeat!),
-            _ => null,
-        };
-
-        static bool IsItem(SweepRow row) =>
-            row is RuleRow rule ? rule.Rule != RaftTorture.Lockstep.Rule.Restart : row is not FuzzRow { State: FuzzState.Finding };
-
-        static TestedItem ItemOf(SweepRow row) => new(row.Name, row.Validity, row.Why)
-        {
-            IsSkipped = row.IsSkipped,
-            Accidents = (row as FuzzRow)?.Accidents ?? new Dictionary<string, int>(),
-        };
-    }
-
-    /// <summary>The result of a case whose method cannot run here.</summary>
-    public static CaseResult LeftOut(CampaignCase each, string why) =>
-        new(each.Number, Validity.Unknown) { Sentence = why, Details = new() { IsLeftOut = true } };
-
-    /// <summary>Why this machine has no lockstep; null if it has.</summary>
-    public static string? WhyNoLockstep() =>
-        new NetnsAbility().Probe().Ability is { Works: false } missing ? $"{missing.Words}: {missing.Remedy}" : null;
+    /// <summary>The counts of a sweep that is running, and the ids of its findings so far; null for any other case.</summary>
+    public (string Counts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
+        _running.TryGetValue(each.Number, out var files) && MethodRun.ReadReport(files) is { Progress: { } counts } report
+            ? (counts, report.Result.Details!.Sightings.Select(seen => seen.Cause.Id))
+            : null;
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
     {
-        if (each.Method is Method.Check or Method.Points)
+        if (each.Method is Method.Rules or Method.Fuzz && subject.WhyNoLockstep is { } why)
+            return (MethodRun.LeftOut(each, why), Overload.None);
+        Plan plan;
+        try
         {
-            var result = await (each.Method == Method.Check ? CheckAsync(each, interrupt) : StrikeAsync(each, interrupt));
-            return (interrupt.IsCancellationRequested && result.Validity != Validity.Invalid ? null : result, Overload.None);
+            plan = subject.PlanOf(each, directory.Identity.Plan);
+        }
+        catch (PlanException refused)
+        {
+            return (MethodRun.Refused(each, refused), Overload.None);
         }
 
-        if (each.Method != Method.Run && WhyNoLockstep() is { } why)
-            return (LeftOut(each, why), Overload.None);
-        var files = RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each));
-        var run = await (each.Method == Method.Run ? _runs.RunAsync(each, files, interrupt) : SweepAsync(each, files, interrupt));
-        return RealCases.Conclude(
-            run.IsRefused ? LeftOut(each, Reason(run))
-            : run.Record is { } record && (run.Problem is null || record.Verdict.Validity != Validity.Valid) ? ResultOf(each, record, files)
-            : RealCases.ResultOf(each, run, files),
-            run,
-            interrupt);
+        var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
+        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs));
+        _running[each.Number] = files;
+        var problem = await startAsync(plan, files, interrupt);
+        _running.TryRemove(each.Number, out _);
+
+        // What a sweep had found before its process failed still counts.
+        var report = MethodRun.ReadReport(files);
+        var result = report?.Result ?? new CaseResult(each.Number, Validity.Unknown);
+        if (report is not { Progress: null } || (problem is not null && result.Validity != Validity.Invalid))
+            result = result with { Validity = Validity.Unknown, IsHarnessFailure = true, Sentence = problem ?? "it left no result" };
+        var details = (result.Details ?? new()) with { IsInterrupted = interrupt.IsCancellationRequested };
+        result = (result with { Seconds = watch.Elapsed.TotalSeconds, Details = details })
+            .WithPaths(path => Path.GetRelativePath(directory.Path, Path.Combine(files.Path, path)));
+
+        // An interrupted run is not run again, so only a failure counts that no slow machine explains.
+        return !interrupt.IsCancellationRequested ? (result, report?.Overload ?? Overload.None)
+            : (report?.Overload == Overload.MayHaveDecided ? null : result, Overload.None);
     }
 
     public Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>
-        _runs.ShrinkAsync(bug, budget, report, interrupt);
-
-    private static string Reason(ChildRun run) => run.LastError.Split($"{RepeatCommand.Installed}: ", 2)[^1];
-
-    private async Task<ChildRun> SweepAsync(CampaignCase each, RunDirectory files, CancellationToken interrupt)
-    {
-        string[] command =
-        [
-            .. program, "run", "--world", WorldCatalog.Lockstep, "--seed", $"{each.Seed}", "--time-limit", $"{each.TimeLimitSeconds}",
-            .. SweepFlags, .. flagsOf(each.System), .. RealCases.SystemFlags(plan.RunFlags, "--liveness-limit"),
-            .. each.Known?.Flags ?? (each.Method == Method.Fuzz ? ["--activity", Activity.Any] : []),
-            .. each.Rules is { } rules ? ["--rule", string.Join(',', rules)] : Array.Empty<string>(),
-        ];
-        (_sweep, _progress) = (files, []);
-        var run = await ChildRun.RunAsync(command, plan: null, files, interrupt);
-        _sweep = null;
-        return run;
-    }
-
-    private async Task<CaseResult> CheckAsync(CampaignCase each, CancellationToken interrupt)
-    {
-        string[] flags = [.. RealCases.SystemFlags(plan.RunFlags), "--world", each.World, "--logs", directory.In("runs")];
-        var run = await ChildRun.RunAsync([.. program, "target", "check", each.System, .. flags], interrupt);
-        if (run.ExitCode == ExitCode.Valid)
-            return new(each.Number, Validity.Valid) { Seconds = run.Seconds };
-
-        // A shipped description is right. So what goes wrong is a bug of the system, which the other methods are to find and explain.
-        if (run.ExitCode == ExitCode.Invalid && SystemCatalog.Names.Contains(each.System))
-        {
-            var step = run.Output.FirstOrDefault(line => line.StartsWith("WRONG", StringComparison.Ordinal));
-            var details = new CaseDetails { FailedStep = step ?? "a failed step" };
-            return new(each.Number, Validity.Valid) { Seconds = run.Seconds, Details = details };
-        }
-
-        string[] lines = [.. run.Output, .. run.Errors.Split('\n', StringSplitOptions.RemoveEmptyEntries)];
-        return new(each.Number, Validity.Unknown)
-        {
-            Sentence = run.ExitCode == ExitCode.Invalid ? $"`raft-torture target check {each.System}` shows what is wrong" : Reason(run),
-            Seconds = run.Seconds,
-            Details = new() { Items = [.. lines.Select(line => new TestedItem("", Validity.Unknown, line))] },
-        };
-    }
-
-    private async Task<CaseResult> StrikeAsync(CampaignCase each, CancellationToken interrupt)
-    {
-        var store = directory.In($"runs/{RealCases.NameOf(each)}");
-        var minutes = (each.TimeLimitSeconds / 60.0)?.ToString(CultureInfo.InvariantCulture);
-        string[] flags = ["--seed", $"{each.Seed}", "--budget", $"{minutes}", "--min-coverage", "0", "--store", store, .. SweepFlags];
-        var run = await ChildRun.RunAsync(
-            [.. program, "points", .. flags, .. flagsOf(each.System), .. RealCases.SystemFlags(plan.RunFlags)], interrupt);
-        var strikes = PointSweep.ResultsIn(store).ToList();
-        if (strikes.Count == 0)
-            return LeftOut(each, run.ExitCode > ExitCode.Unknown || run.Output.Count == 0 ? Reason(run) : run.Output[^1]);
-        var sightings =
-            from strike in strikes
-            where strike.Validity == Validity.Invalid
-            let record = RunDirectory.Load(strike.Directory)
-            let signature = record.Verdict.Validity == Validity.Invalid
-                ? RunVerdict.SignatureOf(record.Verdict)
-                : "a node did not start again"
-            select Sightings.FromRun(record, strike.Trigger, signature, Path.GetRelativePath(directory.Path, strike.Directory));
-        return new(each.Number, strikes.Max(strike => strike.Validity))
-        {
-            Seconds = run.Seconds,
-            Details = new()
-            {
-                Sightings = [.. sightings],
-                Items = [.. strikes.Select(strike => new TestedItem(strike.Trigger, strike.Validity, strike.Sentence))],
-            },
-        };
-    }
+        Shrinker?.ShrinkAsync(bug, budget, report, interrupt) ?? Task.FromResult<ShrunkFailure?>(null);
 }

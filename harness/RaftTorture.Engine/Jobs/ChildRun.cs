@@ -12,7 +12,6 @@ namespace RaftTorture.Engine.Jobs;
 public sealed record ChildRun(string Errors, double Seconds)
 {
     private const string Setpriv = "/usr/bin/setpriv";
-    private const int MaxOutputLines = 200;
 
     /// <summary>What it has recorded; null if it ended without a verdict, for example because it was killed.</summary>
     public RunRecord? Record { get; private init; }
@@ -32,12 +31,9 @@ public sealed record ChildRun(string Errors, double Seconds)
         : ExitCode == Engine.ExitCode.InternalError || Record is null ? $"the run ended with exit code {ProcessExitCode}: {LastError}"
         : null;
 
-    /// <summary>The last lines of its standard output.</summary>
-    public IReadOnlyList<string> Output { get; private init; } = [];
-
     private int ProcessExitCode { get; init; }
 
-    internal string LastError => Errors.TrimEnd().Split('\n')[^1].Trim();
+    public string LastError => Errors.TrimEnd().Split('\n')[^1].Trim();
 
     /// <summary>Runs a plan. Its directory is removed if the run never began.</summary>
     /// <param name="command">The program, <c>run</c>, and the flags that are not in the plan.</param>
@@ -72,19 +68,10 @@ public sealed record ChildRun(string Errors, double Seconds)
             if (!OperatingSystem.IsWindows()) // There Ctrl-C reaches every process of the console.
                 Signal.Terminate.SendTo(process.Id);
         });
-        var output = new Queue<string>();
-        process.OutputDataReceived += (_, line) =>
-        {
-            if (line.Data is null)
-                return;
-            output.Enqueue(line.Data);
-            if (output.Count > MaxOutputLines)
-                output.Dequeue();
-        };
         process.BeginOutputReadLine();
         var error = process.StandardError.ReadToEnd();
         process.WaitForExit();
-        return new ChildRun(error, watch.Elapsed.TotalSeconds) { ProcessExitCode = process.ExitCode, Output = [.. output] };
+        return new ChildRun(error, watch.Elapsed.TotalSeconds) { ProcessExitCode = process.ExitCode };
     }
 
     private static ProcessStartInfo StartOf(string[] command)

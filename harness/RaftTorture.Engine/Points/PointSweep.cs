@@ -8,6 +8,8 @@ using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Points;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Points;
 
@@ -27,6 +29,36 @@ public sealed class PointSweep
         (_directory, _plan, _output) = (directory, template.Plan, output);
         _trials = new PointTrialRunner(template, In("runs"));
     }
+
+    /// <summary>Short, because each point has a run of its own. Few entries make a snapshot, so that each run has some.</summary>
+    public static Plan DefaultPlan { get; } = new()
+    {
+        Seed = 1,
+        Nodes = ["n1", "n2", "n3"],
+        Concurrency = 3,
+        Workload = RegisterWorkload.Name,
+        Nemesis = [],
+        QuietSeconds = 1,
+        TimeLimitSeconds = 0.5,
+        SnapshotThreshold = 30,
+        RateHz = 60,
+        KeyCount = 20,
+        Name = "",
+    };
+
+    /// <summary>The strikes so far, each with the full path of its run.</summary>
+    internal IEnumerable<PointResult> Results => JsonLines.Read<PointResult>(In(ResultsFile), notice: null)
+        .Select(result => result with { Directory = Path.Combine(In("runs"), result.Directory) });
+
+    /// <summary>Why its strikes say nothing about acknowledged writes; null if they do, and before the points are recorded.</summary>
+    internal string? WhyUntested { get; private set; }
+
+    /// <summary>The world of a sweep that names none. Only nodes with disks of their own can lose power, which shows most.</summary>
+    /// <exception cref="PlanException">The nodes are containers.</exception>
+    public static string DefaultWorld(SystemFactory? system) =>
+        system is { NeedsImages: true } ? throw new PlanException("points needs nodes that are processes of this machine, not an image: use fuzz")
+        : OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? WorldCatalog.Netns
+        : WorldCatalog.Local;
 
     /// <summary>The newest sweep with this plan, if it is not finished, or else a new one.</summary>
     /// <param name="template">
@@ -50,13 +82,6 @@ public sealed class PointSweep
         return new PointSweep(begun, template, output);
     }
 
-    /// <summary>The results of all sweeps in a store that has nothing else, each with the full path of its run.</summary>
-    internal static IEnumerable<PointResult> ResultsIn(string store) =>
-        from folder in Directory.Exists(store) ? Directory.EnumerateDirectories(store) : []
-        from sweep in Directory.EnumerateDirectories(folder)
-        from result in JsonLines.Read<PointResult>(Path.Combine(sweep, ResultsFile), notice: null)
-        select result with { Directory = Path.Combine(sweep, "runs", result.Directory) };
-
     /// <returns>Valid only if the nodes flush under load, enough strikes were played, and all of these were valid.</returns>
     public async Task<Validity> PlayAsync(PointSweepOptions options, CancellationToken interrupt)
     {
@@ -65,7 +90,7 @@ public sealed class PointSweep
         foreach (var step in options.OnlyLists ? steps : [])
             _output.WriteLine($"{PointFault.WordOf(step.Step)}\n{string.Concat(step.Points.Select(each => $"{each.Count,7}  {each.Point}\n"))}");
         var trials = TrialsOf(steps, _plan);
-        var untested = WhyUntested(steps);
+        var untested = WhyUntested = WhyNoFlush(steps);
         if (options.OnlyLists || trials.IsEmpty)
             return options.OnlyLists && !trials.IsEmpty ? Validity.Valid : End([], 0, untested, options, isInterrupted: false);
 
@@ -98,7 +123,7 @@ public sealed class PointSweep
     /// Strikes at the points that were seen say nothing about acknowledged writes if none of these points makes them durable.
     /// </summary>
     /// <returns>Null if the nodes flush under load.</returns>
-    private static string? WhyUntested(IReadOnlyList<ActivityPoints> steps)
+    private static string? WhyNoFlush(IReadOnlyList<ActivityPoints> steps)
     {
         if (steps.All(step => step.Points.IsEmpty))
             return "no point was seen: the nodes flush, rename, create and delete no file in their data directories";

@@ -3,6 +3,7 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -17,25 +18,39 @@ internal sealed class FuzzSweep : Sweep
     /// <summary>For the systems that take it from the plan. Some episodes then have a snapshot that nobody asked for.</summary>
     private const int SnapshotThreshold = 100;
 
-    /// <summary>After this share of the time limit, shrinking comes before the search.</summary>
-    private const double ShareForSearch = 0.8;
-
-    private readonly EpisodeSearch _search;
+    private readonly Lazy<EpisodeSearch> _lazySearch;
     private readonly Dictionary<Finding, TestRunResult> _kept = [];
     private readonly HashSet<string> _stalls = [];
     private LockstepAbilities? _abilities;
     private int _trials;
 
-    public FuzzSweep(TestRun template) : base(template) => _search = new(Activity.Select(Plan.Activities ?? []), Plan.Seed);
+    public FuzzSweep(TestRun template) : base(template) => _lazySearch = new(() =>
+        new EpisodeSearch(Activity.Select(Plan.Activities ?? []), Plan.Seed, Earlier.Tried)
+        {
+            IsKnown = failure => failure.Ids.All(Earlier.Explained.Contains),
+        });
 
-    private protected override bool HasFinding => _search.Findings.Any(finding => finding.IsDone);
+    private protected override bool HasFinding => Search.Findings.Any(finding => finding.IsDone);
 
     private protected override string Tally =>
-        $"{_search.Episodes} episodes, {Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
-        + $"{_search.Findings.Count} {(_search.Findings.Count == 1 ? "finding" : "findings")}";
+        $"{Search.Episodes} episodes, {Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
+        + $"{Search.Findings.Count} {(Search.Findings.Count == 1 ? "finding" : "findings")}";
 
-    private protected override IEnumerable<string> Findings =>
-        _kept.Select(each => EpisodeCause.Find(each.Value.Record.Verdict, each.Key.Failure.Episodes[^1]).Id).Distinct();
+    private protected override IEnumerable<Sighting> Failures =>
+        _kept.SelectMany(each => Sightings.FromEpisodes(each.Value.Record, FolderOf(each.Value), RepeatOf(each.Key)));
+
+    private protected override IEnumerable<TestedItem> Items =>
+        from tally in Search.Tallies
+        let row = RowOf(tally)
+        let isBlocked = row.State == FuzzState.NotTested && !IsCutShort && _kept.Count > 0
+        select new TestedItem(row.Name, row.Validity, row.Why)
+        {
+            IsSkipped = row.IsSkipped || isBlocked,
+            LackedTime = IsCutShort && (row.IsPartial || tally.MayBeCounted),
+            Accidents = row.Accidents,
+            Pairs = tally.Accidents.Sum(each => each.Pairs),
+            Tried = [.. tally.TriedPairs.Select(episode => $"{episode}")],
+        };
 
     private protected override IEnumerable<Unlock> Lacks
     {
@@ -50,6 +65,7 @@ internal sealed class FuzzSweep : Sweep
                 (Unlock.Leader, !has.ReportsLeader),
                 (Unlock.Root, restarts && NetnsReexec.IsWithoutRoot),
                 (Unlock.Data, restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
+                (Unlock.WorkingDigest, isDescribed && Habits.DigestProblem is not null),
                 (Unlock.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
                 (Unlock.Term, has.ReportsLeader && Habits is { IsMeasured: true, HasTerms: false }),
                 (Unlock.Members, !has.CanChangeMembers && system?.ComposeNodes is null),
@@ -62,11 +78,13 @@ internal sealed class FuzzSweep : Sweep
         }
     }
 
-    private IEnumerable<AccidentTally> Accidents => _search.Tallies.SelectMany(tally => tally.Accidents);
+    private EpisodeSearch Search => _lazySearch.Value;
+
+    private IEnumerable<AccidentTally> Accidents => Search.Tallies.SelectMany(tally => tally.Accidents);
 
     private protected override SweepTrial? Next()
     {
-        if (_search.Next(isEnding: ElapsedShare > ShareForSearch || Plan.StopAtViolation) is not { } batch)
+        if (Search.Next(isEnding: Plan.StopAtViolation) is not { } batch)
             return null;
         var (plan, stalls, trial) = (PlanOf(batch.Episodes), _stalls.ToArray(), (EpisodeTrial?)null);
         return new SweepTrial($"{(batch.Shrinks is null ? "search" : "shrink")}-{++_trials}", plan, Create, AddResult);
@@ -81,13 +99,13 @@ internal sealed class FuzzSweep : Sweep
         string AddResult(TestRunResult result, string? whyStopped) => Add(batch, trial, result, isCutShort: whyStopped is not null);
     }
 
-    private protected override Verdict Conclude(string whyNotRun)
+    private protected override Verdict Conclude()
     {
-        var rows = _search.Findings.Select(RowOf).ToList();
+        var rows = Search.Findings.Select(finding => RowOf(finding)).ToList();
         FuzzRow[] findings =
             [.. rows.Select((row, n) => rows.FindIndex(e => e.Id == row.Id) < n ? row with { Id = $"{row.Id}-{n + 1}" } : row)];
         var verdict = FuzzRow.Compose(
-            findings, [.. _search.Tallies.Select(tally => RowOf(tally, whyNotRun))], Tally,
+            findings, [.. Search.Tallies.Select(tally => RowOf(tally))], Tally,
             areNamed: Plan.Activities?.Contains(Activity.Any) is false);
         return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
     }
@@ -107,12 +125,13 @@ internal sealed class FuzzSweep : Sweep
     private string Add(EpisodeBatch batch, EpisodeTrial? trial, TestRunResult result, bool isCutShort)
     {
         var (verdict, outcomes) = (result.Record.Verdict, trial?.Outcomes ?? []);
+        var begun = Math.Max(1, trial?.Begun ?? 0);
         _abilities ??= trial?.Conductor.Abilities;
-        var failure = verdict.Validity == Validity.Invalid ? FailureOf(batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)], verdict) : null;
-        var situation = RuleOutcome.From(verdict);
+        var failure = verdict.Validity == Validity.Invalid ? FailureOf(batch.Episodes[..begun], result.Record) : null;
+        var situation = RuleOutcome.From(verdict, rule: null);
         if (failure is null && Doubt(verdict) is { } doubt)
             outcomes = [.. outcomes.Select(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary })];
-        if (failure is null && !isCutShort && outcomes.Count < Math.Max(1, trial?.Begun ?? 0))
+        if (failure is null && !isCutShort && outcomes.Count < begun)
         {
             var isNeed = situation.State == RuleState.Untestable;
             outcomes = [.. outcomes, .. batch.Episodes.Skip(outcomes.Count).Take(isNeed ? int.MaxValue : 1)
@@ -121,8 +140,8 @@ internal sealed class FuzzSweep : Sweep
 
         if (failure is not null)
             _stalls.Add(Symptoms.Find(verdict));
-        var explained = _search.Add(batch, outcomes, failure, isCutShort);
-        foreach (var finding in _kept.Keys.Where(finding => finding == explained || !_search.Findings.Contains(finding)).ToList())
+        var explained = Search.Add(batch, outcomes, failure, isCutShort, result.Record.Phases[^1].TimeNs / 1e9);
+        foreach (var finding in _kept.Keys.Where(finding => finding == explained || !Search.Findings.Contains(finding)).ToList())
         {
             _kept.Remove(finding, out var replaced);
             Discard(replaced);
@@ -136,18 +155,24 @@ internal sealed class FuzzSweep : Sweep
             + (failure is null ? "" : $"\n    {failure.Episodes[^1]}: failed, {Symptoms.FailedPart(verdict).Summary}");
     }
 
-    private static EpisodeFailure FailureOf(ImmutableArray<Episode> episodes, Verdict verdict)
+    private static EpisodeFailure FailureOf(ImmutableArray<Episode> episodes, RunRecord trial)
     {
-        var cause = EpisodeCause.Find(verdict, episodes[^1]);
-        return new(episodes, $"{Symptoms.Find(verdict)} {cause.Error}", cause.Key);
+        var cause = EpisodeCause.Find(trial.Verdict, episodes[^1]);
+        return new(episodes, $"{Symptoms.Find(trial.Verdict)} {cause.Error}", cause.Key)
+        {
+            Ids = [.. Sightings.FromEpisodes(trial, "", "").Select(seen => seen.Cause.Id)],
+        };
     }
+
+    private string RepeatOf(Finding finding) =>
+        (Template with { Plan = PlanOf(finding.Failure.Episodes) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) } }).Repeat;
 
     private FuzzRow RowOf(Finding finding)
     {
         var (kept, episodes, (runs, failures)) = (_kept[finding], finding.Failure.Episodes, finding.Repeated);
         var cause = EpisodeCause.Find(kept.Record.Verdict, episodes[^1]);
         var others = finding.Sightings.Select(episode => episode.Activity).Distinct().ToList();
-        return new FuzzRow(cause.Id, FuzzState.Finding, Symptoms.FailedPart(kept.Record.Verdict).Summary)
+        return new FuzzRow(cause.Id, FuzzState.Finding, Story.FindingOf(kept.Record.Verdict))
         {
             Trials = finding.Sightings.Count,
             Episode = $"{episodes[^1]}{(episodes.Length > 1 ? $", after {episodes.Length - 1} more" : "")}",
@@ -156,13 +181,13 @@ internal sealed class FuzzSweep : Sweep
                 + $"; the search met it in {finding.Sightings.Count} {(finding.Sightings.Count == 1 ? "episode" : "episodes")} "
                 + $"of {string.Join(", ", others)}",
             Directory = FolderOf(kept),
-            Repeat = (Template with { Plan = PlanOf(episodes) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) } }).Repeat,
+            Repeat = RepeatOf(finding),
             FoundBy = [.. kept.Record.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
             Story = Story.Sentences(kept.Record),
         };
     }
 
-    private static FuzzRow RowOf(ActivityTally tally, string whyNotRun)
+    private FuzzRow RowOf(ActivityTally tally)
     {
         var (tried, pairs) = (tally.Accidents.Sum(each => each.Tried.Count), tally.Accidents.Sum(each => each.Pairs));
         var counts = $"{tally.Steps.Length} {(tally.Steps.Length == 1 ? "step" : "steps")}, {tally.Accidents.Length} accidents"
@@ -173,10 +198,11 @@ internal sealed class FuzzSweep : Sweep
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
             : tried > 0 ? (FuzzState.Passed, counts)
-            : (FuzzState.NotTested, tally.WhyNot ?? whyNotRun);
+            : (FuzzState.NotTested, tally.WhyNot ?? WhyNotRun);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
+            IsPartial = tally.Accidents.Any(each => each.HasOpenSteps),
             Accidents = tally.Accidents.ToDictionary(each => each.Accident.Name, each => each.Tried.Count),
         };
     }

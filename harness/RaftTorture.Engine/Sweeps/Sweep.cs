@@ -20,9 +20,6 @@ namespace RaftTorture.Engine.Sweeps;
 /// </remarks>
 public abstract class Sweep
 {
-    /// <summary>While a sweep runs, this file of its directory has a line with its counts, and then the name of each finding.</summary>
-    internal const string ProgressFile = "progress.txt";
-
     /// <summary>So many trials may fail before one has measured the system. A start that fails counts twice.</summary>
     private const int MaxFailedMeasurements = 3;
 
@@ -46,6 +43,15 @@ public abstract class Sweep
     /// <summary>Receives a line about the progress after each trial.</summary>
     public Action<string> Progress { get; set; } = _ => { };
 
+    /// <summary>Receives the counts and the result so far after each trial, so that an end of this process loses no finding.</summary>
+    internal Action<string, MethodResult>? Changed { get; set; }
+
+    /// <summary>The episodes that earlier searches have tried, and the ids of the findings that they have explained.</summary>
+    internal (IReadOnlyList<string> Tried, IReadOnlyList<string> Explained) Earlier { get; set; } = ([], []);
+
+    /// <summary>What it has found and tested so far. The paths are relative to its directory.</summary>
+    internal MethodResult Result => new() { Sightings = [.. Failures], Items = [.. Items], Lacks = [.. Lacks.Select(each => each.Id)] };
+
     /// <summary>What each trial is a copy of. Its directory is that of the sweep.</summary>
     private protected TestRun Template { get; }
 
@@ -60,8 +66,17 @@ public abstract class Sweep
     /// <summary>What has been found so far, in a few words.</summary>
     private protected abstract string Tally { get; }
 
-    /// <summary>The names of the findings so far.</summary>
-    private protected abstract IEnumerable<string> Findings { get; }
+    /// <summary>The failures of the trials that were kept.</summary>
+    private protected abstract IEnumerable<Sighting> Failures { get; }
+
+    /// <summary>Its rules or activities.</summary>
+    private protected abstract IEnumerable<TestedItem> Items { get; }
+
+    /// <summary>Why something has had no trial, if the sweep ends now.</summary>
+    private protected string WhyNotRun { get; private set; } = "interrupted";
+
+    /// <summary>False if the sweep has ended because no further trial was wanted or possible.</summary>
+    private protected bool IsCutShort { get; private set; } = true;
 
     /// <summary>What would let the system be tested further, as far as this sweep can tell.</summary>
     private protected virtual IEnumerable<Unlock> Lacks => [];
@@ -91,7 +106,8 @@ public abstract class Sweep
         await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
         if (!_habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
-        return Finish(Conclude(stop.IsCancellationRequested ? WhyStopped() : "no trial got as far as its scenario"));
+        (IsCutShort, WhyNotRun) = stop.IsCancellationRequested ? (true, WhyStopped()) : (false, "no trial got as far as its scenario");
+        return Finish(Conclude());
 
         string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
             : IsStopped ? "stopped at the first finding"
@@ -131,8 +147,7 @@ public abstract class Sweep
     /// <summary>The trial that is most wanted; null if none is. This and <see cref="SweepTrial.Add"/> are called one at a time.</summary>
     private protected abstract SweepTrial? Next();
 
-    /// <param name="whyNotRun">For what no trial has reached.</param>
-    private protected abstract Verdict Conclude(string whyNotRun);
+    private protected abstract Verdict Conclude();
 
     private SweepTrial? TakeNext()
     {
@@ -174,7 +189,7 @@ public abstract class Sweep
             var line = $"{trial.Name} after {result.Record.Phases[^1].TimeNs / 1e9:0.0} s: {trial.Add(result, whyStopped())}";
             var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
             File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n");
-            AtomicFile.Write(Path.Combine(_directory.Value.Path, ProgressFile), string.Join('\n', Findings.Prepend(Tally)));
+            Changed?.Invoke(Tally, Result);
             Progress($"{_watch.Elapsed.TotalSeconds:0} s, trial {++_trials}: {Tally}");
         }
 
@@ -196,13 +211,13 @@ public abstract class Sweep
             .Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart or RunRecord.Lateness));
         if (string.Join(',', Lacks.Select(unlock => unlock.Id)) is { Length: > 0 } lacks)
             environment = environment.Append(new(Unlock.EnvironmentName, lacks));
+        KeyValuePair<string, string>[] digest = _habits.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
-            verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first)] },
+            verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. digest] },
             [.. environment, new(RepeatCommand.EnvironmentName, Template.Repeat)]);
         var directory = _directory.Value;
         directory.WriteResults(record);
-        File.Delete(Path.Combine(directory.Path, ProgressFile));
         ArtifactWriter.Write(directory, record, Template.WritesReport(verdict.Validity), Template.Program is not null, Template.Warn);
         return new TestRunResult(record, directory, StartFailure: null);
     }

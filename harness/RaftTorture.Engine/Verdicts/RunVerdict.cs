@@ -81,7 +81,14 @@ internal static class RunVerdict
 
     /// <summary>The verdict of a run whose cluster did not start.</summary>
     public static Verdict FailedStart(ClusterException failure) => Verdict.Compose(
-        "run", [new Verdict(Start, Validity.Unknown, failure.Message) { Facts = failure.HasNodeEnded ? [NodeEnded] : [] }]);
+        "run",
+        [
+            new Verdict(Start, Validity.Unknown, failure.Message)
+            {
+                Facts = failure.HasNodeEnded ? [NodeEnded] : [],
+                NodeFailures = failure.Log.Count == 0 ? null : [new("a node", 0, IsAtStart: true) { Log = failure.Log }],
+            },
+        ]);
 
     /// <summary>Whether it is the verdict of a run whose cluster did not start.</summary>
     public static bool IsFailedStart(Verdict verdict) => verdict.Parts is [{ Checker: Start }];

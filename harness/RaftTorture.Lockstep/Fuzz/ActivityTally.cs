@@ -4,7 +4,8 @@ using RaftTorture.Scenarios;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The pairs of a step and an accident of one activity, and which of them were tried.</summary>
-internal sealed class ActivityTally(Activity activity, SeededRandom random)
+/// <param name="earlier">The episodes that earlier searches have tried. They are left out.</param>
+internal sealed class ActivityTally(Activity activity, SeededRandom random, IReadOnlySet<string> earlier)
 {
     /// <summary>Nodes draw their own timeouts, so a failure to build a starting state is not final.</summary>
     private const int MaxCountings = 4;
@@ -35,6 +36,10 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random)
     public int Failures { get; private set; }
 
     public bool FailsUndisturbed { get; private set; }
+
+    /// <summary>The episodes of the pairs that were seen to hit.</summary>
+    public IEnumerable<Episode> TriedPairs =>
+        Accidents.SelectMany(each => each.Tried.Select(step => new Episode(activity, [new(each.Accident, step)])));
 
     public bool WantsCounting => !_isCounting && MayBeCounted;
 
@@ -122,17 +127,18 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random)
                    .Union(_random.Shuffle(Steps).OrderBy(step => step.Kind == StepKind.Message))
                    .Where(step => accident.Steps.HasFlag(step.Kind)).ToList()
                where steps.Count > 0
-               select new AccidentTally(accident, steps),
+               select new AccidentTally(accident, steps, step => earlier.Contains($"{new Episode(activity, [new(accident, step)])}")),
         ];
     }
 }
 
 /// <summary>The steps of one activity at which one accident is to be tried.</summary>
-internal sealed class AccidentTally(Accident accident, List<StepId> steps)
+/// <param name="isDone">Whether an earlier search has tried a step.</param>
+internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predicate<StepId> isDone)
 {
-    private readonly List<StepId> _open = [.. steps];
+    private readonly List<StepId> _open = steps.FindAll(step => !isDone(step));
     private readonly HashSet<StepId> _missed = [];
-    private int _taken;
+    private int _taken = steps.FindAll(isDone).Count;
 
     public Accident Accident => accident;
 

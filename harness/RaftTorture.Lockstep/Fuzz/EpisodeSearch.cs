@@ -5,13 +5,17 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Decides which episodes the next trial gets, and collects what the trials show.</summary>
 /// <remarks>
-/// Each activity first runs undisturbed, to count its steps. Then every accident is tried once in every activity, and after that the one
-/// that has had the smallest share of its steps. From then on some episodes are drawn, with several accidents.
+/// Each activity first runs undisturbed, to count its steps; accidents begin as soon as one is counted. Every accident is tried once in
+/// every activity, and after that the one that has had the smallest share of its steps. From then on some episodes are drawn, with several
+/// accidents.
 /// </remarks>
 internal sealed class EpisodeSearch
 {
     /// <summary>A new cluster costs as much as a few episodes. A longer trial would follow the findings of the others too late.</summary>
-    private const int EpisodesOfTrial = 20, CountingsOfTrial = 6;
+    private const int EpisodesOfTrial = 20, CountingsOfTrial = 3;
+
+    /// <summary>The share of the time for shrinking findings, and also that for meeting them again.</summary>
+    private const double MaxShareOfKnown = 0.2;
 
     private const int DrawnOneIn = 5;
 
@@ -21,11 +25,14 @@ internal sealed class EpisodeSearch
     private readonly List<Finding> _findings = [];
     private SeededRandom _random;
     private int _chosen;
+    private double _seconds, _shrinkingSeconds, _meetingSeconds;
 
-    public EpisodeSearch(IEnumerable<Activity> activities, long seed)
+    /// <param name="tried">The episodes that earlier searches have tried.</param>
+    public EpisodeSearch(IEnumerable<Activity> activities, long seed, IEnumerable<string>? tried = null)
     {
+        var earlier = (tried ?? []).ToHashSet();
         _random = new SeededRandom(seed).Fork("episodes");
-        Tallies = [.. activities.Select(activity => new ActivityTally(activity, _random.Fork(activity.Id)))];
+        Tallies = [.. activities.Select(activity => new ActivityTally(activity, _random.Fork(activity.Id), earlier))];
     }
 
     public ImmutableArray<ActivityTally> Tallies { get; }
@@ -36,16 +43,20 @@ internal sealed class EpisodeSearch
     /// <summary>All that have ended, also those of shrinking and those that missed.</summary>
     public int Episodes { get; private set; }
 
-    /// <param name="isEnding">Whether time is short, so that all findings are shrunk at once, and not one beside the search.</param>
+    /// <summary>Whether an earlier search has explained a failure already, so that it is not shrunk again.</summary>
+    public Predicate<EpisodeFailure> IsKnown { get; init; } = _ => false;
+
+    /// <param name="isEnding">Whether the search is over, so that all findings are shrunk at once, and not one beside it.</param>
     /// <returns>Null if nothing can be tested.</returns>
     public EpisodeBatch? Next(bool isEnding)
     {
         var waiting = _findings.Where(finding => finding is { IsDone: false, IsRunning: false }).MinBy(finding => finding.Attempts);
-        if (waiting is not null && (isEnding || waiting.Attempts == 0 || !_findings.Exists(finding => finding.IsRunning)))
+        var mayShrink = _shrinkingSeconds <= MaxShareOfKnown * _seconds && !_findings.Exists(finding => finding.IsRunning);
+        if (waiting is not null && (isEnding || waiting.Attempts == 0 || mayShrink))
             return new(waiting.BeginAttempt(), waiting);
         var episodes = Tallies.Where(tally => tally.WantsCounting).Take(CountingsOfTrial).Select(tally => tally.BeginCounting()).ToList();
-        var isCounting = episodes.Count == CountingsOfTrial;
-        while (!isCounting && episodes.Count < EpisodesOfTrial && Choose() is { } episode)
+        var length = Tallies.Any(tally => tally.WantsCounting) ? 2 * CountingsOfTrial : EpisodesOfTrial;
+        while (episodes.Count < length && Choose() is { } episode)
             episodes.Add(episode);
 
         // A job without work would end for good, although steps are still being counted.
@@ -57,9 +68,16 @@ internal sealed class EpisodeSearch
     /// <param name="outcomes">Of the first episodes of the batch.</param>
     /// <param name="failure">Null if the trial has no finding.</param>
     /// <param name="isCutShort">Whether the sweep has stopped the trial.</param>
+    /// <param name="seconds">How long the trial took.</param>
     /// <returns>The finding that this trial now explains best; null if there is none.</returns>
-    public Finding? Add(EpisodeBatch batch, IReadOnlyList<EpisodeOutcome> outcomes, EpisodeFailure? failure, bool isCutShort)
+    public Finding? Add(
+        EpisodeBatch batch, IReadOnlyList<EpisodeOutcome> outcomes, EpisodeFailure? failure, bool isCutShort, double seconds = 0)
     {
+        _seconds += seconds;
+        if (batch.Shrinks is not null)
+            _shrinkingSeconds += seconds;
+        else if (_findings.Exists(known => known.Failure.Cause == failure?.Cause))
+            _meetingSeconds += seconds / failure!.Episodes.Length;
         Episodes += failure?.Episodes.Length ?? outcomes.Count;
         if (batch.Shrinks is not { } finding)
         {
@@ -92,6 +110,8 @@ internal sealed class EpisodeSearch
         }
 
         _findings.Add(new Finding(failure));
+        if (IsKnown(failure))
+            _findings[^1].Stop();
         return _findings[^1];
     }
 
@@ -108,15 +128,16 @@ internal sealed class EpisodeSearch
     private Episode? Choose()
     {
         var counted = Tallies.Where(tally => !tally.Steps.IsEmpty).ToList();
+        var avoidsFailures = _meetingSeconds > MaxShareOfKnown * _seconds;
         var open =
             from tally in counted
             from single in tally.Accidents.Index()
             where single.Item.HasOpenSteps
             let failures = (4 * single.Item.Failures) + tally.Failures + FailuresOf(single.Item.Accident)
-            orderby single.Item.Progress + (FailurePenalty * failures), single.Index
+            orderby avoidsFailures ? failures : 0, single.Item.Progress + (FailurePenalty * failures), single.Index
             select (Tally: tally, Single: single.Item);
         var next = open.FirstOrDefault();
-        if (next.Single is not null && (next.Single.Progress == 0 || ++_chosen % DrawnOneIn != 0))
+        if (next.Single is not null && (next.Single.Progress == 0 || avoidsFailures || ++_chosen % DrawnOneIn != 0))
             return new(next.Tally.Activity, [next.Single.Take()]);
         if (counted.Count == 0)
             return null;

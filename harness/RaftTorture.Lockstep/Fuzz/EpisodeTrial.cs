@@ -94,7 +94,9 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var c = run.Conductor;
         if (run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
-        var gap = Audit.Run(c, isShort: true);
+
+        // A digest may be one of the log, and miss a wrong state. So each activity is once followed by reads of all nodes.
+        var gap = Audit.Run(c, isShort: true, trustsDigests: run.IsDisturbed);
         foreach (var key in run.LargeKeys)
             c.Clients.Write(Service.LeaderAmong(c.All) ?? c.Stabilize(), key);
         return gap;

@@ -6,7 +6,11 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <param name="Episodes">Those that it had begun. The last one has failed, unless that showed only when the cluster had ended.</param>
 /// <param name="Symptom">Equal for two trials that fail in the same way.</param>
 /// <param name="Cause">Equal for two failures that are likely to come from one mistake.</param>
-internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, string Symptom, string Cause);
+internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, string Symptom, string Cause)
+{
+    /// <summary>Its names in the answer of a validation.</summary>
+    public ImmutableArray<string> Ids { get; init; } = [];
+}
 
 /// <summary>A failure that is being shrunk and repeated. Each attempt is a trial on a new cluster.</summary>
 internal sealed class Finding
@@ -54,7 +58,7 @@ internal sealed class Finding
         return _candidates.Current;
     }
 
-    /// <summary>Ends an attempt that was cut short.</summary>
+    /// <summary>Gives it no further attempt.</summary>
     public void Stop() => (IsRunning, IsDone) = (false, true);
 
     /// <param name="failure">Null if the attempt has passed.</param>

@@ -15,6 +15,9 @@ internal static class MemberActivities
         var c = run.Conductor;
         var rest = c.Others(member);
         c.Chains.Extend(run.Leader, c.Others(run.Leader), Chains.Count);
+        var members = c.Cluster.AskMembers(run.Leader.Name);
+        NotBuiltException.Need(members is not null, "'voters' under 'leader' in the target file, with an entry for each node");
+        NotBuiltException.Require(c.All.All(node => members!.Has(node.Name)), $"{run.Leader} lists only the {members}");
         (run.AllVote, run.Leaving) = (false, member);
         c.Cluster.AllowExit(member.Name);
         var removal = new Change(run, Commands.Remove, member, list => !list.Has(member.Name));
@@ -23,6 +26,7 @@ internal static class MemberActivities
         else if (counted == Commands.Remove)
             removal.Count(run.Second, member == run.Leader ? run.Third : run.Leader, $"{member} is removed");
         removal.Finish(rest);
+        NotBuiltException.Require(removal.WasAsked || run.Activity.HasConflict, $"{member} is not listed, although nobody removed it");
         c.Wipe(member);
         run.Reachable = rest;
 
@@ -71,6 +75,8 @@ internal static class MemberActivities
     {
         private readonly Conductor _c = run.Conductor;
         private Request? _request;
+
+        public bool WasAsked => _request is not null;
 
         public bool IsMade => run.CurrentLeader is { } leader && IsListedBy(leader);
 

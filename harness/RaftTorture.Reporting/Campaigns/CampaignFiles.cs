@@ -17,9 +17,12 @@ public static class CampaignFiles
     /// <returns>Names relative to the campaign's directory, and texts. The results come last, so that their presence means that all files are there.</returns>
     /// <param name="outcome">The result.</param>
     /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
-    public static IEnumerable<(string Name, string Text)> Of(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend)
+    /// <param name="isComplete">False if it was interrupted. It has no results then, so that it can resume.</param>
+    public static IEnumerable<(string Name, string Text)> Of(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete = true)
     {
-        var (trials, lives) = (CampaignTrials.Of(outcome), FindingLife.Of(trend));
+        var (trials, lives) = (CampaignTrials.Of(outcome, isComplete), FindingLife.Of(trend));
+        if (!isComplete && outcome.Answer is null)
+            return [(CampaignPage.FileName, CampaignPage.Render(outcome, trend, isComplete))];
         return
         [
             .. outcome.Mistakes.Where(foundBug => foundBug.Story is not null).Select(foundBug => ($"{Stories}/{foundBug.FileName}.yaml", foundBug.Story!.Plan)),
@@ -27,9 +30,9 @@ public static class CampaignFiles
             ("results.sarif", SarifLog.Render(trials)),
             .. lives.Count == 0 ? Array.Empty<(string, string)>() : [(FindingLife.FileName, FindingLife.Json(lives))],
             (RunExports.Summary,
-                outcome.Answer is null ? CampaignMarkdown.Render(outcome, lives) : ValidationText.Markdown(outcome, lives)),
-            (CampaignPage.FileName, CampaignPage.Render(outcome, trend)),
-            (Results, CampaignJson.Render(outcome)),
+                outcome.Answer is null ? CampaignMarkdown.Render(outcome, lives) : ValidationText.Markdown(outcome, lives, isComplete)),
+            (CampaignPage.FileName, CampaignPage.Render(outcome, trend, isComplete)),
+            .. isComplete ? [(Results, CampaignJson.Render(outcome))] : Array.Empty<(string, string)>(),
         ];
     }
 }
@@ -67,7 +70,10 @@ public static class CampaignMarkdown
 /// <summary>The result of a campaign as test cases: one for each system, and one for each bug. Bugs of control systems are expected, and have none.</summary>
 public static class CampaignTrials
 {
-    public static IReadOnlyList<Trial> Of(CampaignSummary outcome) => outcome.Answer is not null ? ValidationText.TestCases(outcome) :
+    public static IReadOnlyList<Trial> Of(CampaignSummary outcome, bool isComplete = true) =>
+        outcome.Answer is not null ? ValidationText.TestCases(outcome, isComplete) : OfRuns(outcome);
+
+    private static IReadOnlyList<Trial> OfRuns(CampaignSummary outcome) =>
     [
         .. outcome.Systems.Select(system => OfSystem(system, outcome.Plan.Name)),
         .. outcome.Mistakes.Where(foundBug => !foundBug.IsControl).Select(foundBug => OfMistake(foundBug, outcome.Plan.Name)),

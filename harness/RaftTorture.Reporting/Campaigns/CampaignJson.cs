@@ -45,7 +45,9 @@ public static class CampaignJson
         foundBug.Story?.IsSmallest,
         foundBug.Story?.Rate?.ToString(),
         foundBug.Cause,
-        foundBug.Result.Sighting is null ? null : ValidationText.CommandOf(foundBug));
+        foundBug.Result.Sighting is null ? null : ValidationText.CommandOf(foundBug),
+        foundBug.Result.Sighting is null ? null : foundBug.Harm,
+        foundBug.Expected);
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes,
@@ -69,5 +71,7 @@ public static class CampaignJson
         bool? StoryIsSmallest,
         string? StoryRate,
         LikelyCause? Cause,
-        string? Repeat);
+        string? Repeat,
+        Harm? Harm,
+        string? Expected);
 }

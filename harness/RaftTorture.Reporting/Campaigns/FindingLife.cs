@@ -24,6 +24,9 @@ public enum FindingTrend
     /// <summary>Found in the campaign before, too.</summary>
     Ongoing,
 
+    /// <summary>Not found by a validation, in which its own replay did not run, was not built, or failed in another way.</summary>
+    NotTried,
+
     /// <summary>Not found any more.</summary>
     Gone,
 }
@@ -48,7 +51,7 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
     public string What => InWords(Signature);
 
     /// <summary>The stage as a word, such as <c>new</c>.</summary>
-    internal string Status => Stage.ToString().ToLowerInvariant();
+    internal string Status => Stage == FindingTrend.NotTried ? "not tried" : Stage.ToString().ToLowerInvariant();
 
     /// <summary>A signature as the heading of a page: "set LostElement" becomes "lost element in set".</summary>
     internal static string TitleOf(string signature) =>
@@ -74,7 +77,8 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
     public static IReadOnlyList<FindingLife> Of(IReadOnlyList<TrendPoint> campaigns)
     {
         TrendPoint[] known = [.. campaigns.Where(campaign => campaign.Findings is not null)];
-        return [.. known.SelectMany(campaign => campaign.Findings!).Distinct().Select(finding => Of(finding, known)).OrderBy(life => life.Stage).ThenByDescending(life => life.LastSeen)];
+        var lives = known.SelectMany(campaign => campaign.Findings!).Distinct().Select(finding => Of(finding, known)).OfType<FindingLife>();
+        return [.. lives.OrderBy(life => life.Stage).ThenByDescending(life => life.LastSeen)];
     }
 
     /// <summary>The name of the file that <see cref="Json"/> is for.</summary>
@@ -96,8 +100,9 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
     public static string Badge(IReadOnlyList<FindingLife> lives)
     {
         const string label = "raft-torture";
-        var (present, fresh, back) = (lives.Count(life => life.Stage != FindingTrend.Gone), lives.Count(life => life.Stage == FindingTrend.New), lives.Count(life => life.Stage == FindingTrend.Back));
+        var (present, fresh, back) = (lives.Count(life => life.Stage < FindingTrend.NotTried), lives.Count(life => life.Stage == FindingTrend.New), lives.Count(life => life.Stage == FindingTrend.Back));
         var text = present == 0 ? "nothing found" : $"{present} found{(fresh > 0 ? $", {fresh} new" : "")}{(back > 0 ? $", {back} back" : "")}";
+        text += lives.Count(life => life.Stage == FindingTrend.NotTried) is > 0 and var untried ? $", {untried} not tried" : "";
         var (left, right) = (WidthOf(label), WidthOf(text));
         return Html.Of(
             $"""
@@ -112,12 +117,23 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
 
     private static int WidthOf(string text) => 12 + (text.Length * 7);
 
-    private static FindingLife Of(CampaignFinding finding, TrendPoint[] campaigns)
+    /// <returns>Null if it was last seen as a part of another finding, which stands for it.</returns>
+    private static FindingLife? Of(CampaignFinding finding, TrendPoint[] campaigns)
     {
         bool IsIn(TrendPoint campaign) => campaign.Findings!.Contains(finding);
         TrendPoint[] looked = [.. campaigns.Where(campaign => campaign.Systems.Any(system => system.Name == finding.System))];
         TrendPoint[] found = [.. looked.Where(IsIn)];
-        var stage = !IsIn(looked[^1]) ? FindingTrend.Gone : found.Length == 1 ? FindingTrend.New : IsIn(looked[^2]) ? FindingTrend.Ongoing : FindingTrend.Back;
-        return new FindingLife(finding.System, finding.Signature, stage, found[0].At, found[^1].At, found.Length) { IsNews = stage != FindingTrend.Gone || IsIn(looked[^2]) };
+        var last = Array.FindLastIndex(looked, IsIn);
+        if (looked[last..].Any(campaign => campaign.Merged?.Contains(finding) is true))
+            return null;
+        var cleared = Array.FindIndex(looked, last, campaign => campaign.Clears(finding));
+        var stage = last < looked.Length - 1 ? (cleared < 0 ? FindingTrend.NotTried : FindingTrend.Gone)
+            : found.Length == 1 ? FindingTrend.New
+            : looked[Array.FindLastIndex(looked[..last], IsIn)..].Any(campaign => campaign.Clears(finding)) ? FindingTrend.Back
+            : FindingTrend.Ongoing;
+        return new FindingLife(finding.System, finding.Signature, stage, found[0].At, found[^1].At, found.Length)
+        {
+            IsNews = stage != FindingTrend.Gone || cleared == looked.Length - 1,
+        };
     }
 }

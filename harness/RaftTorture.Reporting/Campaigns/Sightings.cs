@@ -1,109 +1,171 @@
-using System.Text.RegularExpressions;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>Names the failures of trials and runs so that a validation can tell which of them are one finding.</summary>
-/// <remarks>A broken rule is named by that rule, a crash by the error that the node logged, and the rest by its likely cause.</remarks>
-public static partial class Sightings
+/// <summary>Names all failures of a trial or a run, so that a validation can tell which of them are one finding.</summary>
+/// <remarks>
+/// A broken rule is named by that rule, a crash by the error that the node logged, and the rest by its likely cause or else by what was
+/// seen. A failure without a cause lists the mistakes that would explain it.
+/// </remarks>
+public static class Sightings
 {
-    private const int MaxIdLength = 100;
+    private const string LostWrite = "lost-write", StaleRead = "stale-read";
 
-    /// <param name="directory">That of the sweep, as the sighting is to have it.</param>
-    public static Sighting FromRule(RuleRow row, string directory)
+    private static readonly string[] ReadRules = ["first-read", "deposed-read", "read-quorum"];
+
+    private static readonly string[] RestartRules = ["durable-entry", "durable-vote", "durable-term"];
+
+    private static readonly string[] ConflictRules = ["previous-entry", "follower-commit", "deposed-answer", "up-to-date", "figure-8"];
+
+    /// <summary>Those after whose violation the logs of nodes may differ, with any effect.</summary>
+    private static readonly string[] LogRules =
+        [.. Rule.All.Where(rule => !rule.NeedsSnapshots).Select(rule => rule.Name).Except([.. ReadRules, "deposed-append"])];
+
+    /// <summary>The different ways in which nodes have ended in a trial, or logged a failure.</summary>
+    /// <param name="place">Says where the trial is, and how it is run again.</param>
+    public static IEnumerable<Sighting> FromCrashes(RunRecord trial, Sighting place) =>
+        Failure.OfNodes(trial.Verdict).Select(crash => FromCrash(crash, Story.Sentences(trial).SkipLast(1), place));
+
+    /// <summary>The failure of a rule's trial that is no crash.</summary>
+    /// <param name="isBroken">Whether the rule is to blame.</param>
+    /// <inheritdoc cref="FromCrashes" path="/param"/>
+    public static Sighting FromRule(RunRecord trial, Rule rule, bool isBroken, Sighting place)
     {
-        var rule = row.Rule;
-        var seen = new Sighting(
-            rule.Name, new(rule.Name, rule.Violation, row.Why, $"{rule.Statement.TrimEnd('.')} ({rule.Source})."),
-            row.Story.Count > 0 ? row.Story : [row.Why], $"{directory}/{row.Directory}", $"{row.Repeat}")
+        var part = Symptoms.FailedPart(trial.Verdict);
+        var seen = place with { Story = Story.Sentences(trial), Harm = Symptoms.HarmOf(part) };
+        if (isBroken)
         {
-            ExplainedBy = [.. WithOrigins(rule.FollowsFrom)],
-            ReplayFlags = Rule.Find(rule.Name) is null ? [] : ["--rule", rule.Name],
-        };
-        if (row.Outcome.State == RuleState.FailedEarlier)
-        {
-            var cause = new LikelyCause("failed-earlier", "The system failed in a scenario, but not by its rule.", row.Why, "");
-            seen = seen with { Cause = cause, ExplainedBy = [Sighting.Any] };
+            var cause = new LikelyCause(rule.Name, rule.Violation, part.Summary, $"{rule.Statement.TrimEnd('.')} ({rule.Source}).");
+            return seen with { Cause = cause, ExplainedBy = [.. WithOrigins(rule.FollowsFrom)] };
         }
 
-        return WithError(seen, new Verdict(rule.Name, Validity.Invalid, row.Why));
+        // Any scenario may show the mistake of another rule.
+        var mistake = EpisodeCause.MistakeOf(trial.Verdict, episode: null);
+        var unexplained = Unexplained(part, part.Violations().FirstOrDefault(), seen);
+        return mistake is null ? unexplained : unexplained with
+        {
+            Cause = new Guess(mistake, 0, part.Summary).ToCause(trial),
+            ExplainedBy = mistake == Mistake.LostMembers ? [] : [.. WithOrigins([.. mistake.Rules, .. LogRules])],
+        };
     }
 
     /// <param name="trial">An invalid trial of episodes.</param>
-    public static Sighting FromEpisodes(RunRecord trial, string directory, string repeat)
+    public static IEnumerable<Sighting> FromEpisodes(RunRecord trial, string directory, string repeat)
     {
         var episodes = trial.Plan.Episodes!.Value;
         var last = episodes[Math.Clamp(trial.Moves.Count(move => move.Kind == MoveKind.Scenario), 1, episodes.Length) - 1];
-        var mistake = Mistake.Find(EpisodeCause.Find(trial.Verdict, Episode.Parse(last)).Id)!;
-        var failed = Symptoms.FailedPart(trial.Verdict);
-        var cause = new Guess(mistake, 0, failed.Summary).ToCause(trial);
-        var seen = new Sighting(last, cause, Story.Sentences(trial) is [_, ..] story ? story : [failed.Summary], directory, repeat)
+        var place = Sighting.At(last, directory, repeat) with
         {
-            ExplainedBy = [.. WithOrigins(mistake.Rules)],
             ReplayFlags =
             [
                 .. episodes.SelectMany(episode => (string[])["--episode", episode]),
                 "--snapshot-threshold", $"{trial.Plan.SnapshotThreshold}",
             ],
         };
-        return WithError(seen, failed);
+        if (Symptoms.WrongPart(trial.Verdict) is not { } part)
+            return FromCrashes(trial, place);
+        var episode = Episode.Parse(last);
+        var cause = EpisodeCause.Find(trial.Verdict, episode);
+        var mistake = cause.HasEvidence ? Mistake.Find(cause.Id) : null;
+        return FromCrashes(trial, place).Prepend(place with
+        {
+            Cause = mistake is null ? new(cause.Id, cause.Sentence, part.Summary, "") : new Guess(mistake, 0, part.Summary).ToCause(trial),
+            Story = Story.Sentences(trial) is [_, ..] story ? story : [part.Summary],
+            Harm = Symptoms.HarmOf(part),
+            ExplainedBy = [.. WithOrigins(mistake?.Rules ?? RulesIn(episode, part.Violations().FirstOrDefault()))],
+        });
     }
 
-    /// <param name="run">An invalid run in real time.</param>
-    /// <param name="signature">Names it if it has no likely cause.</param>
-    public static Sighting FromRun(RunRecord run, string where, string signature, string directory)
+    /// <summary>One for each crash and each likely cause, and one for each harm of the incidents without a cause.</summary>
+    /// <param name="record">An invalid run in real time.</param>
+    public static IReadOnlyList<Sighting> FromRun(RunRecord record, string where, string directory)
     {
-        var (headline, incident) = (Headline.Create(run), run.Incidents.FirstOrDefault());
-        var title = incident?.Title ?? headline.Lead;
-        var cause = incident?.Cause ?? new(Slug(FindingLife.TitleOf(signature)), $"In a run: {title}", headline.Lead, "");
-        var seen = new Sighting(where, cause, [.. incident?.Story ?? [], $"Finding: {headline}"], directory, RepeatCommand.For(run))
+        var (run, place) = (RunSummary.Of(record), Sighting.At(where, directory, RepeatCommand.For(record)));
+        var crashes = Failure.OfNodes(record.Verdict).Select(crash => FromCrash(crash, Diagnosis.StoryOf(crash, run), place)).ToList();
+        var incidents = Diagnosis.WithoutCrashes(run).Select(each => (each.Worst.Part, Seen: FromIncident(each.Worst, each.Incident)))
+            .OrderBy(each => each.Seen.Cause.Id != LostWrite)
+            .DistinctBy(each => each.Seen.Cause.Rule == "" ? $"{each.Seen.Harm}" : each.Seen.Cause.Id)
+            .ToList();
+        var first = record.Verdict.Parts.First(part => part.Validity == Validity.Invalid);
+        var primary = incidents.Find(each => each.Part == first).Seen ?? (first.NodeFailures is null ? null : crashes.FirstOrDefault());
+        return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => seen with { IsSecondary = seen != primary })];
+
+        Sighting FromIncident(Failure worst, Incident incident)
         {
-            ExplainedBy = [.. WithOrigins(Mistake.Find(cause.Id)?.Rules ?? [])],
-        };
-        return WithError(seen, run.Verdict);
+            var finding = $"Finding: {(worst.Violation?.Sentence ?? incident.Title).TrimEnd('.')}. {incident.Size}".TrimEnd();
+            var seen = place with { Story = [.. incident.Story, finding], Harm = Symptoms.HarmOf(worst.Part) };
+            seen = incident.Cause is { } cause
+                ? seen with { Cause = cause, ExplainedBy = [.. WithOrigins(Mistake.Find(cause.Id)!.Rules)] }
+                : Unexplained(worst.Part, worst.Violation, seen);
+
+            // A cluster that has lost nodes need not recover.
+            return seen.Harm != Harm.Stall ? seen
+                : seen with { ExplainedBy = [.. crashes.Select(crash => crash.Cause.Id), .. seen.ExplainedBy] };
+        }
     }
+
+    /// <summary>A failure that the check of a description has met.</summary>
+    internal static Sighting FromMistake(Mistake mistake, IReadOnlyList<string> story, Sighting place) => place with
+    {
+        Cause = new LikelyCause(mistake.Id, mistake.Sentence, story[^1], ""),
+        Story = story,
+        Harm = Harm.WrongData,
+        ExplainedBy = [.. WithOrigins(mistake.Rules)],
+    };
+
+    /// <summary>Methods guess different causes for one crash, but the node logs the same error.</summary>
+    internal static Sighting FromCrash(NodeFailure crash, IEnumerable<string> story, Sighting place) => place with
+    {
+        Cause = new LikelyCause(LoggedError.IdOf(crash), LoggedError.Describe(crash), LoggedError.FindLine(crash.Log ?? []) ?? "", ""),
+        Story = [.. story, $"Finding: {LoggedError.Describe(crash, crash.Node)}"],
+        Harm = Harm.NodeEnds,
+        Log = crash.Log ?? [],
+    };
+
+    /// <summary>Names a failure by what was seen.</summary>
+    private static Sighting Unexplained(Verdict part, Violation? violation, Sighting seen)
+    {
+        var signature = violation is { Class: not ViolationClass.Unexplained } ? $"{part.Checker} {violation.Class}" : part.Checker;
+        var id = LoggedError.Slug(FindingLife.TitleOf(signature));
+        var sentence = violation is not null ? ViolationWords.Meaning(violation.Class) : seen.Harm switch
+        {
+            Harm.TwoLeaders => "nodes reported terms that contradict each other",
+            Harm.Stall => "a healthy majority did not serve, or a node did not catch up",
+            _ => part.Checker == RuleOutcome.Replicas ? "the replicas differ" : $"the check '{part.Checker}' failed",
+        };
+        string[] rules = seen.Harm == Harm.Other ? [] : IsStale(violation) ? [.. ReadRules, .. LogRules] : LogRules;
+        var causes = Mistake.All.Where(each => each.Rules.Intersect(rules).Any() || (IsStale(violation) && each == Mistake.FollowerRead));
+        string[] plainer = seen.Harm != Harm.WrongData || id is LostWrite or StaleRead ? [] : [LostWrite, StaleRead];
+        return seen with
+        {
+            Cause = new LikelyCause(id, $"{char.ToUpperInvariant(sentence[0])}{sentence[1..]}.", part.Summary, ""),
+            ExplainedBy = [.. rules, .. causes.Select(mistake => mistake.Id), .. plainer],
+        };
+    }
+
+    /// <summary>The rules whose situations an episode has, so that their violation would explain a wrong state after it.</summary>
+    private static string[] RulesIn(Episode episode, Violation? violation) =>
+    [
+        .. IsStale(violation) && episode.Activity.Name is "failover" or "transfer" ? ReadRules : [],
+        .. episode.HasRestart ? RestartRules : [],
+        .. episode.Activity.HasConflict ? ConflictRules : [],
+        .. episode.Activity is { HasConflict: true, Name: "install-snapshot" } ? ["snapshot-conflict"] : Array.Empty<string>(),
+        .. episode.Accidents.Any(each => each.Accident.Name == "delayed") ? ["late-request", "late-snapshot"] : Array.Empty<string>(),
+    ];
+
+    private static bool IsStale(Violation? violation) => violation?.Class is ViolationClass.StaleRead or ViolationClass.Inversion;
 
     /// <summary>Those of the names that are rules, and the rules from which they follow.</summary>
     private static IEnumerable<string> WithOrigins(IEnumerable<string> names) =>
         names.Select(Rule.Find).OfType<Rule>().SelectMany(rule => WithOrigins(rule.FollowsFrom).Prepend(rule.Name)).Distinct();
-
-    /// <summary>
-    /// Methods guess different causes for one crash, but the node logs the same error. At its start, that error is another bug's.
-    /// </summary>
-    private static Sighting WithError(Sighting seen, Verdict failed)
-    {
-        if (Headline.Create(failed, plan: null).ErrorLine is not { } line)
-            return seen;
-        var error = TimeAndDirectories().Replace(line, "");
-        var (kind, sentence) = seen.Cause.Id == Rule.Restart.Name || seen.Cause.Id == Mistake.UnreadableData.Id
-            ? ("no restart", "A node did not start again")
-            : ("crash", "A node ended by itself");
-        return seen with
-        {
-            Cause = seen.Cause with { Id = Slug($"{kind} {error}"), Sentence = $"{sentence}: {error}" },
-            ExplainedBy = [.. seen.ExplainedBy.Prepend(seen.Cause.Id).Where(id => Rule.Find(id) is not null)],
-        };
-    }
-
-    /// <summary>The words without digits, because times, indexes, addresses and names of nodes differ each time.</summary>
-    private static string Slug(string text)
-    {
-        var slug = string.Join('-', Words().Matches(text).Select(word => word.Value).Where(word => !word.Any(char.IsDigit)));
-        return slug[..Math.Min(slug.Length, MaxIdLength)].ToLowerInvariant();
-    }
-
-    /// <summary>A time at the beginning of a line, and the directories of absolute paths, which differ from trial to trial.</summary>
-    [GeneratedRegex(@"^\[?\d{4}[-/][\d/:.,TZ +-]+\]?\s|(?<![\w./:-])/(?:[^\s/]+/)+", RegexOptions.CultureInvariant)]
-    private static partial Regex TimeAndDirectories();
-
-    [GeneratedRegex("[A-Za-z0-9]+", RegexOptions.CultureInvariant)]
-    private static partial Regex Words();
 }

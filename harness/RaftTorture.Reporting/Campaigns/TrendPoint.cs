@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
 
 namespace RaftTorture.Reporting.Campaigns;
@@ -17,6 +18,18 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     /// <summary>How later campaigns run its findings again.</summary>
     public IReadOnlyList<KnownFinding> Replays { get; init; } = [];
 
+    /// <summary>Of a validation: the known findings whose own replay has passed. Only these are gone. Null for other campaigns.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<CampaignFinding>? Passed { get; init; }
+
+    /// <summary>Of a validation: the failures that it has counted as a part of another finding; null for other campaigns.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<CampaignFinding>? Merged { get; init; }
+
+    /// <summary>Identifies a validation that was interrupted; otherwise null. If that resumes, it replaces the line.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Interrupted { get; init; }
+
     /// <summary>When it ended, to the minute.</summary>
     internal string Time => $"{At.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
 
@@ -27,7 +40,13 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
                 .Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
             NextSeed = outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
             Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome.Plan))],
+            Passed = outcome.Answer?.Passed.Select(id => new CampaignFinding(outcome.Systems[0].Name, id)).ToList(),
+            Merged = outcome.Answer?.Findings
+                .SelectMany(bug => bug.Seen.Skip(1).Select(seen => new CampaignFinding(bug.SystemName, seen.Signature))).ToList(),
         };
+
+    /// <summary>Whether it shows that a finding is gone.</summary>
+    internal bool Clears(CampaignFinding finding) => Findings?.Contains(finding) is false && (Passed?.Contains(finding) ?? true);
 
     /// <summary>Also compares durations: no two campaigns take the same time to the microsecond.</summary>
     public bool IsOfSameCampaignAs(TrendPoint other) => Name == other.Name && Systems.SequenceEqual(other.Systems);

@@ -55,9 +55,9 @@ internal static class TrendSection
         """);
 
     private static Html Cell(FindingLife life, TrendPoint campaign) =>
-        campaign.Findings is null || campaign.Systems.All(system => system.Name != life.System)
-            ? Html.Of($"""<i class="skipped" title="{campaign.Time}: not tested"></i>""")
-            : campaign.Findings.Contains(new CampaignFinding(life.System, life.Signature))
+        campaign.Findings?.Contains(new(life.System, life.Signature)) is true
             ? Html.Of($"""<i class="found" title="{campaign.Time}: found">✗</i>""")
-            : Html.Of($"""<i class="absent" title="{campaign.Time}: not found"></i>""");
+            : campaign.Systems.Any(system => system.Name == life.System) && campaign.Clears(new(life.System, life.Signature))
+            ? Html.Of($"""<i class="absent" title="{campaign.Time}: not found"></i>""")
+            : Html.Of($"""<i class="skipped" title="{campaign.Time}: not tested"></i>""");
 }

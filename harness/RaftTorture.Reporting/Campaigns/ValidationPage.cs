@@ -27,8 +27,9 @@ internal static class ValidationPage
               <p class="sentence">{answer.Summary}</p>
               {notes.Select(line => Html.Of($"<p class=\"moment\">{line}</p>"))}
             </header>
-            {Section("Check of the description", FailedCheck(answer))}
-            {Section("Findings", [.. answer.Findings.Select(each => Finding(each, lives)), .. ValidationText.Gone(lives).Select(Gone)])}
+            {Section("Check of the description", Listing(answer.CheckLines))}
+            {Section("Findings", [.. answer.Findings.Select(each => Finding(each, lives))])}
+            {ValidationText.Earlier(answer, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {Section("Tested", [.. ValidationText.Tested(answer).Select(each => Tested(outcome, each.Method, each.Text))])}
             {Section("Not tested, the largest gain first", Gaps(answer))}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
@@ -42,23 +43,31 @@ internal static class ValidationPage
     private static Html Fold(Html summary, Html content) =>
         Html.Of($"<details class=\"more\"><summary>{summary}</summary><div>{content}</div></details>\n");
 
-    private static Html Link(string directory, string text) =>
-        Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{CampaignPage.FileName}")}">{text}</a>""");
+    private static Html Link(string directory, string text, string file = CampaignPage.FileName) =>
+        Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}">{text}</a>""");
 
-    private static Html[] FailedCheck(ValidationAnswer answer) => answer.FailedCheck?.Details?.Items is [_, ..] lines
-        ? [Html.Of($"<pre class=\"tail\">{lines.Select(line => Html.Of($"{line.Why}\n"))}</pre>")]
-        : [];
+    private static Html Line(string text) => Html.Of($"<p class=\"line\">{text}</p>\n");
+
+    private static Html[] Listing(IReadOnlyList<string> lines) =>
+        lines.Count == 0 ? [] : [Html.Of($"<pre class=\"tail\">{lines.Select(line => Html.Of($"{line}\n"))}</pre>")];
 
     private static Html Finding(FoundBug finding, IReadOnlyList<FindingLife> lives)
     {
         var (seen, all) = (finding.Result.Sighting!, finding.Seen.SelectMany(group => group.Runs).ToList());
-        var status = lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? FindingsSection.Status(life) : Html.Empty;
+        var status = finding.Expected is not null ? Html.Of($"<span class=\"status\">expected</span>")
+            : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? FindingsSection.Status(life)
+            : Html.Empty;
         var methods = string.Join(", ", all.Select(each => each.Case.Method!.Value).Distinct().Order().Select(Validation.Word));
-        var places = all.DistinctBy(each => each.Result.Sighting!.Where).Select(each =>
-            Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(each.Result.Directory!, each.Result.Sighting!.Where)}</li>"));
+        var places =
+            from each in all.DistinctBy(each => (each.Result.Sighting!.Where, each.Result.Signature))
+            let place = each.Result.Sighting!
+            let other = place.Cause.Id == finding.Id ? "" : $" {place.Cause.Sentence}"
+            select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report)}{other}</li>");
         return Fold(Html.Of($"{status} <b class=\"invalid\">{ValidationText.Title(finding)}</b> <small>seen by {methods}</small>"), Html.Of(
             $"""
             <ol>{seen.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
+            {Listing(seen.Log)}
+            {ValidationText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {(seen.Cause.Rule == "" ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
             {(finding.Story is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FoundBugText.Remarks(story)}.</p>") : Html.Empty)}
             <p class="hint">To show it again{(finding.Story is null ? "" : ", in the directory of this page")}:</p>
@@ -67,9 +76,6 @@ internal static class ValidationPage
             <ul>{places}</ul>
             """));
     }
-
-    private static Html Gone(FindingLife life) =>
-        Html.Of($"<p class=\"line\">{FindingsSection.Status(life)} {ValidationText.GoneWords(life)}</p>\n");
 
     private static Html Tested(CampaignSummary outcome, Method method, string text)
     {
@@ -107,7 +113,12 @@ internal static class ValidationPage
             """);
 
         Html Hits(TestedItem item) =>
-            Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Result(item)}{accidents.Select(e => Cell(item, e))}</tr>\n");
+            Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Share(item)}{accidents.Select(e => Cell(item, e))}</tr>\n");
+
+        // A mark would read as passed, also after a few of the pairs.
+        static Html Share(TestedItem item) => item is { Validity: Validity.Valid, Pairs: > 0 } && item.Tried.Count < item.Pairs
+            ? Html.Of($"<td class=\"muted\">{100 * item.Tried.Count / item.Pairs}&nbsp;%</td>")
+            : Result(item);
 
         static Html Cell(TestedItem item, string accident) =>
             item.Accidents.TryGetValue(accident, out var hits) ? Html.Of($"<td>{hits}</td>") : Html.Of($"<td></td>");

@@ -17,6 +17,8 @@ public static class ValidationText
     /// <summary>Further findings have only their last sentence on the terminal.</summary>
     private const int MaxStories = 3;
 
+    private const string Interruption = "It was interrupted. The same command resumes it.";
+
     private const int MaxPlaces = 3, MaxTitleLength = 160;
 
     /// <summary>A line for each method that has run.</summary>
@@ -26,9 +28,10 @@ public static class ValidationText
             yield return (Method.Rules, $"{Passed(answer.Rules)} rules of Raft held{Failed(answer.Rules, "broken")}");
         if (answer.Activities.Count > 0)
         {
-            var hits = answer.Activities.SelectMany(item => item.Accidents).Where(each => each.Value > 0).ToList();
-            yield return (Method.Fuzz, $"{Passed(answer.Activities)} activities passed{Failed(answer.Activities, "failed")}; "
-                + $"{Count(hits.DistinctBy(each => each.Key).Count(), "accident")} hit them {Count(hits.Sum(each => each.Value), "time")}");
+            var (tried, all) = answer.Pairs;
+            var reached = answer.Activities.Count(item => item.Validity != Validity.Unknown);
+            yield return (Method.Fuzz, $"{tried:N0} of {Count(all, "accident")} tried ({100 * tried / Math.Max(1, all)} %), at the steps of "
+                + $"{reached} of {answer.Activities.Count} activities{Failed(answer.Activities, "failed")}");
         }
 
         if (answer.ResultsOf(Method.Run) is [_, ..] runs)
@@ -55,18 +58,20 @@ public static class ValidationText
         IAnsiConsole console, CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, bool isComplete)
     {
         var answer = outcome.Answer!;
-        foreach (var line in answer.FailedCheck?.Details?.Items ?? [])
-            console.Profile.Out.Writer.WriteLine(VisibleText.Of(line.Why));
+        foreach (var line in answer.CheckLines)
+            console.Profile.Out.Writer.WriteLine(VisibleText.Of(line));
         foreach (var (n, finding) in answer.Findings.Index())
         {
             var seen = finding.Result.Sighting!;
-            console.Write(new Text($"\n✗ {VisibleText.Of(Title(finding))}{Status(finding, lives)}\n", StyleOf(Validity.Invalid)));
-            RulesSummary.WriteStory(console, n < MaxStories ? seen.Story : [seen.Story[^1]]);
-            WriteRows(console, [("seen by", Places(finding))]);
+            var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
+            console.Write(new Text($"\n✗ {Title(finding)}{Status(finding, lives)}\n", style));
+            RulesSummary.WriteStory(console, n < MaxStories && finding.Expected is null ? seen.Story : [seen.Story[^1]]);
+            WriteRows(console, Notes(finding).Append(("seen by", Places(finding))));
             WriteFact(console, "repeat", CommandOf(finding, directory));
         }
 
-        WriteSection(console, "Gone", Gone(lives).Select(life => ("-", GoneWords(life))));
+        foreach (var (heading, lines) in Earlier(answer, lives))
+            WriteSection(console, heading, lines.Select(line => ("-", line)));
         WriteSection(console, "Tested", Tested(answer).Select(each => (each.Method.Word(), each.Text)));
         WriteSection(console, "Not tested, the largest gain first", GapLines(answer).Select(line => ("-", line)));
         var validity = CampaignPage.ValidityOf(outcome, isComplete);
@@ -79,23 +84,24 @@ public static class ValidationText
     }
 
     /// <summary><c>summary.md</c>.</summary>
-    public static string Markdown(CampaignSummary outcome, IReadOnlyList<FindingLife> lives)
+    public static string Markdown(CampaignSummary outcome, IReadOnlyList<FindingLife> lives, bool isComplete = true)
     {
-        var (answer, validity) = (outcome.Answer!, outcome.Validity);
+        var (answer, validity) = (outcome.Answer!, CampaignPage.ValidityOf(outcome, isComplete));
         var text = new StringBuilder($"### {VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}: ")
             .Append($"{MarkdownText.Of(outcome.Plan.Systems[0])}\n\n{MarkdownText.Of(answer.Summary)}\n");
-        if (answer.FailedCheck?.Details?.Items is [_, ..] lines)
-            text.Append($"\n{MarkdownText.Fenced("", string.Join('\n', lines.Select(line => line.Why)))}");
+        if (answer.CheckLines is [_, ..] steps)
+            text.Append($"\n{MarkdownText.Fenced("", string.Join('\n', steps))}");
         foreach (var finding in answer.Findings)
         {
             text.Append($"\n#### ✗ {MarkdownText.Of(Title(finding) + Status(finding, lives))}\n\n")
                 .Append(MarkdownText.Fenced("", Details(finding)));
         }
 
-        Section("Gone", Gone(lives).Select(GoneWords));
+        foreach (var (heading, lines) in Earlier(answer, lives))
+            Section(heading, lines);
         Section("Tested", Tested(answer).Select(each => $"{each.Method.Word()}: {each.Text}"));
         Section("Not tested, the largest gain first", GapLines(answer));
-        Section("Undecided", Undecided(outcome, isComplete: true));
+        Section("Undecided", isComplete ? Undecided(outcome, isComplete) : [Interruption]);
         return text.ToString();
 
         void Section(string heading, IEnumerable<string> items) =>
@@ -103,19 +109,21 @@ public static class ValidationText
     }
 
     /// <summary>A failure for each finding, and an error for each reservation. What failed with a finding is not listed again.</summary>
-    internal static IReadOnlyList<Trial> TestCases(CampaignSummary outcome)
+    internal static IReadOnlyList<Trial> TestCases(CampaignSummary outcome, bool isComplete)
     {
         var (answer, name) = (outcome.Answer!, outcome.Plan.Name);
         (Method Method, IReadOnlyList<TestedItem> Items)[] items =
             [(Method.Rules, answer.Rules), (Method.Fuzz, answer.Activities), (Method.Points, answer.Strikes)];
         return
         [
-            .. answer.Findings.Select(finding => new Trial(name, finding.Id, Validity.Invalid, finding.Id, Title(finding))
+            .. answer.Findings.Select(finding => new Trial(
+                name, finding.Id, finding.Expected is null ? Validity.Invalid : Validity.Unknown, finding.Id, Title(finding))
             {
+                IsSkipped = finding.Expected is not null,
                 Details = Details(finding),
-                File = $"{finding.Result.Directory}/history.jsonl",
+                File = $"{finding.Result.Directory}/{finding.Result.Sighting!.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
             }),
-            .. outcome.Reservations.Select(
+            .. (isComplete ? outcome.Reservations : [Interruption]).Select(
                 (why, n) => Create(name, $"undecided {n + 1}", Validity.Unknown, why) with { IsSkipped = false }),
             .. answer.LeftOut.Select(each => Create(name, each.Method.Word(), Validity.Unknown, each.Why)),
             .. from each in items
@@ -146,10 +154,28 @@ public static class ValidationText
     internal static string CommandOf(FoundBug finding, string? directory = null) =>
         finding.Story is null ? finding.Result.Sighting!.Repeat : FoundBugText.CommandOf(finding, directory);
 
-    internal static IEnumerable<FindingLife> Gone(IReadOnlyList<FindingLife> lives) =>
-        lives.Where(life => life is { IsNews: true, Stage: FindingTrend.Gone });
+    /// <summary>What is shown below the story of a finding, by name.</summary>
+    internal static IEnumerable<(string Name, string Text)> Notes(FoundBug finding)
+    {
+        var seen = finding.Result.Sighting!;
+        if (finding.Expected is { } reason)
+            yield return ("expected", reason);
+        if (seen.SecondReading is { } advice)
+            yield return ("or else", $"The description is wrong: {advice}.");
+        foreach (var other in finding.Seen.Skip(1).Select(group => group.Runs[0].Result).Where(other => other.Sighting!.Harm < seen.Harm))
+            yield return ("and worse", other.Sentence);
+        if (finding.Seen.Count > 1)
+            yield return ("also as", string.Join(", ", finding.Seen.Skip(1).Select(group => group.Signature)));
+        yield return ("id", finding.Id);
+    }
 
-    internal static string GoneWords(FindingLife life) => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, did not show again";
+    /// <summary>What became of the findings of earlier validations that did not show, and of what the target file expects.</summary>
+    internal static IEnumerable<(string Heading, IEnumerable<string> Lines)> Earlier(ValidationAnswer answer, IReadOnlyList<FindingLife> lives) =>
+    [
+        ("Gone", InStage(lives, FindingTrend.Gone, "passed its own replay")),
+        ("Known, and not tried", InStage(lives, FindingTrend.NotTried, "has had no replay that passed")),
+        ("Expected", answer.ExpectationNotes),
+    ];
 
     /// <summary>Beside a finding they do not matter, because the verdict is certain.</summary>
     internal static IEnumerable<string> Undecided(CampaignSummary outcome, bool isComplete) =>
@@ -157,13 +183,16 @@ public static class ValidationText
             ? outcome.Reservations
             : [];
 
+    private static IEnumerable<string> InStage(IReadOnlyList<FindingLife> lives, FindingTrend stage, string what) =>
+        lives.Where(life => life.IsNews && life.Stage == stage).Select(life => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, {what}");
+
     private static string Details(FoundBug finding) => string.Join('\n', [
         .. finding.Result.Sighting!.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
-        "", $"seen by: {Places(finding)}", $"repeat: {CommandOf(finding)}",
+        "", .. Notes(finding).Select(note => $"{note.Name}: {note.Text}"), $"seen by: {Places(finding)}", $"repeat: {CommandOf(finding)}",
     ]);
 
     private static string Status(FoundBug finding, IReadOnlyList<FindingLife> lives) =>
-        lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]" : "";
+        finding.Expected is not null ? " [expected]" : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]" : "";
 
     private static IEnumerable<string> GapLines(ValidationAnswer answer)
     {
@@ -184,7 +213,7 @@ public static class ValidationText
     {
         var grid = new Grid().AddColumn(new GridColumn().NoWrap().PadLeft(2).PadRight(1)).AddColumn();
         foreach (var (name, text) in rows)
-            grid.AddRow(new Text(name.Length > 1 ? name.PadRight(8) : name, new Style(decoration: Decoration.Dim)), Words(text));
+            grid.AddRow(new Text(name.Length > 1 ? name.PadRight(9) : name, new Style(decoration: Decoration.Dim)), Words(text));
         console.Write(grid);
     }
 }

@@ -74,7 +74,7 @@ public static class RunMarkdown
 
     private static string Row(Verdict part, Verdict whole) =>
         $"| {MarkdownText.Of(part.Checker)} | {Words(part.Validity)} "
-        + $"| {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(Headline.WithErrorLine(part.Summary)))} |";
+        + $"| {(Headline.Repeats(part, whole) ? "see above" : MarkdownText.Of(Headline.WithErrorLine(part)))} |";
 
     private static string Words(Validity validity) => $"{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}";
 }

@@ -1,7 +1,10 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Incidents;
@@ -37,6 +40,24 @@ public static class Diagnosis
             Verdict = record.Verdict with { Summary = first.Part.Summary },
             Incidents = [.. groups.Select(failures => Explain(failures, causes.Find(failures), run, cluster))],
         };
+    }
+
+    /// <summary>The incidents of an invalid run without its crashes, each told by its worst failure, so that none hides another.</summary>
+    internal static IEnumerable<(Failure Worst, Incident Incident)> WithoutCrashes(RunSummary run)
+    {
+        var cluster = new ClusterTimeline(run);
+        var causes = new CauseFinder(run, cluster);
+        return
+            from failures in Group(Failure.AllOf(run).FindAll(failure => !failure.IsCrash))
+            let byHarm = failures.OrderBy(failure => Symptoms.HarmOf(failure.Part)).ToList()
+            select (byHarm[0], Explain(byHarm, causes.Find(byHarm), run, cluster));
+    }
+
+    /// <summary>What led to the end of a node, or to a failure that it logged.</summary>
+    internal static IEnumerable<string> StoryOf(NodeFailure crash, RunSummary run)
+    {
+        var part = new Verdict(crash.ExitCode is null ? LogsVerdict.Name : ProcessesVerdict.Name, Validity.Invalid, "");
+        return new IncidentStory(run, new ClusterTimeline(run), [new(part, crash.TimeNs, crash.TimeNs, crash.Node)], null).Sentences();
     }
 
     /// <summary>
@@ -79,7 +100,7 @@ public static class Diagnosis
 
     private static string Title(Failure first) =>
         first.Violation is { } violation ? ViolationWords.Meaning(violation.Class)
-        : first.Conflict?.Sentence ?? Headline.WithoutLog(first.Part.Summary);
+        : first.Conflict?.Sentence ?? Headline.WithoutLog(first.Part);
 
     /// <summary>Such as "19 of 812 keys: lost write on 14, stale read on 5. Also invalid (progress): no client was served."</summary>
     private static string Size(List<Failure> failures, RunSummary run)

@@ -61,19 +61,17 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "lost-members",
             "A restart, a snapshot or a truncation has lost a change of members, or rolled it back.",
             "A node uses the latest configuration in its log or its snapshot (§6, §7)."),
-        DeposedRequest = new(
-            "deposed-request",
-            "A deposed leader answered a read or a write from its own state, or kept an entry of its own.",
-            "deposed-read",
-            "deposed-answer"),
+        WrongLargeValue = new(
+            "wrong-large-value", "A large value is acknowledged, and is not read back.", "A read returns the last write (§8)."),
         UnexpectedState = new(
             "unexpected-state", "A node met a state that its code does not expect. Its log has the details.",
             "A node ends only by a fault."),
         NoElection = new("no-election", "Elections do not end with a leader.", "A connected majority elects a leader (§5.2).");
 
+    public static IEnumerable<Mistake> All => typeof(Mistake).GetFields().Select(each => each.GetValue(null)).OfType<Mistake>();
+
     /// <returns>Null if there is no such mistake.</returns>
-    public static Mistake? Find(string id) =>
-        typeof(Mistake).GetFields().Select(field => field.GetValue(null)).OfType<Mistake>().FirstOrDefault(mistake => mistake.Id == id);
+    public static Mistake? Find(string id) => All.FirstOrDefault(mistake => mistake.Id == id);
 }
 
 /// <summary>A mistake that fits a failure.</summary>

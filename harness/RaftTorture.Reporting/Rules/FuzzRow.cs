@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
-using RaftTorture.Reporting.Violations;
 
 namespace RaftTorture.Reporting.Rules;
 
@@ -10,7 +9,7 @@ namespace RaftTorture.Reporting.Rules;
 public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 {
     private const string Checker = "fuzz", EpisodeFact = "episode", CauseFact = "likely cause", RepeatedFact = "repeated";
-    private const string AccidentFact = "steps hit by ";
+    private const string AccidentFact = "steps hit by ", PartialFact = "pairs left";
 
     /// <summary>Of a finding: the episode that fails.</summary>
     public string? Episode { get; init; }
@@ -23,6 +22,9 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 
     /// <summary>Of an activity: for each accident that is possible in it, the steps at which it was seen to hit.</summary>
     public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>Of an activity: whether the time was up before each of its pairs had its turn.</summary>
+    public bool IsPartial { get; init; }
 
     public override string Name => Id;
 
@@ -39,7 +41,7 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 
     public override string Word => Validity switch
     {
-        Validity.Valid => "passed",
+        Validity.Valid => IsPartial ? "passed in part" : "passed",
         Validity.Invalid => "failed",
         _ => "not tested",
     };
@@ -59,8 +61,6 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         {
             if (State != FuzzState.Finding)
                 yield break;
-            if (Headline.Create(new Verdict(Id, Validity, Text), plan: null).ErrorLine is { } error)
-                yield return ("logged", error);
             yield return ("cause", $"Likely: {Cause}");
             yield return ("seen", $"{Repeated}");
         }
@@ -89,13 +89,14 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         Episode = Fact(part, EpisodeFact),
         Cause = Fact(part, CauseFact),
         Repeated = Fact(part, RepeatedFact),
+        IsPartial = Fact(part, PartialFact) is not null,
         Accidents = part.Facts.Where(fact => fact.Key.StartsWith(AccidentFact, StringComparison.Ordinal))
             .ToDictionary(fact => fact.Key[AccidentFact.Length..], fact => Number(part, fact.Key)),
     };
 
     private (string, string?)[] OwnFacts() =>
     [
-        (EpisodeFact, Episode), (CauseFact, Cause), (RepeatedFact, Repeated),
+        (EpisodeFact, Episode), (CauseFact, Cause), (RepeatedFact, Repeated), (PartialFact, IsPartial ? "yes" : null),
         .. Accidents.Select(accident => ($"{AccidentFact}{accident.Key}", $"{accident.Value}")),
     ];
 }

@@ -29,6 +29,7 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
     public override string Word => Outcome.State switch
     {
         RuleState.Held => "held",
+        RuleState.Broken when Rule.IsCrash => "found",
         RuleState.Broken => "broken",
         RuleState.FailedEarlier => "failed earlier",
         _ => "not tested",
@@ -38,6 +39,7 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
 
     public override string Title => Outcome.State switch
     {
+        RuleState.Broken when Rule.IsCrash => Rule.Violation,
         RuleState.Broken => $"{Rule.Name} is broken: {Rule.Violation}",
         RuleState.FailedEarlier => $"The system failed in the scenario of {Rule.Name}, but not because of that rule.",
         RuleState.Held => $"{Rule.Name} held: {Rule.Statement}",
@@ -48,13 +50,13 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
     /// <inheritdoc cref="SweepRow.ValidityOf" path="/param"/>
     public static Verdict Compose(IReadOnlyList<RuleRow> rows, bool areNamed)
     {
-        var rules = rows.Where(row => row.Rule != Rule.Restart).ToList();
-        var restart = rules.Count < rows.Count ? "a node did not start again; " : "";
+        var rules = rows.Where(row => row.Rule.HasScenario).ToList();
+        var exits = rows.Except(rules).Select(row => row.Rule.IsCrash ? "a node ended or failed; " : "a node did not start again; ");
         var counts = string.Join(", ", rules.OrderByDescending(row => row.Outcome.State).GroupBy(row => row.Word).Select(
             group => group.Count() is var count && group.First().Validity == Validity.Invalid
                 ? $"{count} {group.Key} ({string.Join(", ", group.Select(row => row.Rule.Name))})"
                 : $"{count} {group.Key}"));
-        var summary = $"{restart}of {rules.Count} {(rules.Count == 1 ? "rule" : "rules")} of Raft: {counts}";
+        var summary = $"{string.Concat(exits.Distinct())}of {rules.Count} {(rules.Count == 1 ? "rule" : "rules")} of Raft: {counts}";
         return new Verdict(Checker, ValidityOf(rows, areNamed), summary)
         {
             Parts = [.. rows.Select(row => row.ToVerdict(row.Outcome.State, (VariantsFact, $"{row.BuiltVariants}")))],
@@ -66,7 +68,7 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
 
     private static RuleRow From(Verdict part)
     {
-        var rule = Rule.Find(part.Checker) ?? (part.Checker == Rule.Restart.Name ? Rule.Restart : new Rule(part.Checker, "", ""));
+        var rule = Rule.Find(part.Checker) ?? Rule.FindExit(part.Checker) ?? new Rule(part.Checker, "", "");
         var outcome = new RuleOutcome(StateOf<RuleState>(part), part.Summary);
         return WithFacts(new RuleRow(rule, outcome) { BuiltVariants = Number(part, VariantsFact) }, part);
     }

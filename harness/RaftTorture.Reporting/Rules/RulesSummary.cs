@@ -24,7 +24,7 @@ internal static class RulesSummary
         foreach (var row in InTable(rows))
         {
             var result = new Text($"{VerdictWords.Symbol(row.Validity)} {row.Word}", StyleOf(row.Validity));
-            table.AddRow(Words(row.Name), result, Words(Headline.WithErrorLine(row.Why)));
+            table.AddRow(Words(row.Name), result, Words(row.Why));
         }
 
         console.Write(table);
@@ -65,7 +65,7 @@ internal static class RulesSummary
 
         WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
         WriteFact(console, "repeat", RepeatCommand.For(record));
-        var why = validity == Validity.Invalid ? Headline.WithErrorLine(record.Verdict.Summary) : RuleOutcome.From(record.Verdict).Why;
+        var why = validity == Validity.Invalid ? Headline.WithErrorLine(record.Verdict) : RuleOutcome.From(record.Verdict, rule: null).Why;
         var trial = record.Plan.Episodes is null ? $"trial {record.Plan.Trial} of {record.Plan.Rules?[0]}: " : "";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))

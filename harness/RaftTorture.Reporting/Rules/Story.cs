@@ -1,8 +1,9 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Rules;
@@ -16,6 +17,11 @@ public static class Story
     /// <summary>Empty for a run that is no trial. That of an invalid trial ends with the finding.</summary>
     public static IReadOnlyList<string> Sentences(RunRecord record) => [.. Steps(record).Select(step => step.Sentence)];
 
+    /// <summary>The worst failure of an invalid trial in one line.</summary>
+    public static string FindingOf(Verdict trial) => Symptoms.WrongPart(trial)?.Summary
+        ?? Failure.OfNodes(trial).Select(failure => LoggedError.Describe(failure, failure.Node)).FirstOrDefault()
+        ?? trial.Summary;
+
     /// <summary>The moves before the scenario are left out, and those of the audit except for what its readers were told.</summary>
     internal static IEnumerable<(string Sentence, LockstepMove[] Moves)> Steps(RunRecord record)
     {
@@ -23,8 +29,11 @@ public static class Story
         var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
         if (starts.Count > MaxEpisodes)
             yield return ($"{starts.Count - 1} episodes pass on this cluster.", []);
+        var violation = record.Verdict.Violations().FirstOrDefault();
         foreach (var move in record.Moves.Skip(starts.Count > MaxEpisodes ? starts[^1] : 0))
         {
+            if (move.Kind == MoveKind.Audit && violation?.FirstImpossible.TimeNs < move.TimeNs)
+                break; // The wrong answer came in the scenario.
             if (move.Kind is MoveKind.Scenario or MoveKind.Audit)
             {
                 if (stage == MoveKind.Audit)
@@ -46,7 +55,6 @@ public static class Story
 
         if (record.Moves.IsEmpty || record.Verdict.Validity != Validity.Invalid)
             yield break;
-        var violation = record.Verdict.Violations().FirstOrDefault();
         var prefix = $"read {violation?.FirstImpossible.Key}: ";
         moves.RemoveAll(move => IsRead(move) && !move.Text!.StartsWith(prefix, StringComparison.Ordinal));
         if (moves.Where(IsRead).Select(read => $"{read.Node} {read.Text![prefix.Length..]}").ToList() is [_, ..] answers)
@@ -55,7 +63,7 @@ public static class Story
             moves.Clear();
         }
 
-        yield return ($"Finding: {(violation?.Sentence ?? Headline.Create(record.Verdict, record.Plan).Lead).TrimEnd('.')}.", [.. moves]);
+        yield return ($"Finding: {(violation?.Sentence ?? FindingOf(record.Verdict)).TrimEnd('.')}.", [.. moves]);
 
         static bool IsRead(LockstepMove move) =>
             move.Kind == MoveKind.Answer && move.Text?.StartsWith("read ", StringComparison.Ordinal) is true;

@@ -98,7 +98,7 @@ public static class CheckersSection
     /// <summary>Without the key, which the title has.</summary>
     private static string Sentence(Verdict verdict)
     {
-        var (sentence, key) = (Headline.WithoutLog(verdict.Summary), $"key {verdict.Key}: ");
+        var (sentence, key) = (Headline.WithoutLog(verdict), $"key {verdict.Key}: ");
         return sentence.StartsWith(key, StringComparison.Ordinal) ? sentence[key.Length..] : sentence;
     }
 

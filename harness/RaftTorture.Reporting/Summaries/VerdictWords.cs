@@ -38,7 +38,7 @@ public static class VerdictWords
     {
         Validity.Valid => "Everything looks good!",
         Validity.Unknown when verdict.Facts.Any(fact => fact.Key == Interrupted) => "Undecided: the run was interrupted.",
-        Validity.Unknown => $"Undecided: {VisibleText.Sentence(Headline.WithErrorLine(verdict.Summary)).TrimEnd('.')}.",
+        Validity.Unknown => $"Undecided: {VisibleText.Sentence(Headline.WithErrorLine(verdict)).TrimEnd('.')}.",
         Validity.Invalid => "Analysis invalid!",
         _ => throw new UnreachableException(),
     };

@@ -97,7 +97,7 @@ public static class ConsoleSummary
         foreach (var part in verdict.Parts.Count == 0 ? [verdict] : verdict.Parts)
         {
             var word = $"{VerdictWords.Symbol(part.Validity)} {VerdictWords.Word(part.Validity)}";
-            var why = Headline.Repeats(part, verdict) ? "see above" : Headline.WithErrorLine(part.Summary);
+            var why = Headline.Repeats(part, verdict) ? "see above" : Headline.WithErrorLine(part);
             table.AddRow(Words(part.Checker), new Text(word, StyleOf(part.Validity)), Words(why));
         }
 

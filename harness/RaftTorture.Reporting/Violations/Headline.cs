@@ -1,7 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Transactions;
 using RaftTorture.Reporting.Markup;
-using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Violations;
@@ -18,14 +18,14 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     private const int MaxOptionsLength = 200;
 
     /// <summary>The line of <see cref="LogTail"/> that most likely has the error; null if none looks like one.</summary>
-    public string? ErrorLine => LogTail.Where(line => LogPatterns.ReasonRank(line) > 0).Reverse().MaxBy(LogPatterns.ReasonRank);
+    public string? ErrorLine => LoggedError.FindLine(LogTail);
 
     /// <param name="plan">Null for a history without a run.</param>
     public static Headline Create(Verdict verdict, Plan? plan)
     {
-        var parts = verdict.Summary.Split(LogEnds, 2);
-        var (lead, example) = Split(parts[0], Deciding(verdict));
-        return new Headline(lead + Options(plan), example, parts is [_, var tail] ? tail.Split(" | ") : []);
+        var (summary, log) = SplitLog(verdict);
+        var (lead, example) = Split(summary, Deciding(verdict));
+        return new Headline(lead + Options(plan), example, log);
     }
 
     /// <summary>That of the first incident, if the run has one. Its size takes the place of the totals of keys.</summary>
@@ -45,11 +45,11 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     }
 
     /// <summary>The summary of a verdict with the line of the log that has the error, in place of all its last lines.</summary>
-    public static string WithErrorLine(string summary) =>
-        summary.Split(LogEnds, 2) is [var sentence, var tail] ? $"{new Headline(sentence, null, tail.Split(" | "))}" : summary;
+    public static string WithErrorLine(Verdict verdict) =>
+        SplitLog(verdict) is (var sentence, [_, ..] log) ? $"{new Headline(sentence, null, log)}" : verdict.Summary;
 
     /// <summary>The sentence of a verdict without the last lines of a log.</summary>
-    public static string WithoutLog(string summary) => summary.Split(LogEnds)[0];
+    public static string WithoutLog(Verdict verdict) => SplitLog(verdict).Summary;
 
     /// <summary>Whether the summary of a verdict has that of its part, which then need not be repeated.</summary>
     public static bool Repeats(Verdict part, Verdict whole) =>
@@ -65,6 +65,18 @@ public sealed record Headline(string Lead, (string Which, string Sentence)? Exam
     internal static Verdict[] Deciding(Verdict verdict) => verdict.Validity != Validity.Invalid
         ? []
         : [verdict, .. verdict.Parts.Where(IsInvalid).MinBy(part => part.Summary != verdict.Summary) is { } part ? Deciding(part) : []];
+
+    /// <summary>Takes the last lines of a node from the fields of a verdict or its parts, if its summary ends with them.</summary>
+    private static (string Summary, IReadOnlyList<string> Log) SplitLog(Verdict verdict)
+    {
+        foreach (var log in verdict.Parts.Prepend(verdict).SelectMany(part => part.NodeFailures ?? []).Select(failure => failure.Log ?? []))
+        {
+            if (LogEnds + string.Join(" | ", log) is var tail && verdict.Summary.EndsWith(tail, StringComparison.Ordinal))
+                return (verdict.Summary[..^tail.Length], log);
+        }
+
+        return (verdict.Summary, []);
+    }
 
     /// <summary>The arguments of a program for Maelstrom are usually its script, and no options.</summary>
     private static string Options(Plan? plan)

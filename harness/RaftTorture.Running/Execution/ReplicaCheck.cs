@@ -20,8 +20,10 @@ namespace RaftTorture.Running.Execution;
 /// </remarks>
 /// <param name="runAsync">Applies faults beside the load of the run, and heals them.</param>
 /// <param name="limit">How long nodes may take to catch up.</param>
+/// <param name="initial">The digests before the load. Later ones count only if these agreed, and if the load has changed them.</param>
 internal sealed class ReplicaCheck(
-    ICluster cluster, Workload workload, ReplicaExam exam, Func<IGenerator<Fault>, Task> runAsync, TimeSpan limit)
+    ICluster cluster, Workload workload, ReplicaExam exam, Func<IGenerator<Fault>, Task> runAsync, TimeSpan limit,
+    IReadOnlyList<StateDigest> initial)
 {
     public const string Name = "replicas";
 
@@ -32,7 +34,7 @@ internal sealed class ReplicaCheck(
     private readonly List<(string Node, string When, string How)> _examined = [];
     private readonly List<string> _rounds = [];
     private readonly SortedSet<string> _withoutDigest = new(StringComparer.Ordinal);
-    private string? _keyDifference, _digestDifference;
+    private string? _keyDifference, _digestDifference, _digestProblem;
 
     /// <summary>Whether there is a way to examine every node, and not only those that lead anyway.</summary>
     private bool _canExamineAll;
@@ -49,6 +51,7 @@ internal sealed class ReplicaCheck(
                 .GroupBy(each => $"{each.Node} {each.When}", each => each.How)
                 .Select(ways => KeyValuePair.Create(ways.Key, string.Join("; ", ways)));
             var (validity, summary) = Judge();
+            summary += _digestProblem is null ? "" : $"; the digest was ignored, because {_digestProblem}";
             return new Verdict(Name, validity, summary) { Facts = [.. facts] };
         }
     }
@@ -140,11 +143,16 @@ internal sealed class ReplicaCheck(
             var digests = (await cluster.ReadDigestsAsync(CancellationToken.None)).IntersectBy(IntactNodes, each => each.Node).ToList();
             if (digests.Count == 0 && !cluster.HasDigests && !_hasSeenDigest)
                 return;
+            if ((_digestProblem ??= WhyUseless(digests)) is not null)
+                return;
             _canExamineAll = _hasSeenDigest = true;
             unread.ExceptWith(digests.Select(digest => digest.Node));
             var positions = digests.GroupBy(digest => digest.Position).ToList();
             var isComplete = positions is [var only] && only.Count() == IntactNodes.Count();
-            if (!isComplete && Stopwatch.GetElapsedTime(start) < limit && !interrupt.IsCancellationRequested)
+
+            // A node may compute its digest later than its position, so a difference must last.
+            var isEqual = isComplete && digests.DistinctBy(digest => digest.Value).Count() == 1;
+            if (!isEqual && Stopwatch.GetElapsedTime(start) < limit && !interrupt.IsCancellationRequested)
                 continue;
 
             // Nodes that are elsewhere, or have no digest, must not hide that the others differ.
@@ -155,6 +163,14 @@ internal sealed class ReplicaCheck(
             return;
         }
     }
+
+    /// <returns>Null if nothing speaks against these digests.</returns>
+    private string? WhyUseless(List<StateDigest> digests) =>
+        initial.GroupBy(digest => digest.Position).Any(same => same.DistinctBy(digest => digest.Value).Count() > 1)
+            ? "it differed between the nodes before the load"
+        : digests.Count > 0 && digests.TrueForAll(digest => initial.Any(before => before.Value == digest.Value))
+            ? "it did not change with the writes"
+        : null;
 
     /// <returns>Null if the digests at a position are equal.</returns>
     private static string? Difference(IGrouping<string, StateDigest> digests, string when, bool areAll)

@@ -29,6 +29,7 @@ internal static class OlderRuns
     {
         Parts = [.. verdict.Parts.Select(AddFields)],
         NodeFailure = verdict.NodeFailure ?? ParseNodeFailure(verdict),
+        NodeFailures = verdict.NodeFailures ?? ParseLog(verdict),
         AnswerStatus = verdict.AnswerStatus ?? ParseStatus(verdict.Facts.FirstOrDefault(fact => fact.Key == "raw answer").Value),
     };
 
@@ -43,6 +44,12 @@ internal static class OlderRuns
         (FaultKind.Point, var text) => text.Split(": ")[^1].Replace("first of ", ""),
         (_, var text) => text.Split([",", " at ", " to "], StringSplitOptions.None)[0],
     };
+
+    /// <summary>The summary ends with the last lines of the first node that ended.</summary>
+    private static NodeFailure[]? ParseLog(Verdict verdict) =>
+        verdict is { Checker: ProcessesVerdict.Name, Validity: Validity.Invalid } && verdict.Summary.Split("; its log ends: ", 2) is [_, var log]
+            ? [(verdict.NodeFailure ?? ParseNodeFailure(verdict) ?? new("", 0)) with { Log = log.Split(" | ") }]
+            : null;
 
     /// <summary>The first fact is "n1 ended" or "n1", and its value begins with the seconds.</summary>
     private static NodeFailure? ParseNodeFailure(Verdict verdict) =>

@@ -19,16 +19,21 @@ public static class ProcessesVerdict
         if (crashes.Count == 0)
             return new Verdict(Name, Validity.Unknown, $"{Sentence(exits)}; another program or user on this machine ended it");
         var dated = crashes.FindAll(exit => exit.ClockNs > 0);
+        NodeFailure[] failures = [.. crashes.Select(exit => ToFailure(exit, startNs))];
         return new Verdict(Name, Validity.Invalid, Sentence(crashes))
         {
             Facts = [.. dated.Select(exit => Fact(exit, startNs))],
-            NodeFailure = dated is [var first, ..] ? new(first.Node, first.ClockNs - startNs, first.IsAtStart) : null,
+            NodeFailure = dated is [var first, ..] ? ToFailure(first, startNs) : null,
+            NodeFailures = [.. failures.DistinctBy(LoggedError.IdOf)],
         };
     }
 
     /// <summary>The first crash that the verdict on a run names: the node, and when it ended, in nanoseconds since the start; null if there is none.</summary>
     public static (string Node, long AtNs)? FirstCrash(Verdict run) =>
         run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
+
+    private static NodeFailure ToFailure(NodeExit exit, long startNs) =>
+        new(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart) { ExitCode = exit.Code, Log = exit.Log };
 
     private static KeyValuePair<string, string> Fact(NodeExit exit, long startNs) =>
         new($"{exit.Node} ended", string.Create(CultureInfo.InvariantCulture, $"{(exit.ClockNs - startNs) / 1e9:0.000} s"));
@@ -55,6 +60,9 @@ public sealed record NodeExit(string Node, int Code, string Sentence)
 
     /// <summary>When it exited, on the machine's monotonic clock; 0 if unknown.</summary>
     public long ClockNs { get; init; }
+
+    /// <summary>The last lines of its log.</summary>
+    public IReadOnlyList<string> Log { get; init; } = [];
 
     /// <summary>Whether it exited at every start, before it was ready. Nobody else causes a clean exit then.</summary>
     public bool IsAtStart { get; init; }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Scenarios.Nodes;
 
@@ -83,11 +84,13 @@ public static partial class LogsVerdict
     private static Verdict Invalid(IReadOnlyList<LogLine> firstOfEachNode, long matches)
     {
         var first = firstOfEachNode[0];
+        var failures = firstOfEachNode.Select(line => new NodeFailure(line.Node, line.TimeNs) { Log = [line.Text] }).ToList();
         var more = matches > 1 ? $" (the first of {Lines(matches)})" : "";
         return new Verdict(Name, Validity.Invalid, $"{first.Node} logged a failure{more} at {Place(first)}")
         {
             Facts = [.. firstOfEachNode.Select(line => KeyValuePair.Create(line.Node, Place(line)))],
-            NodeFailure = new(first.Node, first.TimeNs),
+            NodeFailure = failures[0],
+            NodeFailures = [.. failures.DistinctBy(LoggedError.IdOf)],
         };
     }
 

@@ -55,19 +55,6 @@ public static partial class LogPatterns
     public static string Shorten(string line) =>
         line.Length <= MaxQuoted ? line : $"{line[..(char.IsHighSurrogate(line[MaxQuoted - 1]) ? MaxQuoted - 1 : MaxQuoted)]}…";
 
-    /// <summary>How likely a line says why a node ended: 2 for a panic or the like, 1 for an error, else 0.</summary>
-    public static int ReasonRank(string line) => Fatal().IsMatch(Shorten(line)) ? 2 : Error().IsMatch(Shorten(line)) ? 1 : 0;
-
-    [GeneratedRegex(
-        @"\b(panic|panicked|fatal|unhandled exception|exception in thread|assertion|segmentation fault)\b"
-        + @"|^[\w.]*(error|exception):|^F\d{4} ",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Fatal();
-
-    [GeneratedRegex(
-        @"(error|exception)\b|^E\d{4} ", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    private static partial Regex Error();
-
     /// <summary>Matches the errors that every node sees when a peer or a client is down or cut off.</summary>
     [GeneratedRegex(
         @"broken ?pipe|connection ?(reset|refused|aborted|closed|timed out)|i/o timeout|dial tcp|\bEOF\b|UnexpectedEof"

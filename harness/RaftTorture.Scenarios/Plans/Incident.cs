@@ -36,3 +36,16 @@ public sealed record LikelyCause(string Id, string Sentence, string Evidence, st
     /// <summary>The command that tests this rule alone; null if <c>rules</c> has no scenario for it, or cannot run this system.</summary>
     public string? Command { get; init; }
 }
+
+/// <summary>What a failure does to the users of a system, the worst first.</summary>
+public enum Harm
+{
+    /// <summary>Data are wrong or lost.</summary>
+    WrongData,
+    TwoLeaders,
+
+    /// <summary>A node ends, logs a failure, or stays down.</summary>
+    NodeEnds,
+    Stall,
+    Other,
+}

@@ -56,6 +56,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             ComposeNodes = target.Containers.Compose?.Nodes,
             Checks = plan => TargetOf(plan).Checks,
             NeedsImages = needsImages,
+            Expected = target.Expected,
+            Files = plan => FilesOf(TargetOf(plan)).Prepend(source.File),
             Installation = plan => (plan.Traits().IsStepped ? needsImages : target.Image is not null && plan.Traits().HasContainers)
                 ? null
                 : InstallationOf(TargetOf(plan)),
@@ -115,6 +117,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         target.Leader is not null || target.ClientTellsLeader || LogsStatus || Hooks?.ObserveAsync is not null;
 
     public bool LogsStatus => _loggedLeader is not null;
+
+    public bool ReportsFollowerTerms => target.LeaderLines is not { } lines || lines.Until?.GroupNumberFromName("term") > 0;
 
     public bool MayInferLeader => !TellsStatus && Hooks is null;
 
@@ -390,9 +394,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         }
     }
 
-    /// <summary>An error, or an answer without the place that <c>when</c> names, does not say that the node is a follower.</summary>
-    private string? WhyNoRole(NodeEndpoint endpoint) => _statusAnswers.GetValueOrDefault(endpoint.Node) is { } answer
-        && (answer.Status >= 400 || answer.UndecodedCoding is not null || target.Leader!.When.Json is { } at && at.In(answer.Body) is null)
+    /// <summary>Quotes the answer of a node that does not lead by it. That is asked only if no node leads.</summary>
+    private string? WhyNoRole(NodeEndpoint endpoint) =>
+        _statusAnswers.GetValueOrDefault(endpoint.Node) is { } answer && !target.Leader!.IsLeader(answer, WordsOf(endpoint))
             ? $"'when' of 'leader' does not match its answer: {answer.Quote()}"
             : null;
 
@@ -427,6 +431,17 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         var files = NodeWords.Fill(target.Command, target, node, [node]).Take(2)
             .Where((word, index) => index == 0 || word.StartsWith($"{target.Here}/", StringComparison.Ordinal));
         return new Installation(target.Name, [.. files], [.. NodeWords.Fill(target.VersionCommand, target, node, [node])], target.Install);
+    }
+
+    /// <summary>The programs of nodes and clients, the files among their arguments, and the Compose file.</summary>
+    private static IEnumerable<string> FilesOf(TargetFile target)
+    {
+        var node = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
+        var words = new[] { target.Command, target.Client }.SelectMany(command =>
+            NodeWords.Fill(command, target, node, [node], ("process", "0"))
+                .Select((word, index) => index == 0 ? ExternalProgram.Locate(word) : word.Split('=')[^1]));
+        return words.Concat(target.Files).Concat(target.Containers.Compose?.Files ?? []).OfType<string>()
+            .Where(path => !path.StartsWith("/dev/", StringComparison.Ordinal) && File.Exists(path) && new FileInfo(path).Length > 0);
     }
 
     /// <summary>The path of a program is relative to the directory of the harness, wherever the node starts.</summary>

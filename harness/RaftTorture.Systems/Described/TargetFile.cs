@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
@@ -92,6 +93,9 @@ internal sealed record TargetFile
     /// <summary>Programs that check the history, by name.</summary>
     public ImmutableSortedDictionary<string, ImmutableArray<Argument>> Checkers { get; init; } =
         ImmutableSortedDictionary<string, ImmutableArray<Argument>>.Empty;
+
+    /// <summary>The findings and gaps that do not count for the verdict of a validation; null for none.</summary>
+    public Expectations? Expected { get; init; }
 
     /// <summary>What is probably a mistake, but does not keep the file from working. One line each, with its place.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];

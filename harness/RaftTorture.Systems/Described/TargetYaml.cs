@@ -20,7 +20,7 @@ internal static class TargetYaml
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers",
-        "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks",
+        "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected",
     ];
 
     /// <param name="yaml">The content of the file.</param>
@@ -93,6 +93,9 @@ internal static class TargetYaml
             Trace = TraceOf(fields),
             DataFiles = [.. fields.Texts("data-files").Select(glob => InDataDirectory(fields, glob))],
             Checks = ChecksOf(fields),
+            Expected = fields.Fields("expected")?.Only("findings", "gaps") is { } expected
+                ? new(ReasonsOf(expected.Fields("findings")), ReasonsOf(expected.Fields("gaps")))
+                : null,
             Operations = forms.All(fields),
             WorkloadOperations = [.. forms.Workloads(fields)],
             ClientHasRegisters = !fields.Has("workloads") || OperationFormParser.WorkloadNames(fields).Contains(RegisterWorkload.Name),
@@ -103,6 +106,10 @@ internal static class TargetYaml
         words.DemandFilled(path, root);
         return target with { Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct()] };
     }
+
+    private static ImmutableSortedDictionary<string, string> ReasonsOf(YamlFieldReader? fields) => (fields?.Names ?? []).ToImmutableSortedDictionary(
+        name => name,
+        name => fields!.Demand(name).Trim() is { Length: > 0 } reason ? reason : throw fields.Refusal(name, "needs the reason why it is expected"));
 
     private static bool Uses(YamlScalarNode text, string word) => new TextTemplate(text.Value ?? "").Uses(word);
 

@@ -43,6 +43,7 @@ internal sealed class KillInjector(
             {
                 IsAtStart = true,
                 ClockNs = NodeLog.ClockNs,
+                Log = failed.Log,
             };
             return new FaultEffect(false, failed.Message) { ExitsAtStart = [exit] };
         }

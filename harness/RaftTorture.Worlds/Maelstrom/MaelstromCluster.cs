@@ -153,7 +153,10 @@ public sealed class MaelstromCluster : ICluster
     {
         var code = await process.Ended;
         if (process.IsSurprise(code))
-            _unexpectedExits.Enqueue(new NodeExit(node.Id, code, $"node {node.Id} (pid {process.Pid}) ended by itself with code {code}; {node.LogTail}"));
+        {
+            var sentence = $"node {node.Id} (pid {process.Pid}) ended by itself with code {code}; {node.LogTail}";
+            _unexpectedExits.Enqueue(new NodeExit(node.Id, code, sentence) { Log = node.LastLines });
+        }
     }
 
     /// <summary>Asks one node after the other until one answers.</summary>

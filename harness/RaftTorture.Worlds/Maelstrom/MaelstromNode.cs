@@ -65,6 +65,8 @@ internal sealed class MaelstromNode : INode, IDisposable
 
     public string LogTail => _log.Tail;
 
+    public IReadOnlyList<string> LastLines => _log.LastLines;
+
     /// <summary>What the program printed after its last line feed, as a sentence without its subject; null if it printed nothing there.</summary>
     public string? Unfinished => _output?.Unfinished is { } text
         ? $"printed a line without a line feed at its end, which nobody can receive: {ProtocolMistakes.Quoted(text)}"

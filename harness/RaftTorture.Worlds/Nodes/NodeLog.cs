@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Worlds.Nodes;
@@ -66,18 +67,18 @@ internal sealed partial class NodeLog : IDisposable
     /// <summary>One sentence if lines were lost, else null.</summary>
     public string? Loss { get; private set; }
 
-    /// <summary>The last lines without those of stack traces, joined into one. An earlier line with an error comes first.</summary>
-    public string Tail
+    /// <summary>The last lines without those of stack traces. An earlier line with an error comes first.</summary>
+    public IReadOnlyList<string> LastLines
     {
         get
         {
             lock (_gate)
-            {
-                string[] lines = _reason.Line is { } reason && !_tail.Contains(reason) ? [reason, "...", .. _tail] : [.. _tail];
-                return lines.Length == 0 ? "its log is empty" : $"its log ends: {string.Join(" | ", lines)}";
-            }
+                return _reason.Line is { } reason && !_tail.Contains(reason) ? [reason, "...", .. _tail] : [.. _tail];
         }
     }
+
+    /// <summary>The same joined into one, for a message.</summary>
+    public string Tail => LastLines is [_, ..] lines ? $"its log ends: {string.Join(" | ", lines)}" : "its log is empty";
 
     public void Write(string line)
     {
@@ -90,7 +91,7 @@ internal sealed partial class NodeLog : IDisposable
             _hasEnded = line.StartsWith(EndOf, StringComparison.Ordinal);
             if (IsStackFrame(line))
                 return;
-            if (LogPatterns.ReasonRank(line) is > 0 and var rank && rank >= _reason.Rank)
+            if (LoggedError.Rank(line) is > 0 and var rank && rank >= _reason.Rank)
                 _reason = (line, rank, _lines + (rank > 1 ? MaxLinesAfterPanic : MaxLinesAfterError));
             _tail.Enqueue(line);
             if (_tail.Count > TailLines)

@@ -6,6 +6,9 @@ namespace RaftTorture.Scenarios.Faults.Paced;
 /// <summary>What a paced run has tested: the situations that it built, and why it did not build the others.</summary>
 public static class Coverage
 {
+    /// <summary>The reason of a situation for which only time was missing.</summary>
+    internal const string NoTurn = "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
+
     /// <summary>A row for each situation that the run could have had; empty if it was not paced.</summary>
     /// <remarks>If the run recorded none, its receipts show which situations began, but not which were built. Empty without any.</remarks>
     public static ImmutableArray<SituationCoverage> For(RunRecord record)
@@ -53,7 +56,7 @@ public static class Coverage
             : situation.Leader != LeaderNeed.None && !ReportsLeader ? "needs to know the leader: add 'leader' to the target file"
             : situation.NeedsProbes && Plan.Workload != PlanDefaults.Mixed ? $"needs the workload {PlanDefaults.Mixed}"
             : begun > 0 ? "began, but did not reach its decisive state: increase --time-limit, or try another seed"
-            : "the run ended before its turn: increase --time-limit, or run more seeds with --test-count";
+            : NoTurn;
 
         private string WhyMissing(FaultKind kind, Situation situation)
         {

@@ -1,0 +1,94 @@
+using System.Text.Json.Serialization;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>What one method of a validation has found, what it has tested, and what it lacked.</summary>
+public sealed record MethodResult
+{
+    /// <summary>How much of the budget was used when it ended. A resumed validation goes on from there.</summary>
+    public double SpentSeconds { get; init; }
+
+    /// <summary>Whether it did not come to its end, by an interruption or by a failure of the harness. It runs again.</summary>
+    public bool IsInterrupted { get; init; }
+
+    /// <summary>Whether its method cannot run here, or not with this system. The sentence of the result says why.</summary>
+    public bool IsLeftOut { get; init; }
+
+    /// <summary>Whether the cluster could not be started or spoken to. After the check, that ends the validation.</summary>
+    public bool IsUnusable { get; init; }
+
+    /// <summary>The first wrong step of the check that is no finding, or null. The validation is not valid then.</summary>
+    public string? FailedStep { get; init; }
+
+    public IReadOnlyList<Sighting> Sightings { get; init; } = [];
+
+    /// <summary>Its rules, activities or strikes; of the check of a description, the lines of its steps if one was wrong.</summary>
+    public IReadOnlyList<TestedItem> Items { get; init; } = [];
+
+    /// <summary>What the system, its description or the machine lacks, by the ids of <see cref="Unlock"/>.</summary>
+    public IReadOnlyList<string> Lacks { get; init; } = [];
+
+    /// <summary>The size of the cluster of a paced run.</summary>
+    public int? Nodes { get; init; }
+}
+
+/// <summary>A rule, an activity or a strike, as one case has tested it.</summary>
+/// <param name="Why">The evidence, the failure, or why it was not tested.</param>
+public sealed record TestedItem(string Name, Validity Validity, string Why)
+{
+    /// <summary>Whether more time would not test it: it needs something that is missing, or a finding is in its way.</summary>
+    public bool IsSkipped { get; init; }
+
+    /// <summary>Whether it was not tested although nothing is missing for that.</summary>
+    [JsonIgnore]
+    public bool IsUndecided => Validity == Validity.Unknown && !IsSkipped;
+
+    /// <summary>Whether the time was up before it had all its attempts.</summary>
+    public bool LackedTime { get; init; }
+
+    /// <summary>Of an activity: for each accident, the steps at which it was seen to hit.</summary>
+    public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
+
+    /// <summary>Of an activity: how many pairs of a step and an accident it has; 0 if that is not known.</summary>
+    public int Pairs { get; init; }
+
+    /// <summary>Of an activity: the episodes of those that were seen to hit. Later searches leave them out.</summary>
+    public IReadOnlyList<string> Tried { get; init; } = [];
+}
+
+/// <summary>A failure as one method has met it.</summary>
+/// <param name="Where">The rule, the episode, the seed or the strike.</param>
+/// <param name="Cause">Sightings with the same id are one finding.</param>
+/// <param name="Story">Its last sentence is the failure.</param>
+/// <param name="Directory">Its run or trial, relative to the campaign's directory.</param>
+/// <param name="Repeat">The command that shows it again.</param>
+public sealed record Sighting(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
+{
+    public Harm Harm { get; init; } = Harm.Other;
+
+    /// <summary>The ids of causes that would have this effect. If one of them was found, this sighting belongs to its finding.</summary>
+    public IReadOnlyList<string> ExplainedBy { get; init; } = [];
+
+    /// <summary>The file in that directory which shows the failure.</summary>
+    public string Report { get; init; } = "report.html";
+
+    /// <summary>The last lines of a node that has ended.</summary>
+    public IReadOnlyList<string> Log { get; init; } = [];
+
+    /// <summary>How a description may be wrong, if the system is right after all; null if that is not possible.</summary>
+    public string? SecondReading { get; init; }
+
+    /// <summary>Whether its run has another failure, and shrinking keeps only that one.</summary>
+    public bool IsSecondary { get; init; }
+
+    /// <summary>The flags of <c>run</c> with which a later campaign tries a trial again.</summary>
+    public IReadOnlyList<string> ReplayFlags { get; init; } = [];
+
+    /// <summary>The text of the plan by which it tries a strike again; otherwise null.</summary>
+    public string? ReplayPlan { get; init; }
+
+    /// <summary>Only the place of a sighting, which the failures of one trial or run share.</summary>
+    public static Sighting At(string where, string directory, string repeat) => new(where, new("", "", "", ""), [], directory, repeat);
+}

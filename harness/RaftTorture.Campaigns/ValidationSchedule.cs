@@ -1,0 +1,182 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>Decides which case of a campaign begins next, and when one must end.</summary>
+public interface ICaseSchedule
+{
+    /// <param name="running">The cases that have begun and not ended.</param>
+    /// <param name="limit">How many may run at once.</param>
+    /// <returns>Null if none is to begin before another has ended. The schedule is over if none is running.</returns>
+    CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit);
+
+    /// <summary>Whether a case that is running must be interrupted. Called from any thread.</summary>
+    bool MustEnd(CampaignCase each);
+
+    /// <returns>The line for the journal; null for none.</returns>
+    CaseResult? Add(CampaignCase each, CaseResult result);
+}
+
+/// <summary>Fits the cases of a <see cref="Validation"/> into its budget.</summary>
+/// <remarks>
+/// Sweeps use all cores, so they run one after the other. Paced runs mostly wait, and go beside them. With room for only one case, all
+/// come in the order of their numbers. The check and the points run alone.
+/// </remarks>
+public sealed class ValidationSchedule : ICaseSchedule
+{
+    /// <summary>A sweep needs about so long to measure the system and to begin. A paced run needs at least that besides its faults.</summary>
+    private const int OverheadSeconds = 15;
+
+    /// <summary>Shrinking a run in less time finds no plan.</summary>
+    private const int MinShrinkSeconds = 90;
+
+    private const int RoundsBetweenRules = 3;
+
+    /// <summary>Shares of the budget: no known finding begins after the first, and all that still runs is ended after the second.</summary>
+    private const double KnownShare = 0.5, Overtime = 1.03;
+
+    private const double ShrinkShare = 0.2;
+
+    private readonly CampaignPlan _plan;
+    private readonly Shard _shard;
+    private readonly Func<TimeSpan> _clock;
+    private readonly TimeSpan _before;
+    private readonly List<CaseResult> _results;
+    private readonly List<CampaignCase> _open;
+    private readonly HashSet<int> _retried = [];
+    private readonly HashSet<Method> _begun = [];
+    private volatile CampaignSummary _summary;
+    private double _runOverheadSeconds = OverheadSeconds;
+
+    /// <param name="results">Those of the journal. The budget goes on from there.</param>
+    /// <param name="clock">The time since now.</param>
+    public ValidationSchedule(CampaignPlan plan, Shard shard, IEnumerable<CaseResult> results, Func<TimeSpan> clock)
+    {
+        (_plan, _shard, _clock, _results) = (plan, shard, clock, [.. results]);
+        _before = TimeSpan.FromSeconds(_results.Max(result => result.Details?.SpentSeconds) ?? 0);
+        _summary = Summarize();
+        _open = [.. _summary.Cases.Where(each => each.Result is null or { Details.IsInterrupted: true }).Select(each => each.Case)];
+        _begun.UnionWith(Enum.GetValues<Method>().Where(method => Answer.ResultsOf(method).Any(e => e.Details?.IsInterrupted != true)));
+    }
+
+    /// <summary>Of the cases that have ended.</summary>
+    public ValidationAnswer Answer => _summary.Answer!;
+
+    /// <summary>How much of the budget is used, also before an interruption.</summary>
+    public TimeSpan Elapsed => _before + _clock();
+
+    private double BudgetSeconds => 60.0 * _plan.BudgetMinutes;
+
+    /// <summary>Without the time that is kept for shrinking.</summary>
+    private double SecondsLeft => (BudgetSeconds * (KeepsTimeToShrink ? 1 - ShrinkShare : 1)) - Elapsed.TotalSeconds;
+
+    private bool KeepsTimeToShrink => ShrinkShare * BudgetSeconds >= MinShrinkSeconds && Answer.Findings.Any(NeedsShrinking);
+
+    /// <summary>Whether only paced runs have met a finding, and it is news.</summary>
+    public static bool NeedsShrinking(FoundBug finding) =>
+        finding is { First: { Method: Method.Run, Known: null }, Expected: null, Story: null, Result.Sighting.IsSecondary: false };
+
+    public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
+    {
+        while (Answer.FailedCheck is null && !running.Any(RunsAlone) && Choose(running, limit) is { } next)
+        {
+            _open.Remove(next);
+            if (Fit(next) is { } fitted)
+                return fitted;
+        }
+
+        return null;
+    }
+
+    public bool MustEnd(CampaignCase each) => Elapsed.TotalSeconds > Overtime * BudgetSeconds
+        || (each.Known is null && (Answer.HasStopped || (IsSweep(each) && KeepsTimeToShrink && SecondsLeft < 0)));
+
+    public CaseResult? Add(CampaignCase each, CaseResult result)
+    {
+        var details = result.Details ?? new();
+        var isRetried = result.IsHarnessFailure && !details.IsInterrupted && _retried.Add(each.Number);
+        if (isRetried)
+            _open.Insert(0, each);
+        if (each is { Method: Method.Run, Known: null, TimeLimitSeconds: { } limit })
+            _runOverheadSeconds = Math.Max(OverheadSeconds, result.Seconds - limit);
+
+        // A run that was ended before its final reads has shown nothing, unless it is invalid.
+        if (details.IsInterrupted && result.Validity != Validity.Invalid && (each.Method == Method.Run || each.Known is not null))
+            return null;
+
+        // What an earlier attempt has found need not show again.
+        var earlier = _results.FindLast(line => line.Case == result.Case)?.Details ?? new();
+        details = details with
+        {
+            Sightings = [.. details.Sightings.UnionBy(earlier.Sightings, seen => (seen.Where, seen.Cause.Id))],
+            Items = IsSweep(each) ? [.. details.Items, .. earlier.Items] : details.Items,
+            IsInterrupted = isRetried || (details.IsInterrupted && !MustEnd(each)),
+            SpentSeconds = Elapsed.TotalSeconds,
+        };
+        _results.Add(result with { Validity = details.Sightings.Count > 0 ? Validity.Invalid : result.Validity, Details = details });
+        _summary = Summarize();
+        return _results[^1];
+    }
+
+    private static bool RunsAlone(CampaignCase each) => each.Method is Method.Check or Method.Points;
+
+    private static bool IsSweep(CampaignCase each) => each.Method is Method.Rules or Method.Fuzz;
+
+    private CampaignSummary Summarize() => CampaignSummary.Of(_plan, _shard, new CampaignResults(_results, [], []));
+
+    private CampaignCase? Choose(IReadOnlyCollection<CampaignCase> running, int limit)
+    {
+        var ahead = _open.TakeWhile(each => !RunsAlone(each));
+        if (running.Count == 0 && (limit == 1 || !ahead.Any()))
+            return _open.FirstOrDefault();
+        var mayRun = WorldCatalog.Find(_plan.Worlds[0]).RunsSideBySide || running.All(IsSweep);
+        return (running.Any(IsSweep) ? null : ahead.FirstOrDefault(IsSweep)) ?? ahead.FirstOrDefault(each => mayRun && !IsSweep(each));
+    }
+
+    /// <returns>The case with its time limit and with what is known so far; null if it is skipped.</returns>
+    private CampaignCase? Fit(CampaignCase each)
+    {
+        var method = each.Method!.Value;
+        var seconds = Validation.TimeLimitSeconds(_plan, method);
+        if (MustEnd(each) || Answer.LeftOut.Any(left => left.Method == method))
+            return null;
+        if (each.Known is { } known)
+        {
+            var isLate = Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped;
+            return isLate || Answer.WasSeen(known.Signature) ? null : each with { TimeLimitSeconds = seconds };
+        }
+
+        // The first case of each method begins however late it is.
+        var isFirst = !_begun.Contains(method);
+        var left = (int)(SecondsLeft - (method == Method.Run ? _runOverheadSeconds : 0));
+        if (!isFirst && left < Math.Min(seconds, OverheadSeconds))
+            return null;
+        each = each with { TimeLimitSeconds = Math.Clamp(left, Math.Min(seconds, OverheadSeconds), seconds) };
+        _begun.Add(method);
+        return method switch
+        {
+            Method.Rules when !isFirst => WithOpenRules(each),
+            Method.Fuzz => each with
+            {
+                Tried = [.. Answer.Activities.SelectMany(activity => activity.Tried)],
+                Explained =
+                [
+                    .. Answer.Findings.SelectMany(finding => finding.Seen)
+                        .Where(seen => IsSweep(seen.Runs[0].Case)).Select(seen => seen.Signature),
+                    .. _plan.Expected?.Findings.Keys ?? [],
+                ],
+            },
+            _ => each,
+        };
+    }
+
+    /// <summary>Rules hardly depend on the seed. So they come again only to decide the rest, and all of them only in long validations.</summary>
+    private CampaignCase? WithOpenRules(CampaignCase each)
+    {
+        if (Answer.Rules.Count == 0 || (Answer.HasPoints && Answer.ResultsOf(Method.Fuzz).Count % RoundsBetweenRules == 0))
+            return each;
+        string[] open = [.. Answer.Rules.Where(rule => rule.IsUndecided && !Answer.IsExpected(rule)).Select(rule => rule.Name)];
+        return open.Length > 0 ? each with { Rules = open } : null;
+    }
+}

@@ -1,0 +1,46 @@
+using System.Security.Cryptography;
+using System.Text;
+using RaftTorture.Campaigns;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Exports;
+using RaftTorture.Running.Files;
+
+namespace RaftTorture.Engine.Campaigns;
+
+/// <summary>Writes the files of a campaign and its line of the trend, for the commands and for unit tests alike.</summary>
+public static class CampaignOutput
+{
+    /// <param name="directory">It is created if necessary.</param>
+    /// <param name="trend">A file with a line for each campaign; null for none.</param>
+    /// <param name="isComplete">False if it was interrupted. A validation has all files but its results then, and a line in the trend.</param>
+    /// <param name="warn">Receives problems with the files, which do not affect the verdict.</param>
+    /// <returns>The findings of the trend, and the text of <c>summary.md</c> if there is one.</returns>
+    public static (IReadOnlyList<FindingLife> Lives, string? Summary) Save(
+        CampaignSummary outcome, string directory, string? trend, bool isComplete, Action<string> warn)
+    {
+        // The path is hashed, because a trend file may be published.
+        var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(directory))))[..16];
+        var point = TrendPoint.Of(outcome, DateTimeOffset.UtcNow) with { Interrupted = isComplete ? null : id };
+        var hasTested = outcome.Answer is { } answer
+            ? answer.Findings.Count > 0 || (answer.FailedCheck is null && point.Systems.Count > 0)
+            : isComplete;
+        var campaigns = trend is not null && hasTested ? TrendFile.Add(trend, point, warn, replaces: id) : [];
+        var files = CampaignFiles.Of(outcome, campaigns, isComplete).ToList();
+        Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)));
+        foreach (var (name, text) in files)
+            Try(() => AtomicFile.Write(Path.Combine(directory, name), text));
+        return (FindingLife.Of(campaigns), files.Find(file => file.Name == RunExports.Summary).Text);
+
+        void Try(Action write)
+        {
+            try
+            {
+                write();
+            }
+            catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+            {
+                warn(refused.Message);
+            }
+        }
+    }
+}

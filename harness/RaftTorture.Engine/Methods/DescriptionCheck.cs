@@ -1,0 +1,162 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Verdicts;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Incidents;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Running;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+
+namespace RaftTorture.Engine.Methods;
+
+/// <summary><c>target check</c>: does each operation once, restarts the nodes, and tries the description's own workloads and faults.</summary>
+/// <param name="template">Its plan is one of <see cref="PlanFor"/>. The logs of the nodes are kept in its directory.</param>
+/// <param name="print">Receives the steps as they end, line by line.</param>
+public sealed class DescriptionCheck(TestRun template, Action<string> print)
+{
+    /// <summary>For each operation.</summary>
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(20);
+
+    private readonly Lazy<RunDirectory> _directory = new(template.CreateDirectory);
+    private readonly List<SmokeTestStep> _steps = [];
+    private readonly List<Sighting> _sightings = [];
+    private readonly HashSet<string> _remedies = [];
+
+    /// <summary>The plan with the defaults of a check.</summary>
+    public static Plan DefaultPlan { get; } = new() { Seed = 1, Nodes = ["n1", "n2", "n3"], Nemesis = ["kill"], Concurrency = 1 };
+
+    /// <summary>Whether it ends at the first step after which nothing can be tested. Each further one would wait for its timeout.</summary>
+    public bool StopsIfUnusable { get; init; }
+
+    public IEnumerable<SmokeTestStep> WrongSteps => _steps.Where(step => !step.IsRight);
+
+    /// <summary>The failures of the system, with paths relative to the directory of the check.</summary>
+    public IReadOnlyList<Sighting> Failures => _sightings;
+
+    /// <summary>The directory of the last short run that was not valid; null if there is none.</summary>
+    public string? FailedRun { get; private set; }
+
+    private bool IsOver => StopsIfUnusable && WrongSteps.Any(step => step.Meaning == StepMeaning.Unusable);
+
+    /// <summary>The plan of a check with the system, the options and the world of another plan.</summary>
+    public static Plan PlanFor(Plan plan, SystemFactory? system) => DefaultPlan with
+    {
+        System = plan.System,
+        World = plan.World,
+        Nodes = system?.ComposeNodes ?? DefaultPlan.Nodes,
+        NodeArguments = plan.NodeArguments,
+        SystemOptions = plan.SystemOptions,
+        SnapshotThreshold = plan.SnapshotThreshold,
+    };
+
+    /// <exception cref="ClusterException">The cluster does not start.</exception>
+    public async Task RunAsync(CancellationToken interrupt)
+    {
+        var (plan, system) = (template.Plan, template.System ?? SystemCatalog.Find(template.Plan));
+        var first = system is null ? plan : SystemCatalog.WithSupportedWorkload(plan, system);
+        if (first.Workload == plan.Workload)
+        {
+            await (template with { CreateDirectory = () => _directory.Value }).WithClusterAsync(TestClusterAsync, interrupt);
+            if (system?.Trace is { } file && TraceVerdictBuilder.Check(plan, _directory.Value, file) is { } traces)
+                Add(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary) { Meaning = StepMeaning.Doubt });
+        }
+
+        foreach (var (what, trial) in system is null || WrongSteps.Any() ? [] : ShortRuns(first, system))
+            Add(await RunAsync(what, trial, interrupt));
+
+        async Task TestClusterAsync(ICluster cluster)
+        {
+            await cluster.StartAsync(interrupt);
+            print($"ok     {plan.Nodes.Length} nodes run in the {plan.World} world, and answer");
+            await foreach (var step in new SmokeTest(cluster, StepTimeout).PlayAsync(interrupt))
+            {
+                Add(step);
+                if (IsOver || step.Exit is not null)
+                    break;
+            }
+
+            foreach (var notice in cluster.Notices)
+                print($"note   {VisibleText.Sentence(notice)}");
+        }
+    }
+
+    /// <summary>A run without faults for each workload that the file describes, and one with its own faults and checkers.</summary>
+    private static IEnumerable<(string What, Plan Plan)> ShortRuns(Plan plan, SystemFactory system)
+    {
+        plan = plan with { Nemesis = [], Concurrency = 2 * plan.Nodes.Length, RateHz = 30, TimeLimitSeconds = 2, QuietSeconds = 1 };
+        foreach (var workload in system.DescribedWorkloads)
+            yield return ($"workload {workload}", plan with { Workload = workload });
+        if (!system.HasCustomCommands)
+            yield break;
+        var faults = system.Ask(plan, made => made.Faults.Length);
+        yield return faults == 0
+            ? ("own checkers", plan)
+            : ("own faults", plan with
+            {
+                Nemesis = [NemesisCatalog.Custom],
+                NodeTargets = ["one"],
+                NemesisIntervalSeconds = 1,
+                TimeLimitSeconds = 5 * faults,
+            });
+    }
+
+    private async Task<SmokeTestStep> RunAsync(string what, Plan plan, CancellationToken interrupt)
+    {
+        var run = template with
+        {
+            Plan = plan,
+            CreateDirectory = () => RunDirectory.Create(_directory.Value.Path, plan.Workload, DateTimeOffset.UtcNow),
+        };
+        var (record, files, _) = await run.RunAsync(interrupt);
+        var validity = record.Verdict.Validity;
+        FailedRun = validity == Validity.Valid ? FailedRun : files.Path;
+        if (validity == Validity.Invalid)
+            _sightings.AddRange(Sightings.FromRun(record, what, Path.GetRelativePath(_directory.Value.Path, files.Path)));
+        var error = record.History.FirstOrDefault(e => !e.Process.IsNemesis && e.Error is not null);
+        var hint = validity == Validity.Valid || error is null ? "" : $"; the first error, of a {error.F}: {error.Error}";
+        return new SmokeTestStep(validity == Validity.Valid, what, record.Verdict.Summary + hint)
+        {
+            Meaning = validity == Validity.Invalid ? StepMeaning.InvalidRun : StepMeaning.Doubt,
+        };
+    }
+
+    private void Add(SmokeTestStep step)
+    {
+        print($"{(step.IsRight ? "ok   " : "WRONG")}  {step.What}: {VisibleText.Sentence(step.Words)}");
+        foreach (var answer in step.Answers)
+            print($"         {VisibleText.Of(answer)}");
+        if (step.Remedy is { } remedy && _remedies.Add(remedy))
+            print($"       -> {VisibleText.Of(remedy)}");
+        _steps.Add(step);
+        if (!step.IsRight && SightingOf(step) is { } seen)
+            _sightings.Add(seen);
+    }
+
+    /// <returns>Null if the step is no failure of the system, or has sightings of its own.</returns>
+    private Sighting? SightingOf(SmokeTestStep step)
+    {
+        const string written = "The cluster acknowledges a write.", restart = "All nodes are killed, and started again with their data.";
+        var repeat = template.Program is { } program ? $"{program} target check {RepeatCommand.Quoted(template.Plan.System)}" : template.Repeat;
+        var place = Sighting.At(step.What, ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
+        string[] answers = step.Answers.Count == 0 ? [] : [$"Asked alone, the nodes answer: {string.Join("; ", step.Answers)}."];
+        var finding = $"Finding: the {step.What}: {step.Words}.";
+        return step.Meaning switch
+        {
+            StepMeaning.Crash => Sightings.FromCrash(
+                ProcessesVerdict.Of([step.Exit!]).NodeFailures![0], step.Exit!.IsAtStart ? [written, restart] : [$"{step.What}."], place),
+            StepMeaning.StaleNode => Sightings.FromMistake(Mistake.FollowerRead, [written, .. answers, finding], place),
+            StepMeaning.StaleAfterRestart => Sightings.FromMistake(
+                Mistake.EarlyRead, [written, restart, "The value is read only after a further write.", finding], place),
+            StepMeaning.LostAfterRestart => Sightings.FromMistake(
+                Mistake.LostInRestart, [written, restart, "It acknowledges another write.", finding], place with { SecondReading = step.Remedy }),
+            StepMeaning.WrongLargeValue => Sightings.FromMistake(
+                Mistake.WrongLargeValue, [written, finding], place with { SecondReading = step.Remedy }),
+            _ => null,
+        };
+    }
+}

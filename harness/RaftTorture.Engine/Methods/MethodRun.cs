@@ -1,0 +1,194 @@
+using System.Text.Json;
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Jobs;
+using RaftTorture.Engine.Points;
+using RaftTorture.Engine.Sweeps;
+using RaftTorture.Engine.Verdicts;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Reporting.Summaries;
+using RaftTorture.Running;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+
+namespace RaftTorture.Engine.Methods;
+
+/// <summary>One case of a validation, in the process that runs it. It takes a plan and a request, and leaves one file with its result.</summary>
+public sealed class MethodRun
+{
+    private const string RequestFile = "method.json", ReportFile = "method-result.json";
+
+    private readonly RunDirectory _files;
+    private readonly MethodRequest _request;
+
+    private MethodRun(RunDirectory files, MethodRequest request) => (_files, _request) = (files, request);
+
+    /// <summary>Starts <c>raft-torture</c>, for strikes side by side; null to run one at a time in this process.</summary>
+    public string[]? Program { get; set; }
+
+    private CampaignCase Case => _request.Case;
+
+    /// <returns>Null if the directory is that of a plain run.</returns>
+    public static MethodRun? Open(RunDirectory files) => Read<MethodRequest>(files, RequestFile) is { } request ? new(files, request) : null;
+
+    /// <summary>Prepares a directory for <see cref="Open"/>.</summary>
+    internal static void Prepare(RunDirectory files, Plan plan, MethodRequest request)
+    {
+        files.WritePlan(plan);
+        AtomicFile.Write(Path.Combine(files.Path, RequestFile), JsonSerializer.Serialize(request, RunJson.Document));
+    }
+
+    /// <summary>The result so far; null if there is none yet. Its paths are relative to the directory.</summary>
+    internal static MethodReport? ReadReport(RunDirectory files) => Read<MethodReport>(files, ReportFile);
+
+    /// <summary>Runs the method. A plan that is refused and a cluster that does not start are results too.</summary>
+    /// <param name="template">Has the plan of the directory, and the system.</param>
+    public async Task RunAsync(TestRun template, CancellationToken interrupt)
+    {
+        template = template with { CreateDirectory = () => _files };
+        try
+        {
+            Write(Case.Method switch
+            {
+                Method.Check => new(await CheckAsync(template, interrupt)),
+                Method.Points => new(await StrikeAsync(template, interrupt)),
+                _ when Sweep.IsFor(template.Plan) => new(await SweepAsync(template, interrupt)),
+                _ => await RunOnceAsync(template, interrupt),
+            });
+        }
+        catch (Exception refused) when (refused is PlanException || (refused is ClusterException && Case.Method != Method.Run))
+        {
+            Write(new(Refused(Case, refused)));
+        }
+    }
+
+    /// <summary>The result of a case whose method cannot run with this system. Without its rules, a validation is not valid.</summary>
+    internal static CaseResult Refused(CampaignCase each, Exception reason) => LeftOut(
+        each, reason.Message.ReplaceLineEndings(" "),
+        isUnusable: each.Method is Method.Check or Method.Rules || (each.Method == Method.Fuzz && reason is ClusterException));
+
+    /// <summary>The result of a case whose method cannot run here.</summary>
+    internal static CaseResult LeftOut(CampaignCase each, string why, bool isUnusable = false) =>
+        new(each.Number, Validity.Unknown) { Sentence = why, Details = new() { IsLeftOut = true, IsUnusable = isUnusable } };
+
+    private static T? Read<T>(RunDirectory files, string name) where T : class =>
+        Path.Combine(files.Path, name) is var path && File.Exists(path) ? JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), RunJson.Line) : null;
+
+    private void Write(MethodReport report) =>
+        AtomicFile.Write(Path.Combine(_files.Path, ReportFile), JsonSerializer.Serialize(report, RunJson.Line));
+
+    private CaseResult NoStart(Verdict verdict) =>
+        LeftOut(Case, $"the cluster does not start in lockstep: {verdict.Summary}", isUnusable: true);
+
+    private async Task<CaseResult> SweepAsync(TestRun template, CancellationToken interrupt)
+    {
+        var sweep = Sweep.For(template);
+        (sweep.Jobs, sweep.Earlier) = (_request.Jobs, (Case.Tried, Case.Explained));
+        sweep.Changed = (counts, result) => Write(new(new(Case.Number, Validity.Unknown) { Details = result }) { Progress = counts });
+        var (record, _, startFailure) = await sweep.RunAsync(interrupt);
+        return startFailure is null ? RealCases.ResultOf(Case, record, ".") with { Details = sweep.Result } : NoStart(record.Verdict);
+    }
+
+    /// <summary>A paced run, or the episodes of a known finding.</summary>
+    private async Task<MethodReport> RunOnceAsync(TestRun template, CancellationToken interrupt)
+    {
+        var (record, _, startFailure) = await template.RunAsync(interrupt);
+        var isRun = Case.Method == Method.Run;
+        if (startFailure is not null)
+            return new(isRun ? RealCases.ResultOf(Case, record, ".") with { IsHarnessFailure = true } : NoStart(record.Verdict));
+        IEnumerable<Sighting> sightings = record.Verdict.Validity != Validity.Invalid ? []
+            : isRun ? Sightings.FromRun(record, Case.Known is null ? $"seed {Case.Seed}" : "a known finding", ".")
+            : Sightings.FromEpisodes(record, ".", RepeatCommand.For(record));
+        var details = new MethodResult { Sightings = [.. sightings], Nodes = isRun ? record.Plan.Nodes.Length : null };
+        return new(RealCases.ResultOf(Case, record, ".") with { Details = details }) { Overload = isRun ? record.ToOverload() : default };
+    }
+
+    private async Task<CaseResult> CheckAsync(TestRun template, CancellationToken interrupt)
+    {
+        var lines = new List<string>();
+        var plan = DescriptionCheck.PlanFor(template.Plan, template.System ?? SystemCatalog.Find(template.Plan));
+
+        // A shipped description is right. So what goes wrong is a bug of the system, which the other methods are to find and explain.
+        var isShipped = SystemCatalog.Names.Contains(plan.System);
+        var check = new DescriptionCheck(template with { Plan = plan }, lines.Add) { StopsIfUnusable = !isShipped };
+        string? whyUnusable = null;
+        try
+        {
+            await check.RunAsync(interrupt);
+        }
+        catch (ClusterException failure)
+        {
+            (whyUnusable, lines) = ("the cluster did not start, or did not serve", [.. lines, $"WRONG  {failure.Message}"]);
+        }
+        catch (OperationCanceledException) when (interrupt.IsCancellationRequested)
+        {
+            whyUnusable = "the time was up before its last step";
+        }
+
+        var doubt = check.WrongSteps.Where(step => step.Meaning <= StepMeaning.Doubt).MinBy(step => step.Meaning);
+        whyUnusable ??= doubt is { Meaning: StepMeaning.Unusable } && !isShipped ? $"{doubt.What}: {doubt.Words}" : null;
+        await File.AppendAllLinesAsync(_files.Log, lines, CancellationToken.None);
+        string[] shown = whyUnusable is null && doubt is null ? [] : [.. lines, $"The logs of the nodes are in {_files.Path}/nodes."];
+        return new(Case.Number, check.Failures.Count > 0 ? Validity.Invalid : whyUnusable is null ? Validity.Valid : Validity.Unknown)
+        {
+            Sentence = whyUnusable ?? "",
+            Details = new()
+            {
+                IsUnusable = whyUnusable is not null,
+                FailedStep = doubt is null ? null : $"{doubt.What}: {doubt.Words}",
+                Sightings = check.Failures,
+                Items = [.. shown.Select(line => new TestedItem("", Validity.Unknown, line))],
+            },
+        };
+    }
+
+    private async Task<CaseResult> StrikeAsync(TestRun template, CancellationToken interrupt)
+    {
+        var jobs = JobPool.For(template.Plan.World, Program is null ? 1 : _request.Jobs, _ => { });
+        var options = new PointSweepOptions(TimeSpan.FromSeconds(Case.TimeLimitSeconds!.Value), jobs, Program ?? [])
+        {
+            StopsAtViolation = template.Plan.StopAtViolation,
+            MinCoveragePercent = 0,
+        };
+        var sweep = PointSweep.InStore(_files.Path, template with { Plan = template.Plan with { StopAtViolation = false } }, TextWriter.Null);
+        await sweep.PlayAsync(options, interrupt);
+        if (sweep.Results.ToList() is not [_, ..] strikes)
+            return LeftOut(Case, sweep.WhyUntested ?? "the time was up before the first strike");
+        return new(Case.Number, strikes.Max(strike => strike.Validity))
+        {
+            Details = new()
+            {
+                Sightings = [.. strikes.Where(strike => strike.Validity == Validity.Invalid).SelectMany(SightingsOf)],
+                Items = [.. strikes.Select(strike => new TestedItem(strike.Trigger, strike.Validity, strike.Sentence))],
+            },
+        };
+    }
+
+    private IEnumerable<Sighting> SightingsOf(PointResult strike)
+    {
+        var (record, directory) = (RunDirectory.Load(strike.Directory), Path.GetRelativePath(_files.Path, strike.Directory));
+        IEnumerable<Sighting> sightings = !RunVerdict.IsFailedStart(record.Verdict) ? Sightings.FromRun(record, strike.Trigger, directory) :
+        [
+            Sightings.FromCrash(
+                record.Verdict.Parts[0].NodeFailures?[0] ?? new("a node", 0, IsAtStart: true), [$"The strike: {strike.Trigger}."],
+                Sighting.At(strike.Trigger, directory, strike.Repeat)),
+        ];
+        return sightings.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) });
+    }
+}
+
+/// <summary>What a method needs to know besides its plan.</summary>
+/// <param name="Jobs">How many trials or strikes run at once; null for the default.</param>
+internal sealed record MethodRequest(CampaignCase Case, int? Jobs);
+
+/// <summary>The file that a method leaves.</summary>
+internal sealed record MethodReport(CaseResult Result)
+{
+    public Overload Overload { get; init; }
+
+    /// <summary>The counts of a sweep that is still running; null at its end.</summary>
+    public string? Progress { get; init; }
+}

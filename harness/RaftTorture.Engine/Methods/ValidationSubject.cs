@@ -1,0 +1,134 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using RaftTorture.Campaigns;
+using RaftTorture.Engine.Points;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Systems;
+using RaftTorture.Worlds.Netns;
+
+namespace RaftTorture.Engine.Methods;
+
+/// <summary>The system of a validation, and the plans of its cases.</summary>
+/// <param name="template">What the user has set for the nodes and for the paced runs.</param>
+/// <param name="system">Null for the reference system.</param>
+/// <param name="resolve">Adds the defaults to a plan.</param>
+public sealed class ValidationSubject(Plan template, SystemFactory? system, Func<Plan, Plan> resolve)
+{
+    /// <summary>With few families, a run has several changes of members, and crashes between them.</summary>
+    private const string MembersNemesis = $"{PlanDefaults.Paced},membership,kill";
+
+    private readonly Plan _run = resolve(template);
+
+    /// <summary>Why rules and fuzz cannot run here; null if they can.</summary>
+    public string? WhyNoLockstep { get; init; } = WhyNoNamespaces();
+
+    /// <summary>Why this machine has no lockstep; null if it has.</summary>
+    public static string? WhyNoNamespaces() =>
+        new NetnsAbility().Probe().Ability is { Works: false } missing ? $"{missing.Words}: {missing.Remedy}" : null;
+
+    /// <summary>The campaign that tests all that the system's description has.</summary>
+    /// <param name="name">Of the system, as the answer is to have it.</param>
+    /// <exception cref="PlanException">The budget is out of range, or the description expects a gap that does not exist.</exception>
+    public CampaignPlan CreateCampaign(string name, int minutes)
+    {
+        string[] known = [.. ValidationAnswer.GapNames];
+        if (system?.Expected?.Gaps.Keys.FirstOrDefault(gap => !known.Contains(gap)) is { } unknown)
+        {
+            var guess = NearestName.Of(unknown, known) is { } near ? $"did you mean {near}?" : "name a rule, an activity or a method";
+            throw new PlanException($"{name} expects the gap '{unknown}', which does not exist: {guess}");
+        }
+
+        var methods = Enum.GetValues<Method>().Where(method => method != Method.Check || system is not null);
+        return Validation.Create(Plan.UsualName(name, "validate"), name, _run.World, minutes, methods) with
+        {
+            Loads = Loads().ToList() is [_, ..] loads ? loads : null,
+            Expected = system?.Expected,
+        };
+    }
+
+    /// <summary>A hash of the target file, and of the programs and other files that it names; null for the reference system.</summary>
+    /// <param name="images">The ids of its images.</param>
+    public string? Fingerprint(IEnumerable<string> images)
+    {
+        if (system is null)
+            return null;
+        var hashes = system.Files(_run).Select(file => Installation.HashOf(file) ?? "").Concat(images);
+        return Convert.ToHexStringLower(SHA256.HashData(System.Text.Encoding.UTF8.GetBytes(string.Join(' ', hashes))))[..16];
+    }
+
+    /// <exception cref="PlanException">The method of the case cannot test this system.</exception>
+    internal Plan PlanOf(CampaignCase each, CampaignPlan campaign)
+    {
+        // Only the validation knows which findings are expected.
+        var stops = campaign.RunFlags.Contains(Validation.StopFlag) && campaign.Expected is not { Findings.Count: > 0 };
+        var plan = resolve(each.Method switch
+        {
+            Method.Check => _run,
+            Method.Run => RunOf(each, campaign) with { StopAtViolation = stops },
+            Method.Points => WithSystem(PointSweep.DefaultPlan) with
+            {
+                Name = "points", Seed = each.Seed, World = PointSweep.DefaultWorld(system), StopAtViolation = stops,
+            },
+            _ => SweepOf(each) with { StopAtViolation = stops },
+        });
+        PlanValidation.Demand(plan);
+        return plan;
+    }
+
+    private IEnumerable<RunLoad> Loads()
+    {
+        if (system is null)
+            yield break;
+        var (hasMembers, hasTransactions, hasFaults) = system.Ask(_run, made => (
+            made is IOperatedSystem { IsDurable: true } operated && operated.Takes(FaultKind.Membership) && system.ComposeNodes is null,
+            made.Operations.Contains(Functions.Txn), !made.Faults.IsEmpty));
+        if (hasMembers && !template.Has.Nemesis)
+            yield return new(null, MembersNemesis);
+        var workloads = hasTransactions ? system.DescribedWorkloads.Prepend(TransactionWorkload.Append) : system.DescribedWorkloads;
+        foreach (var workload in workloads.Where(workload => !template.Has.Workload && workload != _run.Workload))
+            yield return new(workload, null);
+        if (hasFaults && !template.Has.Nemesis)
+            yield return new(null, $"{PlanDefaults.Paced},{NemesisCatalog.Custom}");
+    }
+
+    /// <summary>Gives a plan today's system and options, which may have cured a known finding.</summary>
+    private Plan WithSystem(Plan plan) => plan with
+    {
+        System = template.System,
+        NodeArguments = template.NodeArguments,
+        SystemOptions = template.SystemOptions,
+        LivenessSeconds = template.LivenessSeconds,
+        SnapshotThreshold = template.SnapshotThreshold == new Plan { Seed = 0 }.SnapshotThreshold
+            ? plan.SnapshotThreshold
+            : template.SnapshotThreshold,
+    };
+
+    private Plan RunOf(CampaignCase each, CampaignPlan campaign)
+    {
+        if (each.Known is { Plan: { } yaml })
+            return WithSystem(PlanYaml.Parse(yaml));
+        var plan = template with { Seed = each.Seed, World = _run.World, TimeLimitSeconds = each.TimeLimitSeconds!.Value };
+        if (each.Workload is { } workload)
+            plan = plan with { Workload = workload };
+        if (each.Nemesis is { } nemesis)
+            plan = plan with { Nemesis = [.. nemesis.Split(',')], Revision = PlanDefaults.LatestRevision };
+        return template.Has.Nodes || system?.ComposeNodes is not null || each.NodesIn(campaign) is not { } count
+            ? plan
+            : plan with { Nodes = [.. Enumerable.Range(1, count).Select(number => $"n{number}")] };
+    }
+
+    private Plan SweepOf(CampaignCase each)
+    {
+        var flags = (each.Known?.Flags ?? []).Chunk(2).ToLookup(pair => pair[0], pair => pair[^1]);
+        var plan = WithSystem(new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
+        if (int.TryParse(flags["--snapshot-threshold"].FirstOrDefault(), CultureInfo.InvariantCulture, out var threshold))
+            plan = plan with { SnapshotThreshold = threshold };
+        return flags.Contains("--episode") ? plan with { Episodes = [.. flags["--episode"]] }
+            : each.Method == Method.Fuzz ? plan with { Activities = [Activity.Any] }
+            : plan with { Rules = flags.Contains("--rule") ? [.. flags["--rule"]] : each.Rules is { } rules ? [.. rules] : null };
+    }
+}

@@ -1,0 +1,125 @@
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Running;
+
+/// <summary>The result of one step.</summary>
+/// <param name="IsRight">Whether it was as expected.</param>
+/// <param name="What">The step.</param>
+/// <param name="Words">The result, and the expected one if it was wrong.</param>
+public sealed record SmokeTestStep(bool IsRight, string What, string Words)
+{
+    /// <summary>What to change in the description; null if that is not known.</summary>
+    public string? Remedy { get; init; }
+
+    /// <summary>Of a wrong step.</summary>
+    public StepMeaning Meaning { get; init; }
+
+    /// <summary>Of a wrong read or write: what each node answers when it is asked alone, the leader first.</summary>
+    public IReadOnlyList<string> Answers { get; init; } = [];
+
+    /// <summary>The node that has ended; null if none has.</summary>
+    public NodeExit? Exit { get; init; }
+
+    /// <summary>The last result of a wrong operation.</summary>
+    internal Completion? Result { get; init; }
+
+    internal bool IsRead { get; init; }
+}
+
+/// <summary>What a wrong step shows. All but the first two are failures of the system.</summary>
+public enum StepMeaning
+{
+    /// <summary>The cluster cannot be spoken to, or its answers are misread. Further tests could blame a sound system.</summary>
+    Unusable,
+
+    /// <summary>The description or the system is wrong, and the rest can be tested.</summary>
+    Doubt,
+    Crash,
+
+    /// <summary>A node keeps answering with an old value, while another one has the new.</summary>
+    StaleNode,
+
+    /// <summary>The last write before a restart is read only after a further one.</summary>
+    StaleAfterRestart,
+    LostAfterRestart,
+    WrongLargeValue,
+
+    /// <summary>A short run with a workload or a fault of the description is invalid.</summary>
+    InvalidRun,
+}
+
+/// <summary>Compares and formats completions.</summary>
+internal static partial class SmokeTestComparison
+{
+    private const int MaxValueShown = 40, MaxBodyShown = 120;
+
+    /// <summary>A write may return any value, and a missed cas need not report the value that it found.</summary>
+    public static bool IsRight(Completion actual, Completion expected) => (actual, expected) switch
+    {
+        (Completion.Ok ok, Completion.Ok wanted) => ok.Value.Equals(wanted.Value),
+        (Completion.Fail { Error: HistoryEvent.CasMiss } miss, Completion.Fail wanted) => miss.Observed is null || miss.Observed.Equals(wanted.Observed),
+        _ => false,
+    };
+
+    /// <summary>Only reads, and operations that certainly did not happen, may be repeated. A read may have come too early.</summary>
+    public static bool MayRepeat(Operation operation, Completion actual) =>
+        operation.F == Functions.Read || actual is Completion.Fail { Error: not HistoryEvent.CasMiss };
+
+    /// <summary>
+    /// Whether the system has left the outcome open, so that no rule could say more: by a server error, an answer that a rule calls
+    /// unknown, a closed connection, or <c>INFO</c>. An answer that cannot be read, and a client program that fails, are mistakes.
+    /// </summary>
+    public static bool LeavesOpen(Completion actual, RawAnswer? answer) => actual is Completion.Unknown { IsUnreadable: false } unknown
+        && (answer is null
+            ? !unknown.Error.StartsWith("the client program", StringComparison.Ordinal)
+            : answer is { RuleLine: not null } or { Status: 408 or >= 500 });
+
+    /// <summary>Whether two answers differ only in numbers, such as a revision or a time, and in identifiers made of them.</summary>
+    public static bool IsAlike(RawAnswer one, RawAnswer other) =>
+        one.Status == other.Status && Varying().Replace(one.Body, "") == Varying().Replace(other.Body, "");
+
+    /// <summary>The rule to add for an answer that has none; null if it has one.</summary>
+    public static string? MissingRule(Operation operation, Completion expected, RawAnswer? answer)
+    {
+        if (answer is not { RuleLine: null, Status: var status })
+            return null;
+        var (meaning, condition) = (expected, status) switch
+        {
+            (_, >= 300 and < 400) => ("redirect", ""),
+            (Completion.Ok { Value: Value.Nil }, < 500) => ("absent", "if it is the answer for an absent key, "),
+            (Completion.Fail, < 500) => ("miss", "if it says that the key has another value, "),
+            (_, < 300) => (operation.F == Functions.Read ? "ok, value: body" : "ok", "if it is a success, "),
+            _ => (null, ""),
+        };
+        var rule = $"{{status: {status}, then: {meaning}}}";
+        return meaning is not null ? $"{condition}add {rule} to the answers of '{operation.F}'"
+            : operation.F == Functions.Read ? "check 'request' and 'port' of 'read'"
+            : $"if the node refuses before it writes anything, as a follower does, add {{status: {status}, matches: TEXT, then: fail}} "
+                + $"to the answers of '{operation.F}', or 'then: redirect' with the 'value' that names the leader";
+    }
+
+    public static string Words(RawAnswer answer) => $"{answer.Status} {Shorten(answer.Body.ReplaceLineEndings(" "), MaxBodyShown)}".Trim();
+
+    /// <summary>The answer itself if there is one, and else the result.</summary>
+    public static string Words(Completion result, RawAnswer? answer) => answer is null ? Words(result) : Words(answer);
+
+    public static string Words(Completion completion) => completion switch
+    {
+        Completion.Ok { Value: Value.Nil } => "absent",
+        Completion.Ok ok => $"ok, {Shorten($"{ok.Value}", MaxValueShown)}",
+        Completion.Fail { Error: HistoryEvent.CasMiss } miss => miss.Observed is null ? "a miss" : $"a miss that found {miss.Observed}",
+        Completion.Fail fail => $"failed: {fail.Error}",
+        Completion.Unknown unknown => $"unknown: {unknown.Error}",
+        _ => throw new UnreachableException($"{completion}"),
+    };
+
+    private static string Shorten(string text, int max) => text.Length <= max ? text : $"{text[..max]}... ({text.Length} bytes)";
+
+    [GeneratedRegex(@"[\w-]*\d[\w-]*")]
+    private static partial Regex Varying();
+}
