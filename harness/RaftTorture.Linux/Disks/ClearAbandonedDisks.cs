@@ -16,37 +16,42 @@ internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.Ima
 {
     public const string ImageMark = "raft-torture-disk";
 
-    protected override Task<ClearedDisks> PerformAsync(KernelServices services, CancellationToken cancellation) =>
-        Task.FromResult(new ClearedDisks(Devices().Count(device => TryClear(device))));
+    private static readonly string[] Filesystems = ["ext4", "xfs"];
 
-    private IEnumerable<string> Devices() =>
-        from block in Directory.EnumerateDirectories("/sys/block", "loop*").Order(StringComparer.Ordinal)
-        let image = ImageOf(block)
-        where image.Contains(Mark, StringComparison.Ordinal) && DeviceDirectoryIdentity.Judge(image)
-        select $"/dev/{Path.GetFileName(block)}";
+    protected override Task<ClearedDisks> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        var names = Directory.GetDirectories("/sys/block", "loop*").Select(block => Path.GetFileName(block)).Order(StringComparer.Ordinal);
+        return Task.FromResult(new ClearedDisks(names.Where(HasMark).Count(TryClear)));
+    }
 
-    private static string ImageOf(string block)
+    /// <param name="name">Such as <c>loop3</c>.</param>
+    private bool HasMark(string name)
     {
         try
         {
-            return File.ReadAllText($"{block}/loop/backing_file");
+            var image = File.ReadAllText($"/sys/block/{name}/loop/backing_file");
+            return image.Contains(Mark, StringComparison.Ordinal) && DeviceDirectoryIdentity.Judge(image);
         }
         catch (IOException)
         {
-            return ""; // The device has been released.
+            return false; // The device has been released.
         }
     }
 
-    private static bool TryClear(string device)
+    /// <returns>Whether it was frozen. A disk that is only unlocked may have just been released, and disappears by itself.</returns>
+    private bool TryClear(string name)
     {
+        var device = $"/dev/{name}";
         try
         {
-            DeviceNodeCreator.Make(device, int.Parse(device["/dev/loop".Length..], CultureInfo.InvariantCulture));
+            DeviceNodeCreator.Make(device, int.Parse(name["loop".Length..], CultureInfo.InvariantCulture));
             using var hold = SystemCalls.OpenForReading(device);
-            if (!SystemCalls.TryLock(hold))
-                return false;
-            Thaw(device);
-            return true;
+
+            // The mark is read again, because the device may have got another owner before it was opened.
+            return SystemCalls.TryLock(hold)
+                && HasMark(name)
+                && Filesystems.FirstOrDefault(each => Directory.Exists($"/sys/fs/{each}/{name}")) is { } filesystem
+                && Thaw(device, filesystem);
         }
         catch (KernelException)
         {
@@ -57,36 +62,22 @@ internal sealed record ClearAbandonedDisks(string Mark = ClearAbandonedDisks.Ima
     /// <summary>
     /// A file system that was frozen when its last mount disappeared still exists in the kernel. Mounting the device makes it accessible again.
     /// </summary>
-    private static void Thaw(string device)
+    private static bool Thaw(string device, string filesystem)
     {
         var place = Directory.CreateTempSubdirectory("raft-torture-thaw-").FullName;
         try
         {
-            if (SystemCalls.MountAt(device, place, "ext4", "") is var refused and not 0 && SystemCalls.MountAt(device, place, "xfs", "") != 0)
+            if (SystemCalls.MountAt(device, place, filesystem, "") is var refused and not 0)
                 throw SystemCalls.Failure($"mount {device}", refused);
-            ThawAt(place);
+            using var freeze = new FilesystemFreeze(MountedFilesystem.Of(place));
+            return freeze.Thaw();
         }
         finally
         {
+            // Lazily, because a process that another thread is just starting has a copy of the handle, which keeps the mount busy.
+            SystemCalls.UnmountFrom(place, isLazy: true);
             Directory.Delete(place);
         }
-    }
-
-    private static void ThawAt(string place)
-    {
-        var refused = 0;
-        try
-        {
-            using var freeze = new FilesystemFreeze(MountedFilesystem.Of(place));
-            freeze.Thaw();
-        }
-        finally
-        {
-            refused = SystemCalls.UnmountFrom(place);
-        }
-
-        if (refused != 0)
-            throw SystemCalls.Failure($"unmount {place}", refused);
     }
 }
 

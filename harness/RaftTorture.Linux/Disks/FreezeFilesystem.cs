@@ -51,12 +51,13 @@ internal sealed class FilesystemFreeze(MountedFilesystem mountedFilesystem) : ID
             throw SystemCalls.Failure($"freeze {mountedFilesystem.Root}");
     }
 
-    /// <summary>Does nothing if the file system is not frozen.</summary>
+    /// <returns>False if the file system was not frozen.</returns>
     /// <exception cref="KernelException">The file system cannot be thawed.</exception>
-    public void Thaw()
+    public bool Thaw()
     {
-        if (SystemCalls.Control(_root, ThawRequest) != 0 && Marshal.GetLastPInvokeError() != SystemCalls.Invalid)
-            throw SystemCalls.Failure($"thaw {mountedFilesystem.Root}");
+        if (SystemCalls.Control(_root, ThawRequest) == 0)
+            return true;
+        return Marshal.GetLastPInvokeError() == SystemCalls.Invalid ? false : throw SystemCalls.Failure($"thaw {mountedFilesystem.Root}");
     }
 
     public void Dispose()

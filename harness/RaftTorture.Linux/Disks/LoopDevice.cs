@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -18,7 +19,8 @@ internal sealed class LoopDevice : IDisposable
     private const int ConfigBytes = 304;
     private const int FlagsAt = 60;
     private const int AutoClear = 4;
-    private const int Attempts = 50;
+
+    private static readonly TimeSpan AttachTimeout = TimeSpan.FromSeconds(10), PollInterval = TimeSpan.FromMilliseconds(2);
 
     private readonly SafeFileHandle _hold;
 
@@ -29,16 +31,17 @@ internal sealed class LoopDevice : IDisposable
 
     /// <summary>Creates a disk from a file.</summary>
     /// <exception cref="KernelException">There is no loop driver, or it refuses.</exception>
-    public static LoopDevice Attach(string imagePath)
+    public static async Task<LoopDevice> AttachAsync(string imagePath, CancellationToken cancellationToken)
     {
         try
         {
             using var image = File.OpenHandle(imagePath, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             using var control = File.OpenHandle("/dev/loop-control", FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-            for (var attempt = 0; attempt < Attempts; attempt++)
+            for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < AttachTimeout;)
             {
                 if (TryAttach(image, control) is { } device)
                     return device;
+                await Task.Delay(PollInterval, cancellationToken); // The kernel offers the same device until its taker has attached it.
             }
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
@@ -46,12 +49,13 @@ internal sealed class LoopDevice : IDisposable
             throw new KernelException($"no loop device is available: {refused.Message}", refused);
         }
 
-        throw new KernelException($"no loop device is available: other processes took the first {Attempts} candidates");
+        throw new KernelException($"no loop device is available: other processes took every free one for {AttachTimeout.TotalSeconds} s");
     }
 
     public void Dispose() => _hold.Dispose();
 
     /// <summary>Null if somebody else took the device first.</summary>
+    /// <remarks>The lock comes first, or <see cref="ClearAbandonedDisks"/> of another command could mount the new disk.</remarks>
     private static LoopDevice? TryAttach(SafeFileHandle image, SafeFileHandle control)
     {
         var number = SystemCalls.Control(control, GetFree);
@@ -59,16 +63,18 @@ internal sealed class LoopDevice : IDisposable
             throw SystemCalls.Failure("find a free loop device");
         var path = string.Create(CultureInfo.InvariantCulture, $"/dev/loop{number}");
         DeviceNodeCreator.Make(path, number);
-        var hold = SystemCalls.OpenForReading(path);
-        if (TryConfigure(path, image) && SystemCalls.TryLock(hold))
+        var hold = SystemCalls.TryOpenDevice(path, forWriting: false);
+        if (hold is not null && SystemCalls.TryLock(hold) && TryConfigure(path, image))
             return new LoopDevice(path, hold);
-        hold.Dispose();
+        hold?.Dispose();
         return null;
     }
 
     private static bool TryConfigure(string path, SafeFileHandle image)
     {
-        using var device = SystemCalls.OpenForWriting(path);
+        using var device = SystemCalls.TryOpenDevice(path, forWriting: true);
+        if (device is null)
+            return false;
         if (SystemCalls.Control(device, Configure, ConfigOf(image)) >= 0)
             return true;
         return Marshal.GetLastPInvokeError() == SystemCalls.Busy ? false : throw SystemCalls.Failure($"attach the disk image to {path}");

@@ -20,7 +20,7 @@ internal sealed record MakeLoopDisk(string ImagePath, long Bytes, string Filesys
         {
             MakeImage();
             await FormatDisk.FormatAsync(Image, Filesystem, services, cancellation);
-            var device = LoopDevice.Attach(Image);
+            var device = await LoopDevice.AttachAsync(Image, cancellation);
             services.Get<DiskCleanup>().Add(DiskCleanupKind.Device, device.Path, () =>
             {
                 device.Dispose();

@@ -11,6 +11,8 @@ internal static class SystemCalls
     public const int Invalid = 22;
     public const int NoSpace = 28;
 
+    private const int NoSuchDevice = 6;
+    private const int DetachLazily = 2;
     private const int ReadOnly = 0;
     private const int ReadWrite = 2;
     private const int CloseOnExec = 0x80000;
@@ -25,10 +27,12 @@ internal static class SystemCalls
 
     /// <summary>Opens a directory or a device. .NET cannot open the former, and would lock the latter.</summary>
     /// <exception cref="KernelException">The path cannot be opened.</exception>
-    public static SafeFileHandle OpenForReading(string path) => OpenAs(path, ReadOnly);
+    public static SafeFileHandle OpenForReading(string path) => TryOpen(path, ReadOnly) ?? throw Failure($"open {path}");
 
-    /// <inheritdoc cref="OpenForReading"/>
-    public static SafeFileHandle OpenForWriting(string path) => OpenAs(path, ReadWrite);
+    /// <summary>Opens a device. Null if another process has mounted it or is just releasing it, and the kernel refuses for that.</summary>
+    /// <exception cref="KernelException">It cannot be opened for another reason.</exception>
+    public static SafeFileHandle? TryOpenDevice(string path, bool forWriting) => TryOpen(path, forWriting ? ReadWrite : ReadOnly)
+        ?? (Marshal.GetLastPInvokeError() is Busy or NoSuchDevice ? null : throw Failure($"open {path}"));
 
     /// <summary>Calls ioctl(2).</summary>
     /// <returns>The result. Below 0 on failure; <see cref="Marshal.GetLastPInvokeError"/> has the error.</returns>
@@ -38,8 +42,10 @@ internal static class SystemCalls
     public static int MountAt(string source, string target, string filesystem, string options) =>
         Mount(Text(source), Text(target), Text(filesystem), 0, Text(options)) == 0 ? 0 : Marshal.GetLastPInvokeError();
 
+    /// <param name="isLazy">Whether a mount that is in use disappears from its path at once, and ends with its last user.</param>
     /// <returns>0, or the error number.</returns>
-    public static int UnmountFrom(string target) => Unmount(Text(target), 0) == 0 ? 0 : Marshal.GetLastPInvokeError();
+    public static int UnmountFrom(string target, bool isLazy = false) =>
+        Unmount(Text(target), isLazy ? DetachLazily : 0) == 0 ? 0 : Marshal.GetLastPInvokeError();
 
     /// <summary>Allocates blocks for a file and extends it.</summary>
     /// <returns>0, or the error number. Blocks allocated before the error are kept.</returns>
@@ -96,11 +102,8 @@ internal static class SystemCalls
         return Statx(currentDirectory, Text(path), doNotFollow, wantsLinksAndInode, status) == 0 ? status : null;
     }
 
-    private static SafeFileHandle OpenAs(string path, int how)
-    {
-        var descriptor = Open(Text(path), how | CloseOnExec, 0);
-        return descriptor >= 0 ? new SafeFileHandle(descriptor, ownsHandle: true) : throw Failure($"open {path}");
-    }
+    private static SafeFileHandle? TryOpen(string path, int how) =>
+        Open(Text(path), how | CloseOnExec, 0) is >= 0 and var descriptor ? new SafeFileHandle(descriptor, ownsHandle: true) : null;
 
     private static byte[] Text(string text) => Encoding.UTF8.GetBytes(text + '\0');
 

@@ -1,5 +1,6 @@
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Disks;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Disks;
@@ -58,6 +59,40 @@ public sealed class AbandonedDiskTests
         }
 
         await Eventually.IsTrue(() => !ImageOf(device).Contains(Mark), $"{device} is free again");
+    }
+
+    [Test, Slow]
+    public async Task Harnesses_that_make_disks_and_clear_abandoned_ones_at_once_do_not_disturb_each_other()
+    {
+        var makers = Task.WhenAll(Enumerable.Range(0, 3).Select(maker => Task.Run(() => MakeAndReleaseDisksAsync(maker))));
+        var cleared = 0;
+        while (!makers.IsCompleted)
+            cleared += await ClearAsync();
+
+        await makers;
+        Assert.That(cleared, Is.Zero);
+    }
+
+    [Test]
+    public async Task A_disk_that_was_released_but_is_still_mounted_is_not_reported_as_abandoned()
+    {
+        await using var kernel = new OwnKernel();
+        var disk = await kernel.AskAsync(new MakeLoopDisk(Path.Combine(_directory.Path, "image"), 16L << 20), default);
+        await kernel.AskAsync(new MountDisk(disk.Device, Path.Combine(_directory.Path, "disk")), default);
+        await kernel.AskAsync(new ReleaseLoopDisk(disk.Device), default);
+
+        Assert.That(await ClearAsync(), Is.Zero);
+    }
+
+    private async Task MakeAndReleaseDisksAsync(int maker)
+    {
+        for (var round = 0; round < 30; round++)
+        {
+            await using var kernel = new OwnKernel();
+            var place = Path.Combine(_directory.Path, $"{maker}-{round}");
+            var disk = await kernel.AskAsync(new MakeLoopDisk($"{place}.img", 16L << 20), default);
+            await kernel.AskAsync(new MountDisk(disk.Device, place), default);
+        }
     }
 
     private async Task<int> ClearAsync()
