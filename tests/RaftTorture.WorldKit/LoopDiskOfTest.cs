@@ -34,6 +34,13 @@ internal sealed class LoopDiskOfTest : IAsyncDisposable
 
     public Task UnmountAsync() => Kernel.AskAsync(new UnmountDisk(Mount), default);
 
+    /// <summary>Ends copies of the mount in other namespaces too, so that the journal is replayed.</summary>
+    public async Task RemountAsync()
+    {
+        await Kernel.AskAsync(new UnmountDisk(Mount) { RemovesTarget = true }, default);
+        await MountAsync();
+    }
+
     public string PathOf(string name) => Path.Combine(Mount, name);
 
     /// <summary>Writes a file, and has it on the disk when it returns.</summary>

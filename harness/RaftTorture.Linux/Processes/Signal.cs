@@ -76,15 +76,20 @@ internal static class Signals
 }
 
 /// <summary>Sends a signal to a process, and to its whole process group if it leads one. Does nothing if the process is gone.</summary>
-/// <remarks>The group matters because a node may be a script that starts a server.</remarks>
+/// <remarks>The group matters because a node may be a script that starts a server. A kill reaches all descendants too.</remarks>
 internal sealed record SendSignal(int Pid, Signal Signal) : KernelRequest<EmptyReply>
 {
     protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         try
         {
-            if (services.Get<RegisteredProcesses>().IsStillThere(Pid))
-                StopLock.Send(Signal, Signals.GroupOf(Pid));
+            if (!services.Get<RegisteredProcesses>().IsStillThere(Pid))
+                return Task.FromResult(EmptyReply.It);
+
+            // Descendants are listed first, because they get another parent when theirs dies.
+            int[] pids = Signal == Signal.Kill ? [Pid, .. ProcessTree.Descendants(Pid)] : [Pid];
+            foreach (var pid in pids)
+                StopLock.Send(Signal, Signals.GroupOf(pid));
             return Task.FromResult(EmptyReply.It);
         }
         catch (Win32Exception refused)

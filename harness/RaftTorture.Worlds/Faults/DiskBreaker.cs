@@ -84,7 +84,7 @@ internal sealed class DiskBreaker(IKernel kernel, Func<NodeEndpoint, INodeDisk> 
         DiskTrouble.Full => kernel.AskAsync(new FillDisk(path), cancellation),
         DiskTrouble.Slow => kernel.AskAsync(new SlowDisk(path, fault.DelayMs), cancellation),
         DiskTrouble.Hung => kernel.AskAsync(new FreezeFilesystem(path), cancellation),
-        DiskTrouble.Failing => kernel.AskAsync(new ShutDownFilesystem(path), cancellation),
+        DiskTrouble.Failing => kernel.AskAsync(new FailFilesystem(path), cancellation),
         _ => throw new UnreachableException($"{fault.Trouble}"),
     };
 

@@ -40,6 +40,7 @@ internal sealed class PowerInjector(
             affected.ToDictionary(INode (node) => node, node => new PowerCut(kernel.For(node.Id), node, diskOf(node.Endpoint), tail));
         await Task.WhenAll(cuts.Values.Select(cut => cut.StopAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.PlaceWitnessAsync(cancellation)));
+        await Task.WhenAll(cuts.Values.Select(cut => cut.SendKillAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.ShutDownAsync(cancellation)));
         return await CombinedFaultEffect.OfAllAsync(affected, node => cuts[node].EndAsync(cancellation));
     }
@@ -58,10 +59,11 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     private WitnessReading? _placed;
 
     /// <summary>Stops the node, so that it no longer writes or sends.</summary>
+    /// <remarks>The disk is opened here, because the end of a container would otherwise unmount it, which flushes everything.</remarks>
     public Task StopAsync(CancellationToken cancellation) => TryAsync(async () =>
     {
         await node.SendAsync(Signal.Stop, cancellation);
-        _path = node.Process is { IsAlive: true } process ? process.DataPath : await disk.OpenAsync(cancellation);
+        _path = await disk.OpenAsync(cancellation);
     });
 
     /// <summary>The node's trace survives the cut. Otherwise it would lack messages that other nodes have received.</summary>
@@ -69,10 +71,17 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
         _placed =
             await kernel.AskAsync(new PlaceWitness(_path, WitnessBytes) { Kept = $"{_path}/{RunDirectory.TraceName}" }, cancellation));
 
+    /// <summary>Sends SIGKILL before the shutdown, so that no thread can acknowledge a flush that the shutdown has cut short.</summary>
+    /// <remarks>
+    /// SIGSTOP does not ensure that: other threads run on while the one that gets it is inside a flush or is traced, it misses children in
+    /// other process groups, and a CPU limit continues the process.
+    /// </remarks>
+    public Task SendKillAsync(CancellationToken cancellation) => TryAsync(() => node.SendAsync(Signal.Kill, cancellation));
+
     public Task ShutDownAsync(CancellationToken cancellation) => TryAsync(() =>
         kernel.AskAsync(new ShutDownFilesystem(_path, KeepsJournal: tail == PowerTail.Torn), cancellation));
 
-    /// <summary>Kills the node and replays the journal of its disk. The result is what the node will find at its next start.</summary>
+    /// <summary>Waits for the node's end and replays the journal of its disk. The result is what the node finds at its next start.</summary>
     public async Task<FaultEffect> EndAsync(CancellationToken cancellation)
     {
         await TryAsync(() => DieAsync(cancellation), evenAfterFailure: true);

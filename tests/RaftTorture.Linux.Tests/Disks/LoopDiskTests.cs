@@ -1,4 +1,7 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Disks;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Linux.Tests.Disks;
@@ -45,6 +48,27 @@ public sealed class LoopDiskTests
         Assert.That(File.Exists(disk.PathOf("unflushed")), Is.False);
     }
 
+    [Test, Slow]
+    public async Task A_filesystem_that_fails_under_writers_keeps_all_that_they_have_flushed()
+    {
+        await using var disk = await LoopDiskOfTest.MakeAsync();
+        var roundsWithLoss = 0;
+        for (var round = 0; round < 300; round++)
+        {
+            string[] logs = [disk.PathOf("a"), disk.PathOf("b"), disk.PathOf("c")];
+            using var started = new CountdownEvent(logs.Length);
+            var writers = logs.Select(log => OnThread(() => FlushUntilError(log, started))).ToArray();
+            Assert.That(started.Wait(Hang.Limit));
+            await disk.Kernel.AskAsync(new FailFilesystem(disk.Mount), default);
+            var flushed = await Task.WhenAll(writers).WaitAsync(Hang.Limit);
+            await disk.RemountAsync();
+            var kept = logs.Select(log => File.ReadAllBytes(log).Count(each => each != 0));
+            roundsWithLoss += kept.Zip(flushed).Any(bytes => bytes.First < bytes.Second) ? 1 : 0;
+        }
+
+        Assert.That(roundsWithLoss, Is.Zero);
+    }
+
     [Test]
     public async Task A_disk_that_is_formatted_is_empty()
     {
@@ -76,6 +100,35 @@ public sealed class LoopDiskTests
         await gone;
         Assert.That(File.Exists(disk.PathOf("open")), Is.False);
     }
+
+    private static Task<long> OnThread(Func<long> work) =>
+        Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <returns>The bytes whose flush has succeeded.</returns>
+    private static long FlushUntilError(string path, CountdownEvent started)
+    {
+        using var log = File.OpenHandle(path, FileMode.Create, FileAccess.Write);
+        var (entry, flushed) = (Enumerable.Repeat((byte)'x', 80).ToArray(), 0L);
+        try
+        {
+            for (; ; flushed += entry.Length)
+            {
+                RandomAccess.Write(log, entry, flushed);
+                if (FlushData(log) != 0)
+                    return flushed;
+                if (flushed == 0)
+                    started.Signal();
+            }
+        }
+        catch (IOException)
+        {
+            return flushed;
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "fdatasync")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int FlushData(SafeFileHandle file);
 
     private static bool IsAttached(string device) => Directory.Exists($"/sys/block/{Path.GetFileName(device)}/loop");
 }

@@ -30,7 +30,7 @@ public sealed class DiskInjectorTests
     [TestCase(DiskTrouble.Full, typeof(FillDisk))]
     [TestCase(DiskTrouble.Slow, typeof(SlowDisk))]
     [TestCase(DiskTrouble.Hung, typeof(FreezeFilesystem))]
-    [TestCase(DiskTrouble.Failing, typeof(ShutDownFilesystem))]
+    [TestCase(DiskTrouble.Failing, typeof(FailFilesystem))]
     public async Task A_disk_that_is_not_broken_is_not_seen_to_be(DiskTrouble trouble, Type lever)
     {
         await using var rig = await DiskRig.StartAsync(lever);
@@ -47,6 +47,18 @@ public sealed class DiskInjectorTests
         await ApplyAsync(injector, new Fault.BreakDisk(["n1"], trouble));
         var effect = await ApplyAsync(injector, new Fault.MendDisk(["n1"]));
         Assert.That(effect.Confirmed, Is.False, effect.Evidence);
+    }
+
+    [Test]
+    public async Task A_failing_disk_loses_nothing_that_was_written_before()
+    {
+        await using var rig = await DiskRig.StartAsync();
+        await File.WriteAllTextAsync(rig.PathOf("log"), "its flush may be in progress");
+
+        await ApplyAsync(InjectorOf(rig), new Fault.BreakDisk(["n1"], DiskTrouble.Failing));
+        await ApplyAsync(InjectorOf(rig), new Fault.MendDisk(["n1"]));
+
+        Assert.That(await File.ReadAllTextAsync(rig.PathOf("log")), Is.EqualTo("its flush may be in progress"));
     }
 
     [Test]

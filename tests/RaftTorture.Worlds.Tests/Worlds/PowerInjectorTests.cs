@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 using RaftTorture.Worlds.Netns;
@@ -43,6 +45,17 @@ public sealed class PowerInjectorTests
     }
 
     [Test]
+    public async Task A_node_is_killed_before_its_disk_is_shut_down_so_it_cannot_acknowledge_a_lost_flush()
+    {
+        await using var rig = await DiskRig.StartAsync();
+        var kernel = new ShutdownWatcher(rig.Kernel, () => rig.Node.Process!.Ended.WaitAsync(Hang.Limit));
+
+        var effect = await new PowerInjector(kernel, rig.Node.Alone, rig.DiskOf, rig).ApplyAsync(new Fault.CutPower(["n1"]), default);
+
+        Assert.That(effect.Confirmed, Is.True, effect.Evidence);
+    }
+
+    [Test]
     public async Task It_serves_again_when_the_power_is_back()
     {
         await using var rig = await DiskRig.StartAsync();
@@ -77,5 +90,19 @@ public sealed class PowerInjectorTests
         var effect = await new PowerInjector(rig.Kernel, rig.Node.Alone, rig.DiskOf, rig).ApplyAsync(fault, default);
         TestContext.Out.WriteLine(effect.Evidence);
         return effect;
+    }
+
+    /// <summary>Waits for something before each shutdown of a file system.</summary>
+    private sealed class ShutdownWatcher(IKernel kernel, Func<Task> beforeAsync) : IKernel
+    {
+        public async Task<TReply> AskAsync<TReply>(KernelRequest<TReply> request, CancellationToken cancellation)
+            where TReply : notnull
+        {
+            if (request is ShutDownFilesystem)
+                await beforeAsync();
+            return await kernel.AskAsync(request, cancellation);
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }
