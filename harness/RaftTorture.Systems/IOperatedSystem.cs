@@ -36,6 +36,7 @@ internal interface INodeApi
     Task<bool> IsHealthyAsync(CancellationToken cancellation);
 
     /// <summary>The reported status, or null if there is no answer in time.</summary>
+    /// <remarks>A status without voters says that the members are not known. It does not say that any node is no member.</remarks>
     Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation);
 
     /// <summary>How far the log is compacted, or null if there is no answer in time.</summary>

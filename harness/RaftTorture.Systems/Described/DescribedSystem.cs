@@ -27,6 +27,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private readonly ConcurrentDictionary<string, RoleQuery> _roles = new();
     private readonly ClientErrorOutput _clientErrorOutput = new();
     private readonly DescriptionMonitor _monitor = new();
+    private readonly MemberListReader _memberLists = new();
     private readonly LoggedLeader? _loggedLeader = target.LeaderLines is { } lines ? new(lines) : null;
 
     /// <summary>All nodes, known from the first start.</summary>
@@ -251,7 +252,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     /// <summary>The status of a node, with the answer that has it. Null if it does not answer in time, or the file does not say how to ask.</summary>
     /// <param name="isAtRest">Whether the node's clocks stand still. No request then outlives the call.</param>
-    public async Task<(NodeStatus Status, LeaderForm Form, HttpOutcome.Answered Answer)?> AskStatusAsync(
+    public async Task<(NodeStatus Status, ReportedMembers? Members, LeaderForm Form, HttpOutcome.Answered Answer)?> AskStatusAsync(
         NodeEndpoint endpoint, CancellationToken cancellation, bool isAtRest = false)
     {
         if (target.Leader is not { } leader)
@@ -262,7 +263,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         if (await asking is not { } answer)
             return null;
         _statusAnswers[endpoint.Node] = answer;
-        return (ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words)), leader, answer);
+        var status = ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words));
+        var (voters, learners) = (leader.Voters?.From(answer), leader.Learners?.From(answer));
+        var members = _memberLists.Read(endpoint.Node, status.IsLeader, status.Term, voters, learners, _all ?? [endpoint]);
+        return (status, members, leader, answer);
     }
 
     public async Task<DateTimeOffset?> ReadClockAsync(NodeEndpoint endpoint, CancellationToken cancellation)
@@ -286,7 +290,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             return null;
         }
 
-        var (applied, value) = answer.Status == 200 ? (digest.Applied.From(answer), digest.Value.From(answer)) : (null, null);
+        var (applied, value) =
+            answer.Status == 200 ? (digest.Applied.From(answer), DigestText.Normalize(digest.Value.From(answer))) : (null, null);
         _monitor.RecordUntilRead("'applied' of 'digest'", endpoint.Node, applied is not null, answer.Quote);
         _monitor.RecordUntilRead("'value' of 'digest'", endpoint.Node, value is not null, answer.Quote);
         return applied is null || value is null ? null : new StateDigest(endpoint.Node, applied, value);
@@ -295,7 +300,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public IClient OpenLocalClient(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
         new HttpFormClient(target with { Operations = target.Operations.Clear().Add(Functions.Read, target.LocalRead!) }, endpoint, all);
 
-    public INodeApi ApiOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) => new DescribedNodeApi(this, endpoint, all);
+    public INodeApi ApiOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) => new DescribedNodeApi(this, endpoint);
 
     public IAdminApi AdminOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) => new CommandAdminApi(target, endpoint, all);
 
@@ -375,7 +380,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// </summary>
     private void RecordOperatorFields(NodeEndpoint endpoint, LeaderForm leader, HttpOutcome.Answered answer)
     {
-        Record("voters", leader.Voters, text => DescribedNodeApi.Members(text, _all ?? [endpoint]).Length > 0, command: null);
+        var changesMembers = Takes(FaultKind.Membership);
+        Record("voters", leader.Voters, text => MemberListReader.NamesNodes(text, _all ?? [endpoint], changesMembers), command: null);
         Record("snapshot", leader.Snapshot, text => ReportedNumber.Parse(text) is not null, OperatorCommands.Snapshot);
         Record("learners", leader.Learners, _ => true, OperatorCommands.Add);
 

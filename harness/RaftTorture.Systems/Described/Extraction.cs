@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using RaftTorture.Systems.Http;
@@ -112,4 +113,37 @@ internal static class ReportedNumber
             return null;
         return number == ulong.MaxValue ? -1 : number is >= long.MinValue and <= long.MaxValue ? (long)number : null;
     }
+}
+
+/// <summary>Makes the digests of equal states equal as text.</summary>
+internal static class DigestText
+{
+    /// <summary>Writes a JSON object or list with sorted keys and without spaces. Any other text stays as it is.</summary>
+    /// <returns>Null for an empty text, which says nothing about the state.</returns>
+    public static string? Normalize(string? text)
+    {
+        if (text.AsSpan().Trim() is not ['{' or '[', ..])
+            return string.IsNullOrWhiteSpace(text) ? null : text;
+        try
+        {
+            using var document = JsonDocument.Parse(text!);
+            return Format(document.RootElement);
+        }
+        catch (Exception notJson) when (notJson is JsonException or InvalidOperationException)
+        {
+            return text;
+        }
+    }
+
+    private static string Format(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => $"{{{string.Join(',', value.EnumerateObject().Select(Format).Order(StringComparer.Ordinal))}}}",
+        JsonValueKind.Array => $"[{string.Join(',', value.EnumerateArray().Select(Format))}]",
+        JsonValueKind.String => Quote(value.GetString()!),
+        _ => value.GetRawText(),
+    };
+
+    private static string Format(JsonProperty field) => $"{Quote(field.Name)}:{Format(field.Value)}";
+
+    private static string Quote(string text) => $"\"{JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
 }

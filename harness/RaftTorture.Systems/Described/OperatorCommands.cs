@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults;
@@ -85,37 +84,21 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
 }
 
 /// <summary>The status of a node in the format of the reference node, as far as its target file says where to find it.</summary>
-internal sealed class DescribedNodeApi(DescribedSystem system, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) : INodeApi
+internal sealed class DescribedNodeApi(DescribedSystem system, NodeEndpoint endpoint) : INodeApi
 {
     public Task<bool> IsHealthyAsync(CancellationToken cancellation) => system.IsReadyAsync(endpoint, cancellation);
 
     public async Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation)
     {
-        if (await system.AskStatusAsync(endpoint, cancellation) is not var (status, form, answer))
+        if (await system.AskStatusAsync(endpoint, cancellation) is not var (status, members, form, answer))
             return null;
         var snapshot = Math.Max(0, ReportedNumber.Parse(form.Snapshot?.From(answer)) ?? 0);
         return new NodeStatusDto(endpoint.Node, status.Term, status.IsLeader ? "leader" : "follower", status.CommitIndex, status.AppliedIndex, null, 0)
         {
-            Voters = Members(form.Voters?.From(answer), all),
-            Learners = Members(form.Learners?.From(answer), all),
+            Voters = members?.Voters ?? [],
+            Learners = members?.Learners ?? [],
             Snapshot = snapshot,
             FirstIndex = snapshot + 1,
         };
-    }
-
-    /// <summary>Members may be named as in a redirect, in a JSON list or separated by commas.</summary>
-    public static string[] Members(string? text, IReadOnlyList<NodeEndpoint> all)
-    {
-        string[] names;
-        try
-        {
-            names = JsonSerializer.Deserialize<JsonElement[]>(text ?? "[]")!.Select(each => $"{each}").ToArray();
-        }
-        catch (JsonException)
-        {
-            names = text!.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
-        }
-
-        return [.. names.Select(name => RedirectResolver.NodeOf(name, all)?.Node).OfType<string>()];
     }
 }

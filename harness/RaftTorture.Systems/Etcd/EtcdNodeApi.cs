@@ -66,13 +66,19 @@ internal sealed record EtcdMember(string Node, string Id, bool IsLearner)
             : [];
 
     /// <remarks>Matches members by address, because a member has no name before its first start.</remarks>
-    internal static ImmutableArray<EtcdMember> Of(JsonObject? answer, IReadOnlyList<NodeEndpoint> all) =>
-    [
-        .. from member in answer?["members"] as JsonArray ?? []
-           let site = all.FirstOrDefault(endpoint => $"{member["peerURLs"]?[0]}" == EtcdSystem.PeerUrl(endpoint))
-           where site is not null
-           select new EtcdMember(site.Node, $"{member["ID"]}", $"{member["isLearner"]}" == "true"),
-    ];
+    /// <returns>Empty if a member is none of the nodes. A shorter list would look like a removal.</returns>
+    internal static ImmutableArray<EtcdMember> Of(JsonObject? answer, IReadOnlyList<NodeEndpoint> all)
+    {
+        var listed = answer?["members"] as JsonArray ?? [];
+        ImmutableArray<EtcdMember> members =
+        [
+            .. from member in listed
+               let site = all.FirstOrDefault(endpoint => $"{member["peerURLs"]?[0]}" == EtcdSystem.PeerUrl(endpoint))
+               where site is not null
+               select new EtcdMember(site.Node, $"{member["ID"]}", $"{member["isLearner"]}" == "true"),
+        ];
+        return members.Length == listed.Count ? members : [];
+    }
 }
 
 /// <summary>The revisions that an etcd node can still read from its own state.</summary>

@@ -60,6 +60,19 @@ public sealed class DescribedStatusTests
             Is.EqualTo(named is null ? null : $"{named} cannot be read in the answer of n1: 200 {body}"));
     }
 
+    [TestCase("""{"b": [2, {"y": 1, "x": "\u0041"}], "a": null}""", """{"a":null,"b":[2,{"x":"A","y":1}]}""")]
+    [TestCase("\"[not json\"", "[not json")]
+    [TestCase("\"\"", null)]
+    [TestCase("\" \"", null)]
+    public async Task A_digest_in_JSON_has_one_spelling_and_an_empty_one_is_none(string hash, string? digest)
+    {
+        using var system = Describe("digest: {path: /digest, value: /hash, applied: /index}");
+        _answer = _ => (200, $$"""{"index": 7, "hash": {{hash}} }""");
+
+        Assert.That((await system.ReadDigestAsync(N1, CancellationToken.None))?.Value, Is.EqualTo(digest));
+        Assert.That(system.UnreadableFields, Has.Count.EqualTo(digest is null ? 1 : 0));
+    }
+
     [Test]
     public async Task A_zero_that_is_left_out_at_first_is_no_error()
     {

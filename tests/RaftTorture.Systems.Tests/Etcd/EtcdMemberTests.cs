@@ -24,4 +24,8 @@ public sealed class EtcdMemberTests
             new EtcdMember("n2", "10372277845964114485", IsLearner: true),
         }));
     }
+
+    [Test]
+    public void A_list_with_a_member_that_is_no_node_is_not_known() =>
+        Assert.That(EtcdMember.Of(EtcdAnswer.Parse(Answer), [new NodeEndpoint("n1", IPAddress.Parse("10.0.0.1"), "/data")]), Is.Empty);
 }

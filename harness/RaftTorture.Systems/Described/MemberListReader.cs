@@ -1,0 +1,125 @@
+using System.Globalization;
+using System.Text.Json;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>The members that a node reports, by the names of the harness.</summary>
+internal sealed record ReportedMembers(string[] Voters, string[] Learners);
+
+/// <summary>Reads the members in the statuses of one cluster. A list that cannot be read completely is unknown, not shorter.</summary>
+/// <remarks>
+/// It has state because one list alone is ambiguous. <c>[1, 2]</c> may count from 0 or from 1, and a node that does not list itself may
+/// have been removed or may list only its peers. So it must see every status, from the start of the cluster on.
+/// </remarks>
+internal sealed class MemberListReader
+{
+    private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n'];
+
+    private readonly Lock _gate = new();
+
+    /// <summary>The number of the first node, 0 or 1; null until a list was seen that fits only one of them.</summary>
+    private int? _firstNumber;
+
+    /// <summary>Whether a node in that role has ever listed itself as a voter.</summary>
+    private bool _leadersListThemselves, _followersListThemselves;
+
+    /// <summary>The latest list of the leader with the highest term.</summary>
+    private (long Term, ReportedMembers? Members) _ofLeader;
+
+    /// <summary>Whether a text names a node at all. With <paramref name="needsAll"/>, each of its entries must.</summary>
+    public static bool NamesNodes(string text, IReadOnlyList<NodeEndpoint> all, bool needsAll)
+    {
+        var entries = Split(text);
+        return entries.Length > 0 && Enumerable.Range(0, 2).Any(first =>
+            needsAll ? Resolve(entries, first, all) is not null : entries.Any(entry => Resolve([entry], first, all) is not null));
+    }
+
+    /// <param name="node">The node that has answered.</param>
+    /// <param name="voters">The text of the field; null if the answer lacks it.</param>
+    /// <param name="learners">Likewise.</param>
+    /// <returns>Null if the node lists no voter, or if it is not certain which node an entry means.</returns>
+    public ReportedMembers? Read(string node, bool isLeader, long term, string? voters, string? learners, IReadOnlyList<NodeEndpoint> all)
+    {
+        lock (_gate)
+        {
+            var listed = ReadNames(Split(voters), Split(learners), all);
+            var members = listed is null ? null : AddSelf(listed, node, isLeader);
+            if (isLeader && term >= _ofLeader.Term)
+                _ofLeader = (term, members);
+            return members;
+        }
+    }
+
+    private ReportedMembers? ReadNames(string[][] voters, string[][] learners, IReadOnlyList<NodeEndpoint> all)
+    {
+        if (voters.Length == 0)
+            return null;
+        var (fromZero, fromOne) = (CountingFrom(0), CountingFrom(1));
+        if ((fromZero is null) != (fromOne is null))
+            _firstNumber ??= fromZero is null ? 1 : 0;
+        return _firstNumber switch
+        {
+            0 => fromZero,
+            1 => fromOne,
+            _ => voters.Concat(learners).Any(entry => NumberIn(entry) is not null) ? null : fromOne,
+        };
+
+        ReportedMembers? CountingFrom(int first) =>
+            (Resolve(voters, first, all), Resolve(learners, first, all)) is ({ } voting, { } learning) ? new(voting, learning) : null;
+    }
+
+    /// <summary>Completes a list of peers. A leader votes, and any other node is what the leader says, which may be no member.</summary>
+    private ReportedMembers? AddSelf(ReportedMembers listed, string node, bool isLeader)
+    {
+        ref var listsItself = ref isLeader ? ref _leadersListThemselves : ref _followersListThemselves;
+        listsItself |= listed.Voters.Contains(node);
+        if (listsItself || listed.Learners.Contains(node))
+            return listed;
+        if (!isLeader && _ofLeader.Members is null)
+            return null;
+        return isLeader || _ofLeader.Members!.Voters.Contains(node) ? listed with { Voters = [.. listed.Voters, node] }
+            : _ofLeader.Members.Learners.Contains(node) ? listed with { Learners = [.. listed.Learners, node] }
+            : listed;
+    }
+
+    /// <returns>Null unless each entry names one node, and no node is named twice.</returns>
+    private static string[]? Resolve(string[][] entries, int firstNumber, IReadOnlyList<NodeEndpoint> all)
+    {
+        string[] nodes = [.. entries.Select(NodeOf).OfType<string>().Distinct()];
+        return nodes.Length == entries.Length ? nodes : null;
+
+        string? NodeOf(string[] entry) => NumberIn(entry) is { } number
+            ? all.ElementAtOrDefault(number - firstNumber)?.Node
+            : entry.Select(text => RedirectResolver.NodeOf(text, all)?.Node).OfType<string>().Distinct().ToArray() is [var only] ? only
+            : null;
+    }
+
+    private static int? NumberIn(string[] entry) =>
+        entry is [var text] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <summary>Splits a JSON list, or a text with commas or spaces. Each entry is the texts that may name its node.</summary>
+    private static string[][] Split(string? text)
+    {
+        try
+        {
+            return [.. (JsonSerializer.Deserialize<JsonElement[]>(text ?? "[]") ?? []).Select(TextsOf)];
+        }
+        catch (JsonException)
+        {
+            var words = text!.Trim().Trim('[', ']', '{', '}').Split(Separators, StringSplitOptions.RemoveEmptyEntries);
+            return [.. words.Select(word => (string[])[word.Trim('\'', '"')])];
+        }
+    }
+
+    /// <summary>An object names a node by a name or an address. Its numbers are ignored: they may be terms or indexes.</summary>
+    private static string[] TextsOf(JsonElement entry) =>
+        entry.ValueKind == JsonValueKind.Object ? [.. StringsIn(entry).Where(text => NumberIn([text]) is null)] : [$"{entry}"];
+
+    private static IEnumerable<string> StringsIn(JsonElement value) => value.ValueKind switch
+    {
+        JsonValueKind.Object => value.EnumerateObject().SelectMany(field => StringsIn(field.Value)),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany(StringsIn),
+        JsonValueKind.String => [value.GetString()!],
+        _ => [],
+    };
+}

@@ -1,0 +1,79 @@
+using System.Net;
+using RaftTorture.Systems.Described;
+
+namespace RaftTorture.Systems.Tests.Described;
+
+public sealed class MemberListReaderTests
+{
+    private static readonly NodeEndpoint[] All =
+        [.. Enumerable.Range(1, 3).Select(number => new NodeEndpoint($"n{number}", IPAddress.Parse($"10.0.0.{number}"), "/data"))];
+
+    private MemberListReader _reader = null!;
+
+    [SetUp]
+    public void Create() => _reader = new();
+
+    [TestCase("""["n1", "10.0.0.2:80", "http://n3:80"]""")]
+    [TestCase("n1, n2,n3")]
+    [TestCase("[n1 n2 n3]")]
+    [TestCase("[1, 2, 3]")]
+    [TestCase("[0, 1, 2]")]
+    [TestCase("""[{"id": "n1", "match": 2}, {"id": "3", "urls": ["http://10.0.0.2"]}, {"id": "n3", "address": "10.0.0.3:80"}]""")]
+    public void Members_are_read_as_systems_write_them(string voters) => Assert.That(OfLeader(voters), Is.EqualTo("n1 n2 n3;"));
+
+    [TestCase(null, null)]
+    [TestCase("[]", """["n3"]""")]
+    [TestCase("""["n1", "n2", "8e9e05c5"]""", null)]
+    [TestCase("""["n1", "n2"]""", """["8e9e05c5"]""")]
+    [TestCase("""["n1", "10.0.0.2:81", "10.0.0.2:82"]""", null)]
+    [TestCase("""["n1", {"id": "n2", "leader": "n1"}]""", null)]
+    [TestCase("[0, 1, 3]", null)]
+    [TestCase("[1, 2]", null)]
+    public void A_list_that_is_empty_or_not_certain_is_not_known(string? voters, string? learners) =>
+        Assert.That(OfLeader(voters, learners), Is.Null);
+
+    [TestCase("[0, 1, 2]", "n2 n3;")]
+    [TestCase("[1, 2, 3]", "n1 n2;")]
+    public void Numbers_count_as_they_did_in_the_complete_list(string complete, string members)
+    {
+        OfLeader(complete);
+
+        Assert.That(OfLeader("[1, 2]"), Is.EqualTo(members));
+    }
+
+    [TestCase("n2,n3", null, "n1 n2 n3;")]
+    [TestCase("n2", "n3", "n1 n2;n3")]
+    [TestCase("n2", null, "n1 n2;")]
+    public void A_node_that_lists_only_its_peers_is_what_the_leader_says(string voters, string? learners, string members)
+    {
+        Assert.That(OfFollower("n3", "n1,n2"), Is.Null, "no leader has answered yet");
+
+        Assert.That(OfLeader(voters, learners), Is.EqualTo(members));
+        Assert.That(OfFollower("n3", "n1,n2"), Is.EqualTo(members));
+    }
+
+    [Test]
+    public void Where_nodes_list_themselves_one_that_stops_has_been_removed()
+    {
+        OfLeader("n1,n2,n3");
+        OfFollower("n2", "n1,n2,n3");
+
+        Assert.That((OfFollower("n3", "n1,n2"), OfLeader("n2,n3")), Is.EqualTo(("n1 n2;", "n2 n3;")));
+    }
+
+    [Test]
+    public void A_deposed_leader_does_not_say_who_is_a_member()
+    {
+        OfLeader("n2,n3");
+        _reader.Read("n2", isLeader: true, term: 1, "n1", null, All);
+
+        Assert.That(OfFollower("n3", "n1,n2"), Is.EqualTo("n1 n2 n3;"));
+    }
+
+    private string? OfLeader(string? voters, string? learners = null) => Format(_reader.Read("n1", true, 2, voters, learners, All));
+
+    private string? OfFollower(string node, string voters) => Format(_reader.Read(node, false, 2, voters, null, All));
+
+    private static string? Format(ReportedMembers? members) =>
+        members is null ? null : $"{string.Join(' ', members.Voters.Order())};{string.Join(' ', members.Learners.Order())}";
+}
