@@ -45,10 +45,10 @@ internal sealed record InjectorContext(IWorld World, ISystem System, IReadOnlyDi
     public KernelNetwork Network => field ??= new KernelNetwork(World.Kernel, Nodes, System.PeerPort, unchecked((long)SeededRandom.Fork("packets").Bits()), Latency);
 
     /// <summary>Replaces a node by one with an empty disk.</summary>
-    public Replacement Replacement => new(Nodes, World.DiskOf, Starter, Rules);
+    public Replacement Replacement => new(Nodes, World.DiskOf, Starter, Membership);
 
-    /// <summary>Removes and adds members.</summary>
-    public MembershipInjector Membership => new(AnyNodes, Rules);
+    /// <summary>Removes and adds members. All injectors share one instance, because it knows which removals were asked for.</summary>
+    public MembershipInjector Membership => field ??= new(AnyNodes, Rules);
 
     /// <summary>The same nodes by their common interface, for injectors that work in every world.</summary>
     public IReadOnlyDictionary<string, INode> AnyNodes => Nodes.ToDictionary(node => node.Key, INode (node) => node.Value);

@@ -19,12 +19,24 @@ internal sealed class ClusterStatus(IReadOnlyList<NodeStatusDto> answers)
 
     public NodeStatusDto? Of(string node) => answers.FirstOrDefault(answer => answer.Id == node);
 
-    /// <summary>The voters, according to the leader, whose reports satisfy a condition. Null if they are no majority.</summary>
-    public IReadOnlyList<string>? Majority(Func<NodeStatusDto, bool> isSo)
+    /// <summary>The voters whose lists of members show a change. Null if the leader's does not, or if they are no majority.</summary>
+    /// <remarks>
+    /// In some systems only the leader lists members. A follower that lists nobody is no witness and is not returned, but it counts towards
+    /// the majority if it is in the leader's term and <paramref name="keepsUp"/>.
+    /// </remarks>
+    /// <param name="shows">Whether the lists of a status show the change.</param>
+    /// <param name="keepsUp">A further condition for each voter, whether it lists members or not.</param>
+    public IReadOnlyList<string>? Majority(Func<NodeStatusDto, bool> shows, Func<NodeStatusDto, bool>? keepsUp = null)
     {
-        if (Leader is not { } leader)
+        if (Leader is not { } leader || !ListsMembers(leader) || !shows(leader))
             return null;
-        string[] agreed = [.. answers.Where(answer => leader.Voters.Contains(answer.Id) && isSo(answer)).Select(answer => answer.Id)];
-        return agreed.Length > leader.Voters.Count / 2 ? agreed : null;
+        var agreed = answers
+            .Where(answer => leader.Voters.Contains(answer.Id) && keepsUp?.Invoke(answer) is not false)
+            .Where(answer => ListsMembers(answer) ? shows(answer) : answer.Term == leader.Term)
+            .ToList();
+        return agreed.Count > leader.Voters.Count / 2 ? [.. agreed.Where(ListsMembers).Select(answer => answer.Id)] : null;
     }
+
+    /// <summary>Whether the members in a status are known. Every cluster has a voter.</summary>
+    public static bool ListsMembers(NodeStatusDto status) => status.Voters.Count > 0;
 }

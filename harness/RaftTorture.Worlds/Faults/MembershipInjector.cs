@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running.Clusters;
@@ -12,11 +13,33 @@ namespace RaftTorture.Worlds.Faults;
 /// <param name="rules">How the system handles membership changes.</param>
 internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> nodes, MembershipBehavior rules)
 {
+    /// <summary>The nodes whose removal was asked for while the leader listed them, with the highest commit index before that.</summary>
+    private readonly ConcurrentDictionary<string, long> _askedToRemove = new(StringComparer.Ordinal);
+
+    /// <inheritdoc cref="MembershipBehavior.IsForGood"/>
+    public bool IsRemovalForGood => rules.IsForGood;
+
     /// <summary>Removes a member. Confirmed if a majority of the remaining members no longer lists it and still commits entries.</summary>
+    /// <remarks>It is never confirmed for a node that is missing although nobody has asked for that: the lists may be misread.</remarks>
     public async Task<FaultEffect> ShrinkAsync(INode node, CancellationToken cancellation)
     {
         var before = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
-        return await AdminRequestRetry.RunAsync(retry => TryShrinkAsync(node.Id, before.HighestCommit, retry, cancellation), cancellation, rules.Patience);
+        long? commitAtRemoval = null;
+        return await AdminRequestRetry.RunAsync(TryAsync, cancellation, rules.Patience);
+
+        async Task<FaultEffect?> TryAsync(AdminRequestRetry retry)
+        {
+            var seen = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
+            if (LeaderOf(seen, retry) is not { } leader)
+                return null;
+            retry.ReportProgress((leader.Id, leader.Term, IsMember(leader, node.Id)));
+            commitAtRemoval = IsMember(leader, node.Id) ? null : commitAtRemoval ?? leader.Commit;
+            if (commitAtRemoval is { } commit)
+                return WhenRemoved(node.Id, seen, commit, retry);
+            _askedToRemove[node.Id] = before.HighestCommit;
+            await AskAsync(leader.Id, MemberChange.Remove, node.Id, retry, cancellation);
+            return null;
+        }
     }
 
     /// <summary>Adds a stopped node as a learner. Confirmed if a majority lists it.</summary>
@@ -47,22 +70,28 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
             var seen = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
             if (seen.Majority(member => member.Voters.Contains(node.Id)) is not { } majority)
                 return await AskToGrowAsync(node.Id, seen, retry, cancellation);
+            _askedToRemove.TryRemove(node.Id, out _);
             target = Math.Min(target, seen.HighestCommit);
             return WhenCaughtUp(node.Id, seen.Of(node.Id), target, majority, retry);
         }
     }
 
-    private async Task<FaultEffect?> TryShrinkAsync(string node, long commitBefore, AdminRequestRetry retry, CancellationToken cancellation)
+    /// <param name="commitAtRemoval">The leader's commit index when it was first seen not to list the node.</param>
+    private FaultEffect? WhenRemoved(string node, ClusterStatus seen, long commitAtRemoval, AdminRequestRetry retry)
     {
-        var seen = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
-        if (LeaderOf(seen, retry) is not { } leader)
+        if (!_askedToRemove.TryGetValue(node, out var commitBefore))
+        {
+            retry.Record($"{seen.Leader!.Id} does not list {node}, although its removal was not asked for");
             return null;
-        retry.ReportProgress((leader.Id, leader.Term, IsMember(leader, node)));
-        if (IsMember(leader, node))
-            await AskAsync(leader.Id, MemberChange.Remove, node, retry, cancellation);
-        else if (seen.Majority(member => !IsMember(member, node) && member.Commit > commitBefore) is { } majority)
-            return new FaultEffect(true, $"{node} is not a member according to {Names(majority)}, committed from {commitBefore} to {seen.HighestCommit}, after {retry.ElapsedMs:0} ms");
-        return null;
+        }
+
+        if (seen.Majority(member => !IsMember(member, node), KeepsUp) is not { } majority)
+            return null;
+        var commits = $"committed from {commitBefore} to {seen.HighestCommit}";
+        return new FaultEffect(true, $"{node} is not a member according to {Names(majority)}, {commits}, after {retry.ElapsedMs:0} ms");
+
+        bool KeepsUp(NodeStatusDto member) =>
+            member.Commit > commitBefore && (ClusterStatus.ListsMembers(member) || member.Commit >= commitAtRemoval);
     }
 
     private async Task<FaultEffect?> AskToGrowAsync(string node, ClusterStatus seen, AdminRequestRetry retry, CancellationToken cancellation)
@@ -91,11 +120,13 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
     private async Task AskAsync(string leader, string change, string node, AdminRequestRetry retry, CancellationToken cancellation) =>
         retry.Record(leader, $"{change} {node}", await nodes[leader].Admin.ChangeMembersAsync(change, node, cancellation));
 
+    /// <returns>Null if there is no leader, or if its members are not known.</returns>
     private static NodeStatusDto? LeaderOf(ClusterStatus seen, AdminRequestRetry retry)
     {
-        if (seen.Leader is null)
-            retry.Record("there is no leader");
-        return seen.Leader;
+        if (seen.Leader is { } leader && ClusterStatus.ListsMembers(leader))
+            return leader;
+        retry.Record(seen.Leader is null ? "there is no leader" : $"the members in the status of {seen.Leader.Id} cannot be read");
+        return null;
     }
 
     private static bool IsMember(NodeStatusDto status, string node) => status.Voters.Contains(node) || status.Learners.Contains(node);

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
-using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Faults;
 
@@ -13,14 +12,12 @@ namespace RaftTorture.Worlds.Faults;
 /// <param name="nodes">By name.</param>
 /// <param name="diskOf">Returns the disk of a node.</param>
 /// <param name="starter">Starts the node.</param>
-/// <param name="rules">How the system handles membership changes.</param>
+/// <param name="membership">Removes and adds the node. Its disk is emptied only after that has confirmed the removal.</param>
 internal sealed class Replacement(
-    IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipBehavior rules)
+    IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipInjector membership)
 {
     private static readonly TimeSpan CatchUpPatience = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-
-    private readonly MembershipInjector _membership = new(nodes.ToDictionary(node => node.Key, INode (node) => node.Value), rules);
 
     /// <summary>Replaces the node. After a failure, the next call continues from the current state.</summary>
     /// <returns>Confirmed if a majority lists the new node as a voter, and it has applied everything that was committed.</returns>
@@ -28,18 +25,18 @@ internal sealed class Replacement(
     /// <exception cref="Kernel.KernelException">Its disk cannot be erased.</exception>
     public async Task<FaultEffect> ReplaceAsync(IWorldNode node, CancellationToken cancellation)
     {
-        if (rules.IsForGood && node.Process is { } process)
+        if (membership.IsRemovalForGood && node.Process is { } process)
             process.IsEndExpected = true; // It exits when it learns of its removal, possibly later than the harness.
-        var left = await RemoveAsync(node, cancellation);
+        var left = await membership.ShrinkAsync(node, cancellation);
         if (!left.Confirmed)
             return left;
         if (!await node.KillAsync(cancellation))
             return new FaultEffect(false, $"{node.Id} (pid {node.Process?.Pid}) is still running after SIGKILL");
         await diskOf(node.Endpoint).WipeAsync(cancellation);
-        if (rules.IsForGood && await _membership.AddAsync(node, cancellation) is { Confirmed: false } refused)
+        if (membership.IsRemovalForGood && await membership.AddAsync(node, cancellation) is { Confirmed: false } refused)
             return refused with { Evidence = $"{left.Evidence}; its disk was emptied; {refused.Evidence}" };
         await starter.StartAsync(node, new StartHow(Joins: true), cancellation);
-        var grown = await _membership.GrowAsync(node, cancellation);
+        var grown = await membership.GrowAsync(node, cancellation);
         return grown with { Evidence = $"replaced: {left.Evidence}; its disk was emptied; {grown.Evidence}" };
     }
 
@@ -56,15 +53,6 @@ internal sealed class Replacement(
         }
 
         return new FaultEffect(false, $"{node.Id} has not caught up with {target}");
-    }
-
-    /// <summary>Removes the node, unless a majority already reports its removal.</summary>
-    private async Task<FaultEffect> RemoveAsync(IWorldNode node, CancellationToken cancellation)
-    {
-        var seen = await StatusAsync(cancellation);
-        return seen.Majority(member => !member.Voters.Contains(node.Id) && !member.Learners.Contains(node.Id)) is { } majority
-            ? new FaultEffect(true, $"{node.Id} is not a member according to {string.Join(' ', majority)}")
-            : await _membership.ShrinkAsync(node, cancellation);
     }
 
     private Task<ClusterStatus> StatusAsync(CancellationToken cancellation) => ClusterStatus.TakeAsync(nodes.Values, cancellation);

@@ -4,6 +4,7 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
+using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Tests.Worlds;
 
@@ -91,7 +92,8 @@ public sealed class CorruptionInjectorTests
     private static CorruptionInjector InjectorOf(DiskRig rig, int nodes, params string[] files)
     {
         var all = Enumerable.Range(1, nodes).ToDictionary(number => $"n{number}", IWorldNode (_) => rig.Node);
-        var replacement = new Replacement(all, rig.DiskOf, rig, MembershipBehavior.Usual);
+        var membership = new MembershipInjector(all.ToDictionary(node => node.Key, INode (node) => node.Value), MembershipBehavior.Usual);
+        var replacement = new Replacement(all, rig.DiskOf, rig, membership);
         return new CorruptionInjector(rig.Kernel, all, rig.DiskOf, rig, replacement) { Files = [.. files] };
     }
 

@@ -80,7 +80,7 @@ public sealed class ReplacementTests
     {
         var nodes = story.World.Endpoints.ToDictionary(endpoint => endpoint.Node, endpoint => (IWorldNode)story.Cluster.Node(endpoint.Node));
         var membership = new MembershipInjector(nodes.ToDictionary(node => node.Key, INode (node) => node.Value), MembershipBehavior.Usual);
-        return new WorldMembershipInjector(membership, new Replacement(nodes, story.World.DiskOf, starter, MembershipBehavior.Usual), nodes);
+        return new WorldMembershipInjector(membership, new Replacement(nodes, story.World.DiskOf, starter, membership), nodes);
     }
 
     private static string DataOf(WorldStory story, string node) => Path.Combine(story.Cluster.Node(node).Endpoint.DataDirectory, "log");

@@ -1,0 +1,100 @@
+using RaftTorture.Kv.Api;
+using RaftTorture.Linux.Processes;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Systems;
+using RaftTorture.TestKit;
+using RaftTorture.Worlds.Faults;
+using RaftTorture.Worlds.Nodes;
+
+namespace RaftTorture.Worlds.Tests.Faults;
+
+/// <summary>A confirmed removal lets the harness empty a disk, so it must have been asked for and seen. n1 leads; n3 leaves.</summary>
+public sealed class RemovalEvidenceTests
+{
+    private static readonly string[] Three = ["n1", "n2", "n3"], Two = ["n1", "n2"];
+
+    [Test]
+    public async Task Where_only_the_leader_lists_members_the_removal_is_asked_for_and_then_confirmed()
+    {
+        var effect = await RemoveAsync((node, isAsked) => (node != "n1" ? [] : isAsked ? Two : Three, isAsked ? 6 : 5), Hang.Limit);
+
+        Assert.That(effect.Confirmed, Is.True, effect.Evidence);
+        Assert.That(effect.Evidence, Does.StartWith("n3 is not a member according to n1,").And.Contain("n1 on remove n3: ok"));
+    }
+
+    [Test]
+    public async Task Followers_that_list_nobody_do_not_outvote_the_leader() =>
+        Assert.That((await RemoveAsync((node, isAsked) => (node == "n1" ? Three : [], isAsked ? 6 : 5))).Confirmed, Is.False);
+
+    [Test]
+    public async Task Followers_that_list_nobody_and_stay_behind_the_removal_confirm_nothing()
+    {
+        var effect = await RemoveAsync((node, isAsked) => node == "n1" ? (isAsked ? Two : Three, isAsked ? 9 : 5) : ([], isAsked ? 6 : 5));
+
+        Assert.That(effect.Confirmed, Is.False, effect.Evidence);
+    }
+
+    [Test]
+    public async Task A_node_that_was_never_listed_is_not_taken_for_removed()
+    {
+        var commit = 0;
+        var effect = await RemoveAsync((_, _) => (Two, ++commit));
+
+        Assert.That(effect.Confirmed, Is.False, effect.Evidence);
+        Assert.That(effect.Evidence, Does.Contain("n1 does not list n3, although its removal was not asked for"));
+    }
+
+    [Test]
+    public async Task A_leader_whose_members_are_not_known_is_not_asked()
+    {
+        var effect = await RemoveAsync((_, _) => ([], 5));
+
+        Assert.That(effect.Confirmed, Is.False, effect.Evidence);
+        Assert.That(effect.Evidence, Does.Contain("the members in the status of n1 cannot be read").And.Not.Contain("on remove"));
+    }
+
+    /// <param name="report">The voters and the commit index of a node, before and after the removal was asked for.</param>
+    private static Task<FaultEffect> RemoveAsync(Func<string, bool, (string[] Voters, long Commit)> report, TimeSpan? timeout = null)
+    {
+        var isAsked = false;
+        var nodes = Three.ToDictionary(id => id, INode (id) => new ScriptedNode(id, () => report(id, isAsked), () => isAsked = true));
+        var behavior = new MembershipBehavior(IsForGood: true, timeout ?? TimeSpan.FromMilliseconds(200));
+        return new MembershipInjector(nodes, behavior).ShrinkAsync(nodes["n3"], default);
+    }
+
+    private sealed class ScriptedNode(string id, Func<(string[] Voters, long Commit)> report, Action onChange) : INode, INodeApi, IAdminApi
+    {
+        public string Id => id;
+
+        public INodeProcess? Process => null;
+
+        public bool IsRunning => true;
+
+        public INodeApi Api => this;
+
+        public IAdminApi Admin => this;
+
+        public Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation)
+        {
+            var (voters, commit) = report();
+            var role = id == "n1" ? "leader" : "follower";
+            return Task.FromResult<NodeStatusDto?>(new(id, Term: 1, role, commit, commit, "n1", Pid: 0) { Voters = voters });
+        }
+
+        public Task<AdminReply> ChangeMembersAsync(string change, string node, CancellationToken cancellation)
+        {
+            onChange();
+            return Task.FromResult<AdminReply>(new AdminReply.Ok());
+        }
+
+        public Task<bool> IsHealthyAsync(CancellationToken cancellation) => throw new NotSupportedException();
+
+        public Task SendAsync(Signal signal, CancellationToken cancellation) => throw new NotSupportedException();
+
+        public Task<bool?> IsStoppedAsync(CancellationToken cancellation) => throw new NotSupportedException();
+
+        public Task<AdminReply> TransferAsync(string? to, CancellationToken cancellation) => throw new NotSupportedException();
+
+        public Task<AdminReply> SnapshotAsync(CancellationToken cancellation) => throw new NotSupportedException();
+    }
+}
