@@ -34,6 +34,19 @@ public class ExportTests
         Assert.That(place.GetProperty("region").GetProperty("startLine").GetInt64(), Is.EqualTo(Broken.Verdict.Violations().Single().FirstImpossible.Index + 1));
     }
 
+    [TestCase("runs/20260101T030000-seed-7/history.jsonl")]
+    [TestCase("stories/stale-read.yaml")]
+    public void A_finding_has_the_same_path_for_code_hosts_whichever_run_showed_it(string file)
+    {
+        var finding = new Trial("night", "etcd", Validity.Invalid, "stale-read", "stale") { File = file };
+        using var log = JsonDocument.Parse(SarifLog.Render([finding]));
+
+        var result = log.RootElement.GetProperty("runs")[0].GetProperty("results")[0];
+        var place = result.GetProperty("locations")[0].GetProperty("physicalLocation").GetProperty("artifactLocation");
+        Assert.That(place.GetProperty("uri").GetString(), Is.EqualTo("results.json"));
+        Assert.That(result.GetProperty("message").GetProperty("text").GetString(), Does.Contain(file));
+    }
+
     [Test]
     public void Unknown_is_neither_green_nor_a_failure()
     {

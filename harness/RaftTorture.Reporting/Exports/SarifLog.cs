@@ -20,7 +20,7 @@ public static class SarifLog
 
     public static string Render(IEnumerable<Trial> trials)
     {
-        Trial[] told = [.. trials.Where(trial => trial.IsProblem)];
+        Trial[] told = [.. trials.Where(trial => trial.IsProblem).Select(WithStablePath)];
         string[] rules = [.. told.Select(RuleOf).Distinct().Order(StringComparer.Ordinal)];
         var log = new JsonObject
         {
@@ -56,6 +56,12 @@ public static class SarifLog
     private static string FingerprintOf(Trial trial) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{RuleOf(trial)} {trial.Name}"))[..8]) + ":1";
 
     private static string RuleOf(Trial trial) => VisibleText.Of(trial.Rule);
+
+    /// <summary>Points to <c>results.json</c> instead of a file in a folder, and names that file in the message.</summary>
+    /// <remarks>The folders of runs have other names each night, and to a code host another path is a new alert.</remarks>
+    private static Trial WithStablePath(Trial trial) => trial.File.Contains('/')
+        ? trial with { File = "results.json", Line = 1, Message = $"{trial.Message} (see {trial.File})" }
+        : trial;
 
     private static JsonObject ResultOf(Trial trial, int rule) => new()
     {
