@@ -17,7 +17,7 @@ inputs:
     description: The folder for the evidence, in the workspace.
     default: raft-torture-store
   artifact:
-    description: The name under which the evidence is uploaded; empty for none. In a matrix the default gets the job and its number.
+    description: The name under which the evidence is uploaded; empty for none. The default gets a suffix for the job and the step.
     default: raft-torture
   sudo:
     description: Whether to run as root, which power cuts and disk faults need in the netns world.
@@ -66,6 +66,7 @@ runs:
       run: bash "$GITHUB_ACTION_PATH/.ci/action" trend
       env:
         SYSTEM: ${{ inputs.system }}
+        ARGUMENTS: ${{ inputs.arguments }}
         JOB_INDEX: ${{ strategy.job-index }}
     - if: ${{ inputs.system != '' }}
       uses: actions/cache/restore@v5
@@ -75,7 +76,8 @@ runs:
         restore-keys: ${{ steps.trend.outputs.key }}-
     - id: torture
       shell: bash
-      run: bash "$GITHUB_ACTION_PATH/.ci/action" run
+      # With exec, because the runner sends a cancellation only to this process.
+      run: exec bash "$GITHUB_ACTION_PATH/.ci/action" run
       env:
         SYSTEM: ${{ inputs.system }}
         BUDGET: ${{ inputs.budget }}
@@ -83,7 +85,7 @@ runs:
         ARGUMENTS: ${{ inputs.arguments }}
         AS_ROOT: ${{ inputs.sudo }}
         RAFTTORTURE_STORE: ${{ inputs.store }}
-    # Whatever the verdict: the next night must know what this one has found.
+    # Whatever the verdict, and after a cancellation: the next night must know what this one has found.
     - if: ${{ always() && steps.trend.outputs.path != '' }}
       uses: actions/cache/save@v5
       with:

@@ -17,6 +17,8 @@ public sealed class GitHubActionTests
 
     private DirectoryInfo _runner = null!;
 
+    private static string ActionFile => Path.Combine(Repository.Root.FullName, "action.yml");
+
     [SetUp]
     public void Create() => _runner = Directory.CreateTempSubdirectory("raft-torture-action-");
 
@@ -51,13 +53,60 @@ public sealed class GitHubActionTests
     }
 
     [Test]
-    public void A_job_finds_its_trend_again_and_another_system_has_another()
+    public void A_step_finds_its_trend_again_the_next_night_and_shares_it_with_no_other()
+    {
+        string[] night =
+        [
+            "export RUNNER_TEMP=$(mktemp -d -p .) GITHUB_WORKFLOW=w GITHUB_JOB=j SYSTEM=a",
+            "step trend", "step trend", "SYSTEM=b step trend", "GITHUB_JOB=k step trend", "JOB_INDEX=1 step trend",
+            "RUNNER_TEMP=$(mktemp -d -p .) ARGUMENTS='--rate 5' step trend",
+        ];
+
+        var keys = ValuesOf("key", Run(night).Outputs);
+
+        Assert.That(keys, Has.Length.EqualTo(6).And.Unique);
+        Assert.That(ValuesOf("key", Run(night).Outputs), Is.EqualTo(keys));
+    }
+
+    [Test]
+    public void Jobs_and_steps_with_the_default_artifact_upload_under_different_names()
     {
         var (_, outputs) = Run(
-            "export GITHUB_WORKFLOW=w GITHUB_JOB=j", "SYSTEM=a step trend", "SYSTEM=a step trend", "SYSTEM=b step trend");
+            "mkdir store; export ARTIFACT=raft-torture", "GITHUB_JOB=a step evidence", "GITHUB_JOB=a step evidence",
+            "RUNNER_TEMP=$(mktemp -d -p .) GITHUB_JOB=b step evidence");
 
-        var keys = outputs.Split('\n').Where(line => line.StartsWith("key=", StringComparison.Ordinal)).ToList();
-        Assert.That(keys.Select(key => key == keys[0]), Is.EqualTo(new[] { true, true, false }));
+        Assert.That(ValuesOf("name", outputs), Is.EqualTo(new[] { "raft-torture-a", "raft-torture-a-step2", "raft-torture-b" }));
+    }
+
+    /// <remarks>The tool signals the process of the step, as the runner does, and does so again while it ends.</remarks>
+    [TestCase("INT")]
+    [TestCase("TERM")]
+    public void A_cancelled_step_signals_the_tool_once_and_keeps_its_verdict_and_trend(string signal)
+    {
+        var command = File.ReadLines(ActionFile).Single(line => line.EndsWith("/.ci/action\" run", StringComparison.Ordinal));
+        File.WriteAllText(Path.Combine(_runner.FullName, "step.sh"), $"export STEP=$$\n{command.Split("run: ")[1]}\n");
+        File.WriteAllText(Path.Combine(_runner.FullName, "tool"), $"""
+            #!/bin/bash
+            trap 'echo signal >> kept/trend.jsonl' INT TERM
+            mkdir store; kill -{signal} "$STEP"
+            for _ in $(seq 600); do [ -e kept/trend.jsonl ] || sleep 0.05; done
+            kill -TERM "$STEP"; sleep 0.3; exit 2
+            """);
+
+        var (exitCode, outputs) = Run(
+            "mkdir kept; install -D tool raft-torture-tool/raft-torture",
+            "SYSTEM=a BUDGET=1 TREND=kept ARGUMENTS= env --default-signal=INT bash -e step.sh");
+
+        Assert.That((exitCode, outputs), Is.EqualTo((2, "verdict=unknown\n")));
+        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "store/trend/trend.jsonl")), Is.EqualTo("signal\n"));
+    }
+
+    [Test]
+    public void The_steps_after_the_tool_run_after_a_cancellation_too()
+    {
+        var later = File.ReadAllText(ActionFile).Split("\n    - ").SkipWhile(step => !step.StartsWith("id: torture")).Skip(1);
+
+        Assert.That(later, Is.Not.Empty.And.All.Contains("if: ${{ always()"));
     }
 
     [TestCase(@"run \\\n  --seed 1 \\\n")]
@@ -82,7 +131,7 @@ public sealed class GitHubActionTests
         Run("RELEASE=file:///no/release step download", "RELEASE= step download").Outputs,
         Does.Match(@"^(key=raft-torture-linux-x64-[0-9a-f]{32}\n)\1$"));
 
-    [TestCase("raft-torture", 1, "raft-torture")]
+    [TestCase("raft-torture", 1, "raft-torture-night")]
     [TestCase("raft-torture", 3, "raft-torture-night-2")]
     [TestCase("etcd:3/kill", 3, "etcd%3A3-kill")]
     public void The_evidence_has_only_names_that_GitHub_takes_and_no_links(string artifact, int jobs, string name)
@@ -96,6 +145,9 @@ public sealed class GitHubActionTests
         Assert.That(Directory.GetFiles(copy, "*", SearchOption.AllDirectories), Is.EqualTo(new[] { $"{copy}/run/10.0.0.1%3A80/a%3Fb" }));
     }
 
+    private static string[] ValuesOf(string name, string outputs) =>
+        [.. outputs.Split('\n').Select(line => line.Split('=', 2)).Where(pair => pair[0] == name).Select(pair => pair[1])];
+
     private (int ExitCode, string Outputs) Run(params string[] lines)
     {
         var outputs = Path.Combine(_runner.FullName, "outputs");
@@ -107,6 +159,7 @@ public sealed class GitHubActionTests
             Environment =
             {
                 ["ACTION"] = Path.Combine(Repository.Root.FullName, ".ci/action"),
+                ["GITHUB_ACTION_PATH"] = Repository.Root.FullName,
                 ["RUNNER_TEMP"] = _runner.FullName,
                 ["RUNNER_OS"] = "Linux",
                 ["RUNNER_ARCH"] = "X64",
