@@ -21,7 +21,12 @@ public sealed class ReplicaTests
     public async Task Equal_digests_show_all_replicas_before_and_after_a_restart_and_stay_in_the_verdict()
     {
         using var store = new Store();
-        var cluster = new MemoryCluster { Digest = node => new(node, "7", "abc"), TellsStatus = false };
+        var reads = 0;
+        var cluster = new MemoryCluster
+        {
+            Digest = node => new(node, "7", Interlocked.Increment(ref reads) <= 5 ? "empty" : "abc"),
+            TellsStatus = false,
+        };
 
         var run = await store.TestRunOf(Paced with { TimeLimitSeconds = 0 }, cluster).RunAsync(CancellationToken.None);
 
@@ -57,6 +62,18 @@ public sealed class ReplicaTests
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid));
         Assert.That(verdict.Summary, Does.EndWith("at the end, all at position 7; digests of n4: xyz; of n1, n2, n3, n5: abc"));
+    }
+
+    [TestCase("abc", "abc", "abc", "it did not change with the writes")]
+    [TestCase("empty", "other", "xyz", "it differed between the nodes before the load")]
+    public async Task A_digest_that_does_not_work_examines_and_blames_nobody(string first, string firstOfN4, string lastOfN4, string why)
+    {
+        var cluster = new MemoryCluster { Digest = node => new(node, "7", node == "n4" ? lastOfN4 : "abc") };
+
+        var verdict = await ExamineAsync(cluster, [new("n1", "1", first), new("n4", "1", firstOfN4)]);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown));
+        Assert.That(verdict.Summary, Does.EndWith($"the digest was ignored, because {why}"));
     }
 
     [Test]
@@ -145,14 +162,14 @@ public sealed class ReplicaTests
         Does.StartWith("only the state that clients are served from was read"));
 
     /// <summary>No node is made the leader.</summary>
-    private static async Task<Verdict> ExamineAsync(MemoryCluster cluster)
+    private static async Task<Verdict> ExamineAsync(MemoryCluster cluster, StateDigest[]? initial = null)
     {
         var workload = WorkloadCatalog.Create(Paced, new ReadableTestData(1));
         await cluster.StartAsync(CancellationToken.None);
         await using IClient client = cluster.OpenClient(new(0), "n1");
         await client.InvokeAsync(new(Functions.Write, "k", Checking.Histories.Value.Of("v")), CancellationToken.None);
         var exam = ScheduleCatalog.Create(Paced).Start(workload, new(cluster.TellsStatus)).Exam!;
-        var check = new ReplicaCheck(cluster, workload, exam, _ => Task.CompletedTask, TimeSpan.FromMilliseconds(200));
+        var check = new ReplicaCheck(cluster, workload, exam, _ => Task.CompletedTask, TimeSpan.FromMilliseconds(200), initial ?? []);
         await check.ExamineAsync("at the end", ["k"], CancellationToken.None);
         return check.Verdict!;
     }
@@ -163,7 +180,7 @@ public sealed class ReplicaTests
         var workload = WorkloadCatalog.Create(plan, new ReadableTestData(1));
         var run = ScheduleCatalog.Create(plan).Start(workload, new(ReportsLeader: true) { CanPause = true });
         var (nowNs, inForce) = (0L, ImmutableArray<Fault>.Empty);
-        var check = new ReplicaCheck(cluster, workload, run.Exam!, RunAsync, TimeSpan.Zero);
+        var check = new ReplicaCheck(cluster, workload, run.Exam!, RunAsync, TimeSpan.Zero, initial: []);
         await check.ExamineAsync("at the end", ["k"], CancellationToken.None);
         return check.Verdict!;
 

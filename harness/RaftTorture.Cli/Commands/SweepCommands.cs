@@ -29,7 +29,7 @@ public static class SweepCommands
     public static Command CreateFuzz()
     {
         var command = new DocumentedCommand(
-            "fuzz", "Try every accident at every step of snapshots, restarts and changes of members, on an unchanged binary.")
+            "fuzz", "Try accidents at the steps of snapshots, restarts and changes of members, as many as the time allows.")
         {
             new Example("raft-torture fuzz --system my-raft.yaml", "Searches for three minutes."),
             new Example("raft-torture fuzz --mutant S03 --activity install-snapshot", "Shows a bug of the included node."),

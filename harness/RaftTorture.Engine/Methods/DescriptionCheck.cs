@@ -141,8 +141,10 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     private Sighting? SightingOf(SmokeTestStep step)
     {
         const string written = "The cluster acknowledges a write.", restart = "All nodes are killed, and started again with their data.";
-        var repeat = template.Program is { } program ? $"{program} target check {RepeatCommand.Quoted(template.Plan.System)}" : template.Repeat;
-        var place = Sighting.At(step.What, ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
+        var repeat = template.Program is { } program
+            ? $"{program} target check {RepeatCommand.Quoted(template.Plan.System)}"
+            : template.Repeat;
+        var place = Sighting.At($"step {_steps.Count}", ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
         string[] answers = step.Answers.Count == 0 ? [] : [$"Asked alone, the nodes answer: {string.Join("; ", step.Answers)}."];
         var finding = $"Finding: the {step.What}: {step.Words}.";
         return step.Meaning switch

@@ -111,9 +111,9 @@ public sealed class MethodRun
         var lines = new List<string>();
         var plan = DescriptionCheck.PlanFor(template.Plan, template.System ?? SystemCatalog.Find(template.Plan));
 
-        // A shipped description is right. So what goes wrong is a bug of the system, which the other methods are to find and explain.
-        var isShipped = SystemCatalog.Names.Contains(plan.System);
-        var check = new DescriptionCheck(template with { Plan = plan }, lines.Add) { StopsIfUnusable = !isShipped };
+        // A shipped description is right, and a unit test has none. So what goes wrong there is for the other methods to explain.
+        var isTrusted = SystemCatalog.Names.Contains(plan.System) || template.Program is null;
+        var check = new DescriptionCheck(template with { Plan = plan }, lines.Add) { StopsIfUnusable = !isTrusted };
         string? whyUnusable = null;
         try
         {
@@ -129,7 +129,7 @@ public sealed class MethodRun
         }
 
         var doubt = check.WrongSteps.Where(step => step.Meaning <= StepMeaning.Doubt).MinBy(step => step.Meaning);
-        whyUnusable ??= doubt is { Meaning: StepMeaning.Unusable } && !isShipped ? $"{doubt.What}: {doubt.Words}" : null;
+        whyUnusable ??= doubt is { Meaning: StepMeaning.Unusable } && !isTrusted ? $"{doubt.What}: {doubt.Words}" : null;
         await File.AppendAllLinesAsync(_files.Log, lines, CancellationToken.None);
         string[] shown = whyUnusable is null && doubt is null ? [] : [.. lines, $"The logs of the nodes are in {_files.Path}/nodes."];
         return new(Case.Number, check.Failures.Count > 0 ? Validity.Invalid : whyUnusable is null ? Validity.Valid : Validity.Unknown)

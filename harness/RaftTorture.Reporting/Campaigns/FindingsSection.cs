@@ -34,7 +34,8 @@ internal static class FindingsSection
     public static IEnumerable<FindingLife> Current(CampaignSummary outcome, IReadOnlyList<FindingLife> lives) =>
         lives.Where(life => life.IsNews && outcome.Systems.Any(system => system.Name == life.System && system.Played > 0));
 
-    public static Html Status(FindingLife life) => Html.Of($"""<span class="status {life.Status}">{life.Status}</span>""");
+    public static Html Status(FindingLife life) =>
+        Html.Of($"""<span class="status {life.Status.Replace(' ', '-')}">{life.Status}</span>""");
 
     private static Html Controls(Html[] controls) => Html.Of(
         $"""

@@ -30,8 +30,9 @@ public static class ValidationText
         {
             var (tried, all) = answer.Pairs;
             var reached = answer.Activities.Count(item => item.Validity != Validity.Unknown);
-            yield return (Method.Fuzz, $"{tried:N0} of {Count(all, "accident")} tried ({100 * tried / Math.Max(1, all)} %), at the steps of "
-                + $"{reached} of {answer.Activities.Count} activities{Failed(answer.Activities, "failed")}");
+            var share = all == 0 ? "no accident tried" : $"{tried:N0} of {Count(all, "accident")} tried ({100 * tried / all} %)";
+            var activities = $"{reached} of {answer.Activities.Count} activities reached{Failed(answer.Activities, "failed")}";
+            yield return (Method.Fuzz, $"{share}; {activities}");
         }
 
         if (answer.ResultsOf(Method.Run) is [_, ..] runs)

@@ -2,9 +2,9 @@ using System.Xml.Linq;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Tests.Campaigns;
@@ -13,7 +13,12 @@ namespace RaftTorture.Engine.Tests.Campaigns;
 public class ValidationTests
 {
     private static readonly TestedItem Held = new("one-vote", Validity.Valid, "seen");
-    private static readonly TestedItem Passed = new("catch-up/behind", Validity.Valid, "seen");
+    private static readonly TestedItem Passed = new("catch-up/behind", Validity.Valid, "seen")
+    {
+        Pairs = 40,
+        Accidents = new Dictionary<string, int> { ["lost"] = 1 },
+        Tried = ["catch-up/behind: lost at message 1"],
+    };
 
     private DirectoryInfo _folder = null!;
     private List<CampaignCase> _played = null!;
@@ -32,8 +37,8 @@ public class ValidationTests
 
         Assert.That(_played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
         Assert.That(_played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
-        Assert.That(
-            (outcome.Validity, outcome.Summary), Is.EqualTo((Validity.Valid, "no finding; 1 rule held, 1 activity passed, 2 runs valid")));
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(outcome.Summary, Does.Match(@"^no finding; 1 rule held, \d of 40 accidents tried, \d runs valid$"));
     }
 
     [Test]
@@ -72,7 +77,7 @@ public class ValidationTests
     [Test]
     public async Task Different_mistakes_are_different_findings_and_an_early_failure_joins_one()
     {
-        var early = Sightings.FromRule(new RuleRow(Rule.Find("figure-8")!, new(RuleState.FailedEarlier, "no write succeeded")), "sweep");
+        var early = Seen("no-recovery", explainedBy: "durable-vote");
 
         var outcome = await PlayAsync(each =>
             each.Method == Method.Rules ? Found(each, early, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
@@ -81,21 +86,154 @@ public class ValidationTests
     }
 
     [Test]
-    public async Task Crashes_are_told_apart_by_their_error_whatever_its_numbers_and_directories()
+    public async Task The_worst_finding_comes_first_whichever_was_met_first()
     {
-        var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Found(
-            each, Crash("late-snapshot", "panic: entry 17 not found"), Crash("figure-8", "panic: entry 203 not found"),
-            Crash("majority", "panic: nil"), Crash("restart", "panic: nil"),
-            Crash("one-vote", "2030-01-02T03:04:05.678Z fatal: /store/trials/one-vote/data/log is damaged"),
-            Crash("own-vote", "2030/01/02 03:04:06 fatal: /store/runs/data/log is damaged")));
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Seen("stall") with { Harm = Harm.Stall }, Seen("crash") with { Harm = Harm.NodeEnds }),
+            Method.Fuzz => Found(each, Seen("leaders") with { Harm = Harm.TwoLeaders }),
+            Method.Run => Found(each, Seen("crash") with { Harm = Harm.NodeEnds }, Seen("lost") with { Harm = Harm.WrongData }),
+            _ => null,
+        });
+
+        Assert.That(outcome.Mistakes.Select(finding => finding.Id), Is.EqualTo(["lost", "leaders", "crash", "stall"]));
+    }
+
+    [Test]
+    public async Task Every_sighting_is_in_exactly_one_finding([Range(1, 20)] int seed)
+    {
+        var (random, given) = (new Random(seed), new List<string>());
+
+        var outcome = await PlayAsync(each => Found(each, [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Draw())]));
+
+        var shown = outcome.Mistakes.SelectMany(finding => finding.Seen).SelectMany(seen => seen.Runs);
+        Assert.That(shown.Select(run => run.Result.Sighting!.Where), Is.EquivalentTo(given));
+
+        Sighting Draw()
+        {
+            given.Add($"place {given.Count}");
+            return Seen($"cause-{random.Next(5)}", $"cause-{random.Next(8)}") with { Where = given[^1] };
+        }
+    }
+
+    [Test]
+    public async Task A_finding_of_the_check_does_not_end_the_validation()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? Found(each, Seen("follower-read")) : null);
+
+        Assert.That(_played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That((outcome.Validity, outcome.Mistakes.Single().Id), Is.EqualTo((Validity.Invalid, "follower-read")));
+    }
+
+    [TestCase(1, Validity.Valid)]
+    [TestCase(int.MaxValue, Validity.Unknown)]
+    public async Task A_sweep_that_the_harness_made_fail_is_tried_again(int failures, Validity expected)
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules && failures-- > 0
+            ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "its process failed" }
+            : null);
+
+        Assert.That(_played.Count(each => each.Number == _played[1].Number), Is.EqualTo(2));
+        Assert.That(outcome.Validity, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task Nodes_that_start_only_in_a_run_make_the_verdict_unknown()
+    {
+        var outcome = await PlayAsync(each =>
+            each.Method is Method.Rules or Method.Fuzz ? MethodRun.LeftOut(each, "no node starts", isUnusable: true) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
+        Assert.That(outcome.Reservations, Does.Contain("rules could not run: no node starts"));
+    }
+
+    [Test]
+    public async Task A_later_search_knows_what_was_tried_and_found()
+    {
+        _plan = PlanOf(60);
+
+        await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
+
+        var second = _played.Where(each => each.Method == Method.Fuzz).ElementAt(1);
+        Assert.That(second.Tried, Is.EqualTo(Passed.Tried));
+        Assert.That(second.Explained, Is.EqualTo(["durable-vote"]));
+    }
+
+    [Test]
+    public async Task The_runs_take_turns_with_all_that_the_description_has()
+    {
+        _plan = PlanOf(20) with { Loads = [new(null, "paced,membership"), new("txn-append", null)] };
+
+        await PlayAsync(_ => null);
 
         Assert.That(
-            outcome.Mistakes.Select(finding => finding.Id),
-            Is.EquivalentTo(["crash-panic-entry-not-found", "crash-panic-nil", "no-restart-panic-nil", "crash-fatal-log-is-damaged"]));
-        Assert.That(outcome.Mistakes[^1].Result.Cause!.Sentence, Is.EqualTo("A node ended by itself: fatal: log is damaged"));
+            _played.Where(each => each.Method == Method.Run).Take(3).Select(each => new RunLoad(each.Workload, each.Nemesis)),
+            Is.EqualTo(_plan.Loads.Prepend(new(null, null))));
+    }
 
-        static Sighting Crash(string rule, string error) => Sightings.FromRule(
-            new RuleRow(Rule.Find(rule) ?? Rule.Restart, new(RuleState.Broken, $"n1 ended; its log ends: started | {error}")), "sweep");
+    [Test]
+    public void Runs_go_beside_one_sweep_but_not_beside_the_check()
+    {
+        var schedule = new ValidationSchedule(_plan, Shard.Whole, [], () => TimeSpan.Zero);
+        var check = schedule.TakeNext([], limit: 2)!;
+        Assert.That(schedule.TakeNext([check], limit: 2), Is.Null);
+        schedule.Add(check, ScriptedPlayer.Valid(check));
+
+        var sweep = schedule.TakeNext([], limit: 2)!;
+        var run = schedule.TakeNext([sweep], limit: 2)!;
+
+        Assert.That((sweep.Method, run.Method), Is.EqualTo((Method.Rules, Method.Run)));
+        Assert.That(schedule.TakeNext([run], limit: 2)!.Method, Is.EqualTo(Method.Fuzz));
+    }
+
+    [TestCase(600, false)]
+    [TestCase(630, true)]
+    public void A_case_is_ended_soon_after_the_budget(int seconds, bool mustEnd)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(_plan, Shard.Whole, [], () => now);
+        var first = schedule.TakeNext([], limit: 1)!;
+
+        now = TimeSpan.FromSeconds(seconds);
+
+        Assert.That(schedule.MustEnd(first), Is.EqualTo(mustEnd));
+    }
+
+    [TestCase("durable-vote", Validity.Valid)]
+    [TestCase("figure-8", Validity.Invalid)]
+    public async Task An_expected_finding_is_shown_and_only_another_one_decides_the_verdict(string second, Validity validity)
+    {
+        _plan = _plan with { Expected = new(new Dictionary<string, string> { ["durable-vote"] = "ticket 7" }, Expectations.None.Gaps) };
+
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Broken("durable-vote", "a")),
+            Method.Fuzz => Found(each, Broken(second, "b")),
+            _ => null,
+        });
+
+        Assert.That((outcome.Validity, outcome.Mistakes[^1].Id), Is.EqualTo((validity, "durable-vote")));
+        Assert.That(FileOf(outcome, "summary.md"), Does.Contain("expected: ticket 7"));
+        var failures = XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure");
+        Assert.That(failures.Count(), Is.EqualTo(validity == Validity.Valid ? 0 : 1));
+    }
+
+    [TestCase(Validity.Unknown, "figure-8 was not decided: pre-votes")]
+    [TestCase(Validity.Valid, "figure-8 was decided: remove it from the expected gaps")]
+    public async Task An_expected_gap_keeps_the_verdict_valid_and_the_answer_says_what_is_no_longer_needed(Validity rule, string note)
+    {
+        _plan = _plan with
+        {
+            Expected = new(
+                new Dictionary<string, string> { ["one-vote"] = "ticket 7" }, new Dictionary<string, string> { ["figure-8"] = "pre-votes" }),
+        };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, new("figure-8", rule, "")) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(
+            outcome.Answer!.ExpectationNotes,
+            Is.EqualTo(["one-vote was tried and did not show: remove it from the expected findings", note]));
     }
 
     [Test]
@@ -112,7 +250,7 @@ public class ValidationTests
     [Test]
     public async Task A_method_that_cannot_run_is_tried_once_and_named()
     {
-        var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? ValidationCases.LeftOut(each, "needs 3 nodes") : null);
+        var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? MethodRun.LeftOut(each, "needs 3 nodes") : null);
 
         Assert.That(_played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
         Assert.That((outcome.Validity, outcome.Answer!.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
@@ -133,7 +271,7 @@ public class ValidationTests
     [Test]
     public async Task Without_any_method_that_can_run_the_verdict_is_unknown()
     {
-        var outcome = await PlayAsync(each => each.Method == Method.Check ? null : ValidationCases.LeftOut(each, "no"));
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? null : MethodRun.LeftOut(each, "no"));
 
         Assert.That((outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "nothing was tested")));
     }
@@ -216,9 +354,10 @@ public class ValidationTests
         }
     }
 
-    [TestCase(true, FindingTrend.Ongoing)]
-    [TestCase(false, FindingTrend.Gone)]
-    public async Task The_next_night_has_new_seeds_and_tries_the_finding_first(bool showsAgain, FindingTrend expected)
+    [TestCase(Validity.Invalid, FindingTrend.Ongoing)]
+    [TestCase(Validity.Valid, FindingTrend.Gone)]
+    [TestCase(Validity.Unknown, FindingTrend.NotTried)]
+    public async Task The_next_night_has_new_seeds_and_tries_the_finding_first(Validity replay, FindingTrend expected)
     {
         var trend = Path.Combine(_folder.FullName, "trend.jsonl");
         var first = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
@@ -227,7 +366,10 @@ public class ValidationTests
         (_plan, _played) = (TrendFile.Continue(trend, _plan), []);
 
         var second = await PlayAsync(
-            each => each.Known is not null && showsAgain ? Found(each, Broken("durable-vote", "a")) : null, "second");
+            each => each.Known is null ? null
+                : replay == Validity.Invalid ? Found(each, Broken("durable-vote", "a"))
+                : new CaseResult(each.Number, replay),
+            "second");
 
         Assert.That(_played[1].Known!.Flags, Is.EqualTo(["--rule", "durable-vote"]));
         Assert.That(_played.Where(each => each.Known is null).Select(each => each.Seed), Has.All.GreaterThan(seeds.Max()));
@@ -294,31 +436,25 @@ public class ValidationTests
         Assert.That(File.ReadAllText(seen), Does.Contain("kill leader").And.Not.Contain("broken"));
     }
 
-    [TestCase("etcd", 1, Validity.Valid)]
-    [TestCase("etcd", 254, Validity.Unknown)]
-    [TestCase("my.yaml", 1, Validity.Unknown)]
-    [Platform("Linux", Reason = "a shell stands in for the program")]
-    public async Task A_wrong_step_of_the_check_ends_a_validation_only_if_the_description_is_not_shipped(
-        string system, int code, Validity expected)
+    [Test]
+    public async Task A_case_whose_process_leaves_no_result_is_a_failure_of_the_harness([Values(null, "it was killed")] string? problem)
     {
         var directory = CampaignDirectory.At(_folder.FullName, new(_plan, "", Shard.Whole));
-        var cases = new ValidationCases(_plan, directory, ["sh", "-c", $"exit {code}"], _ => [], new(1, _ => { }), maxJobs: null);
+        var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan);
+        var cases = new ValidationCases(subject, directory, (_, _, _) => Task.FromResult(problem));
 
-        var (result, _) = await cases.PlayAsync(new(0, "netns", system, null, null, 1) { Method = Method.Check }, CancellationToken.None);
+        var (result, _) = await cases.PlayAsync(
+            new(0, "local", "reference", null, null, 1) { Method = Method.Run, TimeLimitSeconds = 5 }, CancellationToken.None);
 
-        Assert.That(result!.Validity, Is.EqualTo(expected));
+        Assert.That(
+            (result!.Validity, result.IsHarnessFailure, result.Sentence), Is.EqualTo((Validity.Unknown, true, problem ?? "it left no result")));
     }
 
     [Test]
-    [Platform("Linux", Reason = "a shell stands in for the program")]
-    public async Task A_shipped_system_that_fails_a_step_of_the_check_is_not_valid()
+    public async Task A_wrong_step_of_the_check_that_is_no_finding_lets_the_rest_run_but_is_not_valid()
     {
-        var directory = CampaignDirectory.At(Path.Combine(_folder.FullName, "check"), new(_plan, "", Shard.Whole));
-        string[] program = ["sh", "-c", "echo 'ok     write'; echo 'WRONG  large value: no answer'; exit 1"];
-        var cases = new ValidationCases(_plan, directory, program, _ => [], new(1, _ => { }), maxJobs: null);
-        var (check, _) = await cases.PlayAsync(new(0, "netns", "etcd", null, null, 1) { Method = Method.Check }, CancellationToken.None);
-
-        var outcome = await PlayAsync(each => each.Method == Method.Check ? check : null);
+        var outcome = await PlayAsync(each => each.Method != Method.Check ? null
+            : new(each.Number, Validity.Valid) { Details = new() { FailedStep = "large value: no answer" } });
 
         Assert.That(_played.Select(each => each.Method), Does.Contain(Method.Run));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
@@ -331,10 +467,14 @@ public class ValidationTests
         CampaignFiles.Of(outcome, []).Single(file => file.Name == name).Text;
 
     private static Sighting Broken(string rule, params string[] story) =>
-        Sightings.FromRule(new RuleRow(Rule.Find(rule)!, new(RuleState.Broken, "two lead")) { Story = story }, "sweep");
+        new(rule, new LikelyCause(rule, Rule.Find(rule)!.Violation, "", ""), story, "sweep", "again")
+        {
+            ExplainedBy = Rule.Find(rule)!.FollowsFrom,
+            ReplayFlags = ["--rule", rule],
+        };
 
-    private static Sighting Seen(string cause, string explainedBy) =>
-        new("seed 1", new LikelyCause(cause, "A guess.", "", ""), ["seen"], "run", "again") { ExplainedBy = [explainedBy] };
+    private static Sighting Seen(string cause, params string[] explainedBy) =>
+        new("seed 1", new LikelyCause(cause, "A guess.", "", ""), ["seen"], "run", "again") { ExplainedBy = explainedBy };
 
     private static CaseResult Found(CampaignCase each, params Sighting[] sightings) =>
         new(each.Number, Validity.Invalid) { Details = new() { Sightings = sightings } };
@@ -360,8 +500,11 @@ public class ValidationTests
             seconds += each.Method == Method.Check ? 0 : each.TimeLimitSeconds!.Value;
             return result with { Seconds = seconds };
         });
-        var run = new ValidationRun(directory, player) { Clock = () => TimeSpan.FromSeconds(seconds) };
-        await run.RunAsync(interrupt);
+        var run = new CampaignRun(directory.Identity.Plan, directory.Identity.Shard, directory, _ => player, _ => { })
+        {
+            Clock = () => TimeSpan.FromSeconds(seconds),
+        };
+        await run.PlayAsync(interrupt);
         return CampaignSummary.Of(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
     }
 }

@@ -33,6 +33,22 @@ public sealed class RulePlanTests
     {
         var built = new Verdict(RuleOutcome.Situation, situation, "") { Facts = [new("reached the test", reached)] };
 
-        Assert.That(RuleOutcome.From(Verdict.Compose("run", [new("linearizable", history, ""), built])).State, Is.EqualTo(state));
+        var trial = Verdict.Compose("run", [new("linearizable", history, ""), built]);
+
+        Assert.That(RuleOutcome.From(trial, Rule.Find("figure-8")).State, Is.EqualTo(state));
+    }
+
+    [TestCase("figure-8", "linearizable", RuleState.Broken)]
+    [TestCase("figure-8", "liveness", RuleState.FailedEarlier)]
+    [TestCase("deposed-read", RuleOutcome.Elections, RuleState.FailedEarlier)]
+    [TestCase("one-vote", RuleOutcome.Elections, RuleState.Broken)]
+    [TestCase("one-vote", "processes", RuleState.NotTested)]
+    public void A_rule_is_blamed_only_for_the_harm_that_it_prevents(string rule, string failed, RuleState state)
+    {
+        var built = new Verdict(RuleOutcome.Situation, Validity.Unknown, "") { Facts = [new("reached the test", "yes")] };
+
+        var outcome = RuleOutcome.From(Verdict.Compose("run", [new(failed, Validity.Invalid, ""), built]), Rule.Find(rule));
+
+        Assert.That(outcome.State, Is.EqualTo(state));
     }
 }

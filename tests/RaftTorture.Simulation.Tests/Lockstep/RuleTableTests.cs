@@ -214,7 +214,7 @@ internal sealed class RuleTableTests
             var verdict = cluster.Run(trial);
             ended(verdict);
             habits = habits.Merge(habits, trial.Conductor.Habits);
-            tally.Add(choice, RuleOutcome.From(verdict));
+            tally.Add(choice, RuleOutcome.From(verdict, rule));
         }
 
         return tally.Outcome!;
