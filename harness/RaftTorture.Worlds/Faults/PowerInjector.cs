@@ -81,7 +81,7 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     public Task ShutDownAsync(CancellationToken cancellation) => TryAsync(() =>
         kernel.AskAsync(new ShutDownFilesystem(_path, KeepsJournal: tail == PowerTail.Torn), cancellation));
 
-    /// <summary>Waits for the node's end and replays the journal of its disk. The result is what the node finds at its next start.</summary>
+    /// <summary>Waits for the node's end and replays the journal of its disk. The result is what its next start will find.</summary>
     public async Task<FaultEffect> EndAsync(CancellationToken cancellation)
     {
         await TryAsync(() => DieAsync(cancellation), evenAfterFailure: true);
