@@ -76,7 +76,8 @@ internal sealed class ScriptedRun
     public ScriptedRun Exit(string node, double at, bool isAtStart = false)
     {
         var sentence = $"{node} ended by itself with code 2; its log ends: leads | panic: no such entry | bye";
-        return With(ProcessesVerdict.Of([new NodeExit(node, 2, sentence) { ClockNs = Ns(at), IsAtStart = isAtStart }]));
+        var exit = new NodeExit(node, 2, sentence) { ClockNs = Ns(at), IsAtStart = isAtStart, Log = ["leads", "panic: no such entry", "bye"] };
+        return With(ProcessesVerdict.Of([exit]));
     }
 
     public ScriptedRun With(Verdict part)

@@ -245,7 +245,11 @@ public class ViolationTests
     [Test]
     public void A_crash_is_told_with_its_moment_its_faults_and_the_end_of_the_log()
     {
-        var exit = new NodeExit("n4", 70, "node n4 ended by itself with code 70; its log ends: leads | fatal: no <disk>") { ClockNs = 9_500_000_000 };
+        var exit = new NodeExit("n4", 70, "node n4 ended by itself with code 70; its log ends: leads | fatal: no <disk>")
+        {
+            ClockNs = 9_500_000_000,
+            Log = ["leads", "fatal: no <disk>"],
+        };
         var run = SyntheticRun.Of(operations: 50) with { Verdict = Verdict.Compose("run", [ProcessesVerdict.Of([exit], startNs: 1_000_000_000)]) };
 
         Assert.That(ViolationContext.Of(RunSummary.Of(run)), Does.StartWith("n4 ended at 8.500 s; the last known leader was n1. At that moment n1 was cut off from n2 and n3"));

@@ -43,7 +43,7 @@ internal static class MemberActivities
         var promotion = new Change(run, Commands.Promote, member, list => list.Voters.Contains(member.Name));
         var isLearner = !promotion.IsMade;
         if (counted == Commands.Promote && isLearner)
-            promotion.Count(member, leader, $"{member} is promoted", () => promotion.IsListedBy(member));
+            promotion.Count(member, leader, $"{member} is promoted");
         promotion.Finish(c.All);
         run.AllVote = true;
         NotBuiltException.Need(counted != Commands.Promote || isLearner, "learners, but a new member votes at once");
@@ -80,11 +80,9 @@ internal static class MemberActivities
 
         public bool IsMade => run.CurrentLeader is { } leader && IsListedBy(leader);
 
-        public bool IsListedBy(Member node) => _c.Cluster.AskMembers(node.Name) is { } list && shows(list);
-
         /// <param name="isDone">Null to wait until the node lists the result.</param>
         public void Count(Member node, Member peer, string beginning, Func<bool>? isDone = null) =>
-            run.Count(node, peer, beginning, isDone ?? (() => IsListedBy(node)), until => Pursue(until));
+            run.Count(node, peer, beginning, isDone ?? (() => IsKnownTo(node)), until => Pursue(until));
 
         /// <summary>Completes it. It is committed when a leader that lists it has acknowledged a write.</summary>
         /// <param name="nodes">The members afterwards.</param>
@@ -102,6 +100,12 @@ internal static class MemberActivities
 
             throw new NotBuiltException($"'{command}' of {member} had no effect{Clients.ErrorOf(_request)}");
         }
+
+        private bool IsListedBy(Member node) => _c.Cluster.AskMembers(node.Name) is { } list && shows(list);
+
+        /// <summary>Where followers list nobody, the leader's answer to the operator stands in for their lists.</summary>
+        private bool IsKnownTo(Member node) =>
+            _c.Cluster.AskMembers(node.Name) is { } list ? shows(list) : _request is { IsOpen: false } && IsMade;
 
         private bool Pursue(Func<bool> until)
         {

@@ -1,3 +1,4 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Mutants;

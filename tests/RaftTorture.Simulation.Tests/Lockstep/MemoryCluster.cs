@@ -88,7 +88,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public void HoldDisk(string node, DiskHold hold)
     {
         var holds = hold == DiskHold.WaitingCalls ? HeldDiskCall(node) is not null : hold != DiskHold.None;
-        Step(() => _nodes[node].HoldFlushes(holds && _system.OwnsClocks));
+        Step(() => _nodes[node].HoldFlushes(holds && _system.OwnsClocks && _system.HasVisibleFlushes));
     }
 
     public string? HeldDiskCall(string node) => _nodes[node].HeldDiskCall;
@@ -243,9 +243,11 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             _connections.Add(link.Outgoing = new Connection(_connections.Count, from, to));
         if ((isReply ? link.Incoming : link.Outgoing) is not { } connection || connection.ClosedBy.Contains(from))
             return;
+        if (isOpening && _system.GreetingBytes > 0)
+            _held.Add(new MemoryBurst(connection.Id, from, to, step: -1, _system.GreetingBytes) { IsOpening = true });
         var burst = _held.FindLast(each => each.Connection == connection.Id && each.From == from);
         if (burst?.Step != _step)
-            _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step) { IsOpening = isOpening });
+            _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step) { IsOpening = isOpening && _system.GreetingBytes == 0 });
         burst.Add(message);
     }
 
@@ -305,10 +307,10 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         public bool IsAccepted { get; set; }
     }
 
-    private sealed class MemoryBurst(int connection, string from, string to, int step) : Burst(connection, from, to)
+    private sealed class MemoryBurst(int connection, string from, string to, int step, int greeting = 0) : Burst(connection, from, to)
     {
         private readonly Queue<(byte[] Encoded, int End)> _messages = new();
-        private int _written, _taken;
+        private int _written = greeting, _taken;
 
         public int Step => step;
 

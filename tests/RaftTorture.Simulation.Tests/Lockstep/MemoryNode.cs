@@ -38,7 +38,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public Incarnation Incarnation => _storage.Incarnation;
 
-    public string Digest => $"{Replica.DataHash - (ulong)_lostEntries:x}";
+    public string Digest => system.FalseDigest?.Invoke(Name) ?? $"{Replica.DataHash - (ulong)_lostEntries:x}";
 
     public bool Leads => Replica.Role == Role.Leader;
 

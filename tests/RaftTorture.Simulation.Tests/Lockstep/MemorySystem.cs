@@ -89,6 +89,15 @@ internal sealed record MemorySystem(string Name)
 
     public bool HasDigests { get; init; } = true;
 
+    /// <summary>What every node reports in place of a working digest, given its name; null if it works.</summary>
+    public Func<string, string>? FalseDigest { get; init; }
+
+    /// <summary>Whether a flush can be held. One by O_DSYNC cannot.</summary>
+    public bool HasVisibleFlushes { get; init; } = true;
+
+    /// <summary>Bytes that come first on each new connection, as those of TLS do.</summary>
+    public int GreetingBytes { get; init; }
+
     /// <summary>Whether the operator can ask for snapshots, transfers and changes of members. Rules then use them in their audit.</summary>
     public bool HasOperator { get; init; }
 

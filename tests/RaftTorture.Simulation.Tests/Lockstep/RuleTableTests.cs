@@ -73,6 +73,41 @@ internal sealed class RuleTableTests
         Assert.That(string.Join('\n', outcomes.Where(each => each.Outcome.State == RuleState.Held)), Is.Empty);
     }
 
+    /// <summary>Mutants near a rule that its scenario does not expose. A change that finds one moves it to the table of bugs.</summary>
+    [TestCase("old-leader", "E13", Description = "it harms only availability, and the voter refuses the entry")]
+    [TestCase("late-snapshot", "S01", Description = "the replica drops the late chunks before the mutant sees them")]
+    public void A_known_miss_leaves_its_rule_held(string rule, string mutant) =>
+        AssertOutcome(Test(rule, Plain.With(mutant), Plain), RuleState.Held, "");
+
+    [Test]
+    public void A_client_that_is_answered_by_index_does_not_break_the_rule_of_old_leaders() =>
+        Assert.That(Test("old-leader", Plain.With("C12"), Plain).State, Is.EqualTo(RuleState.Held));
+
+    [Test]
+    public void Without_a_flush_that_was_seen_to_hang_durable_entry_is_not_tested() =>
+        AssertOutcome(Test("durable-entry", Plain with { HasVisibleFlushes = false }), RuleState.Untestable, "needs an fsync");
+
+    [Test]
+    public void A_greeting_is_not_taken_for_the_late_request()
+    {
+        var greets = Plain with { GreetingBytes = 1500 };
+
+        Assert.That(Test("late-request", greets).State, Is.EqualTo(RuleState.Held));
+        Assert.That(Test("late-request", greets.With("R03"), greets).State, Is.EqualTo(RuleState.Broken));
+        AssertOutcome(Test("late-request", greets with { MaxValueBytes = 1000 }), RuleState.Untestable, "needs values of");
+    }
+
+    [TestCase("", "it does not change with each write")]
+    [TestCase("{0}", "it does not change with each write")]
+    public void A_digest_that_does_not_work_blames_nobody_and_spares_no_follower_its_reads(string digest, string problem)
+    {
+        var system = Plain with { FalseDigest = node => digest.Replace("{0}", node, StringComparison.Ordinal) };
+
+        Assert.That(system.Measure().DigestProblem, Is.EqualTo(problem));
+        Assert.That(Test("previous-entry", system).State, Is.EqualTo(RuleState.Held));
+        Assert.That(Test("previous-entry", system.With("R01"), system).State, Is.EqualTo(RuleState.Broken));
+    }
+
     [Test]
     public void Every_rule_has_a_bug_in_the_table() =>
         Assert.That(Bugs.Select(bug => bug.Rule).Distinct(), Is.EqualTo(Rule.All.Select(rule => rule.Name)));

@@ -1,7 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
 
-namespace RaftTorture.Scenarios.Tests.Faults;
+namespace RaftTorture.Reporting.Tests;
 
 public class LoggedErrorTests
 {
