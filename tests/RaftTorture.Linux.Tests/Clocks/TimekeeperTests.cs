@@ -56,6 +56,25 @@ public sealed class TimekeeperTests
     }
 
     [Test]
+    public void A_timer_reaches_its_thread_in_another_PID_namespace()
+    {
+        Require.Root();
+        Start("""
+            libc, timer, new_pid_namespace, to_thread = ctypes.CDLL(None), ctypes.c_void_p(), 0x20000000, 4
+            assert libc.unshare(new_pid_namespace) == 0
+            if os.fork(): os.wait()
+            signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+            libc.timer_create(1, struct.pack('q3i44x', 0, signal.SIGUSR1, to_thread, threading.get_native_id()), ctypes.byref(timer))
+            libc.timer_settime(timer, 0, struct.pack('4q', 0, 0, 100, 0), None)
+            while True: signal.sigwait([signal.SIGUSR1]); note('fired')
+            """);
+
+        _keeper.Advance(101 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["fired"]));
+    }
+
+    [Test]
     public void Both_clocks_move_by_what_is_given()
     {
         Start("a, b = time.monotonic(), time.time(); time.sleep(3600); note(round(time.monotonic() - a, -1), round(time.time() - b, -1))");

@@ -110,5 +110,8 @@ i64 install_filter(void) {
     for (int n = 0; n < timed_call_count; n++) emit_block(timed_calls[n].number, &timed_calls[n]);
     emit(BPF_RET, SECCOMP_RET_ALLOW, 0, 0);
     struct sock_fprog all = {filter_length, filter};
+
+    /* The kernel needs no_new_privs only without CAP_SYS_ADMIN. It would turn off setuid programs and file capabilities. */
+    if (!CALL(seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &all)) return 0;
     return CALL(prctl, PR_SET_NO_NEW_PRIVS, 1) ?: CALL(seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &all);
 }

@@ -37,15 +37,15 @@ i64 read_proc(const char *pattern, int id, void *to, int bytes) {
     return length;
 }
 
-/* The number after the label at the start of a line, or 0 if there is none. */
+/* The last number after the label at the start of a line, or 0 if there is none. */
 i64 proc_field(const char *pattern, int id, const char *label, int base) {
     static char text[16384];
     i64 length = read_proc(pattern, id, text, sizeof text - 1);
     text[length > 0 ? length : 0] = 0;
     for (const char *at = text; *at; at++) {
         if (*at != '\n' || !starts_with(at + 1, label)) continue;
-        while (*at && *at != ':') at++;
-        while (*at == ':' || *at == ' ' || *at == '\t') at++;
+        while (at[1] && at[1] != '\n') at++;
+        while (at[-1] != ':' && at[-1] != ' ' && at[-1] != '\t') at--;
         return parse(at, base);
     }
     return 0;
@@ -73,6 +73,12 @@ void forget_thread(int id) {
     CALL(close, t->stat), CALL(close, t->syscall);
     if (t->patch) CALL(close, t->memory);
     *t = threads[--thread_count];
+}
+
+/* The id here of a thread that its process, which may be in a PID namespace of its own, knows by another one. */
+int outer_thread_id(int process, int inner_id) {
+    EACH_THREAD(t) if (t->process == process && status_field(t->id, "NSpid:", 10) == inner_id) return t->id;
+    return inner_id;
 }
 
 /* A bad address is the program's mistake, and a thread may be killed at any time. After any other error its time would not be held. */

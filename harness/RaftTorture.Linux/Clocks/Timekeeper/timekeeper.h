@@ -43,6 +43,7 @@ i64 status_field(int id, const char *label, int base);
 int has_signal(int id, const char *label, int signal);
 struct thread *thread_of(int id);
 void forget_thread(int id);
+int outer_thread_id(int process, int inner_id);
 int read_memory(int id, i64 address, void *to, i64 bytes);
 int write_memory(int id, i64 address, const void *from, i64 bytes);
 int borrow_file(int process, int file);

@@ -230,7 +230,7 @@ static void end_timer_create(struct thread *t, registers *r) {
     timer->clock_id = r->rdi;
     timer->value = r->rsi ? event.value : id;
     timer->signal = event.notify == SIGEV_NONE ? 0 : event.signal;
-    timer->thread = event.notify == SIGEV_THREAD_ID ? event.thread : 0;
+    timer->thread = event.notify == SIGEV_THREAD_ID ? outer_thread_id(t->process, event.thread) : 0;
 }
 
 static void begin_posix_call(struct thread *t, registers *r) {
