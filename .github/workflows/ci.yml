@@ -46,3 +46,7 @@ jobs:
       - name: Compare the checked-in binary with its source
         working-directory: harness/RaftTorture.Linux/Clocks/Timekeeper
         run: sh build.sh /tmp && cmp /tmp/timekeeper.x86-64 timekeeper.x86-64
+      - run: apt-get install -y --no-install-recommends gcc-aarch64-linux-gnu linux-libc-dev-arm64-cross
+      - name: Compare the checked-in container runtime with its source
+        working-directory: harness/RaftTorture.Linux/Containers/Runtime
+        run: for each in x86-64 arm64; do sh build.sh "$each" /tmp; cmp "/tmp/runtime.$each" "runtime.$each"; done
