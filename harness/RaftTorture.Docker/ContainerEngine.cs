@@ -23,15 +23,21 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
     private static readonly Version NewestVersion = new(1, 44);
 
     private readonly EngineTransport _transport;
+    private readonly CancellationTokenSource _disposed = new();
 
-    private ContainerEngine(Uri endpoint, EngineTransport transport, VersionResponse about)
+    private ContainerEngine(Uri endpoint, EngineTransport transport, EngineWatchdog watchdog, VersionResponse about)
     {
-        (Endpoint, _transport, About) = (endpoint, transport, about);
+        (Endpoint, _transport, Watchdog, About) = (endpoint, transport, watchdog, about);
         Version = AgreeOnVersion(about);
         Api = GetDockerClientBuilder().Build();
+        // An engine that is stuck may still answer a ping. The loop throws nothing, and ends with the disposal.
+        _ = watchdog.RunAsync(async token => await Api.Containers.ListContainersAsync(new() { Limit = 1 }, token), _disposed.Token);
     }
 
     public IDockerClient Api { get; }
+
+    /// <summary>It watches all requests of <see cref="Api"/>. Other waits for the engine must go through it too.</summary>
+    public EngineWatchdog Watchdog { get; }
 
     /// <summary>The engine's versions and architecture.</summary>
     public VersionResponse About { get; }
@@ -67,15 +73,20 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
     /// <param name="endpoint">Where it listens.</param>
     /// <param name="certificates">See <see cref="EngineTransport"/>.</param>
     /// <param name="cancellation">Ends the call.</param>
+    /// <param name="timeout">See <see cref="EngineWatchdog"/>; null for the default.</param>
     /// <inheritdoc cref="ConnectAsync(CancellationToken)" path="/exception"/>
-    public static async Task<ContainerEngine> ConnectAsync(Uri endpoint, string? certificates, CancellationToken cancellation)
+    public static async Task<ContainerEngine> ConnectAsync(
+        Uri endpoint, string? certificates, CancellationToken cancellation, TimeSpan? timeout = null)
     {
-        var transport = new EngineTransport(endpoint, certificates);
+        var watchdog = new EngineWatchdog(endpoint, timeout ?? EngineWatchdog.DefaultTimeout);
+        var transport = new EngineTransport(endpoint, certificates, watchdog);
         try
         {
             // The libraries do not negotiate the version. Every engine answers a request without one.
             using var greeting = BuilderOf(endpoint, transport).Build();
-            return new ContainerEngine(endpoint, transport, await greeting.System.GetVersionAsync(cancellation));
+            var about = greeting.System.GetVersionAsync(cancellation);
+            await watchdog.AwaitAnswerAsync(about);
+            return new ContainerEngine(endpoint, transport, watchdog, await about);
         }
         catch (Exception refused) when (refused.IsOfEngine())
         {
@@ -85,7 +96,11 @@ internal sealed class ContainerEngine : IDockerEndpointAuthenticationConfigurati
 
     public DockerClientBuilder GetDockerClientBuilder(Guid sessionId = default) => BuilderOf(Endpoint, _transport).WithApiVersion(Version);
 
-    public void Dispose() => Api.Dispose();
+    public void Dispose()
+    {
+        _disposed.Cancel();
+        Api.Dispose();
+    }
 
     /// <returns>The newest version that both sides support.</returns>
     /// <exception cref="EngineException">The engine is too old, or its answer has no version.</exception>

@@ -69,7 +69,7 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
 
         var leftOut = project.KeepOnlyNodes();
         project.Isolate(_labels, freeSubnet: null);
-        await project.RunAsync(_labels, ["up", "--no-start"], cancellation);
+        await project.RunAsync(engine, _labels, ["up", "--no-start"], cancellation);
         var ids = await ComposeProject.ListContainersAsync(engine, _labels, cancellation);
         var nodes = new Dictionary<string, ExportedContainer>();
         foreach (var node in project.Cluster.Nodes)

@@ -63,6 +63,10 @@ internal abstract class ContainerWorld(ContainerEngine engine, IKernel kernel, R
         return new MemoryLimit(engine, container).SetAsync(bytes, cancellation);
     }
 
+    public CancellationToken Lost => engine.Watchdog.Lost;
+
+    public Task<string?> WhyLostAsync() => Task.FromResult(engine.Watchdog.WhyLost);
+
     /// <remarks>The witness of a power cut would confirm the fault even on a disk that the node does not use.</remarks>
     public async Task VerifyDataAsync(CancellationToken cancellation)
     {

@@ -6,14 +6,14 @@ using Docker.DotNet.Handler.Abstractions;
 
 namespace RaftTorture.Docker;
 
-/// <summary>Adds TLS with client certificates and clear error messages to the requests of both Docker libraries.</summary>
+/// <summary>Adds TLS with client certificates, time limits and clear error messages to the requests of both Docker libraries.</summary>
 /// <param name="endpoint">The engine's address.</param>
 /// <param name="certificates">The directory of <c>ca.pem</c>, <c>cert.pem</c> and <c>key.pem</c>; null for plain HTTP.</param>
 /// <remarks>
 /// The libraries' own certificate check accepts every server that the CA has signed, whatever its name. Their errors are nested exceptions
 /// without advice, and their timeout looks like a cancellation.
 /// </remarks>
-internal sealed class EngineTransport(Uri endpoint, string? certificates) : IAuthProvider
+internal sealed class EngineTransport(Uri endpoint, string? certificates, EngineWatchdog watchdog) : IAuthProvider
 {
     private const string VerifyVariable = "DOCKER_TLS_VERIFY";
     private const string DirectoryVariable = "DOCKER_CERT_PATH";
@@ -30,7 +30,7 @@ internal sealed class EngineTransport(Uri endpoint, string? certificates) : IAut
     {
         if (TlsEnabled)
             ((SocketsHttpHandler)handler).SslOptions = TlsOptions(certificates!);
-        return new Answers(endpoint, handler);
+        return new Answers(endpoint, watchdog, handler);
     }
 
     /// <summary>Following the logs and the end of containers needs a connection each for the whole run, more than the library's limit of ten.</summary>
@@ -57,29 +57,34 @@ internal sealed class EngineTransport(Uri endpoint, string? certificates) : IAut
         }
     }
 
-    private sealed class Answers(Uri endpoint, HttpMessageHandler handler) : DelegatingHandler(handler)
+    private sealed class Answers(Uri endpoint, EngineWatchdog watchdog, HttpMessageHandler handler) : DelegatingHandler(handler)
     {
-        /// <summary>The time until an answer begins. The engine begins to answer at once, even if the answer takes long.</summary>
-        private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
-
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            // Uploading an archive has no time limit.
-            if (request.Content?.Headers.ContentType?.MediaType != "application/x-tar")
-                limited.CancelAfter(Limit);
+            // The engine begins to answer at once, even if the answer takes long. Only the upload of an archive comes first.
+            TimeSpan? limit = request.Content?.Headers.ContentType?.MediaType == "application/x-tar" ? null : watchdog.RequestTimeout;
             try
             {
-                return await base.SendAsync(request, limited.Token);
-            }
-            catch (Exception late) when (limited.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
-            {
-                throw new EngineException($"the container engine at {endpoint.OriginalString} did not answer within {Limit.TotalSeconds} s", late);
+                var response = await watchdog.WatchAsync(token => base.SendAsync(request, token), limit, cancellationToken);
+                if (request.Headers.Upgrade.Count == 0) // Otherwise the library takes over the connection.
+                    response.Content = await WatchBodyAsync(request, response.Content, cancellationToken);
+                return response;
             }
             catch (Exception broken) when (broken is HttpRequestException or IOException && !cancellationToken.IsCancellationRequested)
             {
                 throw new EngineException(WordsFor(broken.GetBaseException()), broken);
             }
+        }
+
+        /// <summary>A log may pause for any time, and so may the answer to a command, such as a build.</summary>
+        private async Task<HttpContent> WatchBodyAsync(HttpRequestMessage request, HttpContent original, CancellationToken cancellation)
+        {
+            var mayPause = request.Method != HttpMethod.Get || request.RequestUri!.AbsolutePath.EndsWith("/logs", StringComparison.Ordinal);
+            var body = await original.ReadAsStreamAsync(cancellation);
+            var watched = new StreamContent(new WatchedBody(original, body, watchdog, mayPause ? null : watchdog.RequestTimeout));
+            foreach (var (name, values) in original.Headers)
+                watched.Headers.TryAddWithoutValidation(name, values);
+            return watched;
         }
 
         private bool NoSuchSocket => endpoint.Scheme == "unix" && !File.Exists(endpoint.LocalPath);

@@ -16,6 +16,7 @@ internal sealed class FakeEngine : IAsyncDisposable
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly Func<string, byte[]> _answer;
     private readonly Task _serving;
+    private readonly List<Socket> _held = [];
 
     /// <param name="answer">From the first line of a request to the whole of what is sent back; the connection is closed after it.</param>
     public FakeEngine(Func<string, byte[]> answer)
@@ -29,15 +30,21 @@ internal sealed class FakeEngine : IAsyncDisposable
     /// <summary>The first line of each request, without the protocol, and its body.</summary>
     public List<(string Line, string Body)> Requests { get; } = [];
 
+    /// <summary>Whether it keeps a connection open after its answer, which may be empty or incomplete.</summary>
+    public bool HoldsConnections { get; set; }
+
+    /// <summary>Otherwise the probes of <see cref="EngineWatchdog"/> are requests like all others.</summary>
+    public bool AnswersProbes { get; set; } = true;
+
     public Uri Address => new($"unix://{Path}");
 
     private string Path => System.IO.Path.Combine(_directory.Path, "engine.sock");
 
     /// <summary>One that answers the greeting like an engine, and then as it is told.</summary>
-    public static async Task<(FakeEngine Fake, ContainerEngine Engine)> ConnectAsync(Func<string, byte[]> answer)
+    public static async Task<(FakeEngine Fake, ContainerEngine Engine)> ConnectAsync(Func<string, byte[]> answer, TimeSpan? timeout = null)
     {
         var fake = new FakeEngine(line => line == "GET /version" ? Json("""{"ApiVersion":"1.41","MinAPIVersion":"1.12"}""") : answer(line));
-        return (fake, await ContainerEngine.ConnectAsync(fake.Address, null, CancellationToken.None));
+        return (fake, await ContainerEngine.ConnectAsync(fake.Address, null, CancellationToken.None, timeout));
     }
 
     public static byte[] Json(string body, HttpStatusCode status = HttpStatusCode.OK) => Raw(Encoding.UTF8.GetBytes(body), status);
@@ -52,6 +59,7 @@ internal sealed class FakeEngine : IAsyncDisposable
     {
         _listener.Dispose();
         await _serving.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _held.ForEach(caller => caller.Dispose());
         _directory.Dispose();
     }
 
@@ -59,13 +67,20 @@ internal sealed class FakeEngine : IAsyncDisposable
     {
         while (true)
         {
-            using var caller = await _listener.AcceptAsync();
+            var caller = await _listener.AcceptAsync();
+            _held.Add(caller);
             await using var stream = new NetworkStream(caller);
-            await stream.WriteAsync(_answer(await ReadAsync(stream)));
+            var request = await ReadAsync(stream);
+            var isProbe = AnswersProbes && request.Line.EndsWith("/containers/json?limit=1", StringComparison.Ordinal);
+            if (!isProbe)
+                Requests.Add(request);
+            await stream.WriteAsync(isProbe ? Json("[]") : _answer(request.Line));
+            if (isProbe || !HoldsConnections)
+                caller.Dispose();
         }
     }
 
-    private async Task<string> ReadAsync(NetworkStream stream)
+    private static async Task<(string Line, string Body)> ReadAsync(NetworkStream stream)
     {
         using var reader = new StreamReader(stream, leaveOpen: true);
         var first = await reader.ReadLineAsync() ?? "";
@@ -78,9 +93,7 @@ internal sealed class FakeEngine : IAsyncDisposable
         }
 
         var body = isChunked ? await ReadChunksAsync(reader) : await ReadAsync(reader, length);
-        var request = first.Replace(" HTTP/1.1", "", StringComparison.Ordinal);
-        Requests.Add((request, body));
-        return request;
+        return (first.Replace(" HTTP/1.1", "", StringComparison.Ordinal), body);
     }
 
     private static async Task<string> ReadChunksAsync(StreamReader reader)

@@ -84,11 +84,13 @@ internal sealed class ComposeProject
         ?? throw new ClusterException($"Compose has made no container for {node}: if the service has a profile, set COMPOSE_PROFILES");
 
     /// <summary>Runs a command of Compose. The project goes through standard input, because its variables may be secrets.</summary>
-    public Task<string> RunAsync(RunLabels labels, string[] command, CancellationToken cancellation) => Program.RunAsync(
-        ["--project-name", labels.Prefix, "--project-directory", Path.GetDirectoryName(Cluster.Files[0])!, "--file", "-"],
-        command,
-        $"{_model}",
-        cancellation);
+    /// <exception cref="EngineException">The engine has stopped answering, for which Compose might wait forever.</exception>
+    public Task<string> RunAsync(ContainerEngine engine, RunLabels labels, string[] command, CancellationToken cancellation)
+    {
+        var directory = Path.GetDirectoryName(Cluster.Files[0])!;
+        string[] options = ["--project-name", labels.Prefix, "--project-directory", directory, "--file", "-"];
+        return engine.Watchdog.WatchAsync(token => Program.RunAsync(options, command, $"{_model}", token), limit: null, cancellation);
+    }
 
     /// <summary>For lockstep: removes the other services, and the nodes' networks, ports and data, which that world has itself.</summary>
     /// <returns>The names of those services.</returns>

@@ -38,7 +38,7 @@ internal sealed class ComposeWorld : ContainerWorld
             if (_project.DataPath is not null)
                 await MakeDisksAsync(cancellation);
             Endpoints = await MakeNodesAsync(cancellation);
-            await _project.RunAsync(Labels, ["up", "--no-start"], cancellation);
+            await _project.RunAsync(Engine, Labels, ["up", "--no-start"], cancellation);
             _containers = await ComposeProject.ListContainersAsync(Engine, Labels, cancellation);
             if (_project.DataPath is not null)
                 await Task.WhenAll(_options.Nodes.Select(node => PrepareDataAsync(FindContainer(node), cancellation)));
@@ -58,7 +58,7 @@ internal sealed class ComposeWorld : ContainerWorld
             if (ContainerOf(node.Node) is not null)
                 return await RestartAsync(node, log, cancellation);
             lock (_gate)
-                _starting ??= _project.RunAsync(Labels, ["up", "--detach", "--no-recreate"], cancellation);
+                _starting ??= _project.RunAsync(Engine, Labels, ["up", "--detach", "--no-recreate"], cancellation);
             await _starting;
             return await FollowAsync(node, FindContainer(node.Node), log, output: null, cancellation);
         }

@@ -5,7 +5,7 @@ namespace RaftTorture.Docker.Helper;
 
 /// <summary>The main process of a container as a stream. Writes go to its standard input, reads return its standard output.</summary>
 /// <remarks>The library's <see cref="MultiplexedStream"/> is not a <see cref="Stream"/>. Disposal closes the connection and does not end the process.</remarks>
-internal sealed class AttachedProcess(MultiplexedStream connection) : Stream
+internal sealed class AttachedProcess(MultiplexedStream connection, EngineWatchdog watchdog) : Stream
 {
     private const int ErrorsKept = 4000;
 
@@ -37,7 +37,8 @@ internal sealed class AttachedProcess(MultiplexedStream connection) : Stream
     {
         while (true)
         {
-            var read = await connection.ReadOutputAsync(_piece, 0, Math.Min(_piece.Length, buffer.Length), cancellationToken);
+            var count = Math.Min(_piece.Length, buffer.Length);
+            var read = await watchdog.WatchAsync(token => connection.ReadOutputAsync(_piece, 0, count, token), null, cancellationToken);
             var bytes = _piece.AsMemory(0, read.Count);
             if (read.EOF || read.Target != MultiplexedStream.TargetStream.StandardError)
             {

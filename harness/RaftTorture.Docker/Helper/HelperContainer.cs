@@ -94,7 +94,7 @@ internal sealed class HelperContainer : IKernel
         {
             // Attach before the start, to get all of its output. Testcontainers starts a container right after creating it, and cannot write to its standard input.
             var streams = new ContainerAttachParameters { Stream = true, Stdin = true, Stdout = true, Stderr = true };
-            var agent = new AttachedProcess(await engine.Api.Containers.AttachContainerAsync(id, streams, cancellation));
+            var agent = new AttachedProcess(await engine.Api.Containers.AttachContainerAsync(id, streams, cancellation), engine.Watchdog);
             await engine.Api.Containers.StartContainerAsync(id, new ContainerStartParameters(), cancellation);
             var kernel = await ListenToAsync(agent, cancellation);
             var notice = withOptional ? null : $"this machine has no {HelperSpec.Optional}; the helper container runs without it";

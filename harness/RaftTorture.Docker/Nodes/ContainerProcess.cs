@@ -121,6 +121,11 @@ internal sealed class ContainerProcess : IWorldProcess
             {
                 return UnknownCode;
             }
+            catch (EngineException) when (_engine.Watchdog.Lost.IsCancellationRequested)
+            {
+                // The node may still run, so it must not be blamed for an end.
+                await Task.Delay(Timeout.Infinite, forgotten).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
             catch (Exception lostSight) when (lostSight.IsOfEngine())
             {
                 lost ??= Stopwatch.GetTimestamp();
