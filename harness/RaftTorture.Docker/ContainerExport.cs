@@ -3,6 +3,7 @@ using Docker.DotNet.Models;
 using RaftTorture.Docker.Compose;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
+using RaftTorture.Linux.Containers;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
@@ -16,7 +17,7 @@ namespace RaftTorture.Docker;
 /// The containers are created, read and removed, and never started. So the engine and Compose have resolved commands, environments and
 /// mounts, and nothing of the user's is mounted later.
 /// </remarks>
-internal sealed class ContainerExport(ContainerEngine engine, CancellationToken cancellation)
+internal sealed class ContainerExport(ContainerEngine engine, SystemInfoResponse about, CancellationToken cancellation)
 {
     private const string DefaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -24,6 +25,7 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
 
     private readonly RunLabels _labels = RunLabels.Create();
     private readonly Dictionary<string, string> _roots = [];
+    private readonly List<string> _notices = [];
 
     /// <summary>Exports a system once for all trials of this process, which must be in namespaces of its own.</summary>
     /// <exception cref="PlanException">The containers cannot be stepped. The message says why.</exception>
@@ -40,9 +42,12 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
         {
             if (EngineEndpoint.OfEnvironment() is var endpoint && !EngineEndpoint.IsLocal(endpoint))
                 throw Unsteppable($"their images are at {endpoint}, and lockstep reaches only an engine on a socket");
-            await RunAsync(["mount", "-t", "tmpfs", "tmpfs", ExportedContainers.Directory], input: null, cancellation);
+            if (!ContainerSetup.IsSupported)
+                throw Unsteppable("lockstep starts images only on x86-64 and arm64");
+            string[] mount = ["mount", "-t", "tmpfs", "-o", "nodev,mode=700", "tmpfs", ExportedContainers.Directory];
+            await RunAsync(mount, input: null, cancellation);
             using var engine = await ContainerEngine.ConnectAsync(cancellation);
-            var export = new ContainerExport(engine, cancellation);
+            var export = new ContainerExport(engine, await engine.Api.System.GetSystemInfoAsync(cancellation), cancellation);
             try
             {
                 return await export.ExportAsync(await ClusterImages.FindAsync(engine, plan, system, cancellation));
@@ -61,13 +66,14 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
 
     private async Task<ExportedContainers> ExportAsync(ClusterImages images)
     {
+        _notices.AddRange(EngineSettings.DescribeIgnored(about));
         if (images.Compose is not { } project)
         {
             var container = await ExportImageAsync(images.Image, images.Settings?.User, images.Data?.Path);
-            return new(_ => container, images.Data?.Path);
+            return new(_ => container, images.Data?.Path) { Notices = [.. _notices.Distinct()] };
         }
 
-        var leftOut = project.KeepOnlyNodes();
+        _notices.AddRange(project.KeepOnlyNodes());
         project.Isolate(_labels, freeSubnet: null);
         await project.RunAsync(engine, _labels, ["up", "--no-start"], cancellation);
         var ids = await ComposeProject.ListContainersAsync(engine, _labels, cancellation);
@@ -76,14 +82,10 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
         {
             var created = await engine.Api.Containers.InspectContainerAsync(ComposeProject.FindContainer(ids, node), cancellation);
             var container = await ExportAsync(created, created.Config!, project.DataPath, project.HasOwnFiles(node));
-            nodes[node] = container with { HostName = project.HostNameOf(node), Aliases = project.AliasesOf(node) };
+            nodes[node] = container with { Names = project.NamesOf(node) with { ExtraHosts = container.Names.ExtraHosts } };
         }
 
-        return new(node => nodes[node], project.DataPath)
-        {
-            Ports = project.Cluster.Ports,
-            Notices = leftOut.Count == 0 ? [] : [$"only the nodes run in lockstep, without the services {string.Join(", ", leftOut)}"],
-        };
+        return new(node => nodes[node], project.DataPath) { Ports = project.Cluster.Ports, Notices = [.. _notices.Distinct()] };
     }
 
     private async Task<ExportedContainer> ExportImageAsync(string name, string? user, string? dataPath)
@@ -119,39 +121,80 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
             root = _roots[key] = await ExtractAsync(files, "--exclude=dev/*");
         }
 
+        if (config.Healthcheck?.Test is [not "NONE", ..])
+            _notices.Add("lockstep does not run the health checks of containers");
+        var host = created.HostConfig!;
         var container = new ExportedContainer(root, [.. config.Entrypoint ?? []], [.. config.Cmd ?? []], []);
-        var mounts = new List<(string Copy, string Target)>();
-        foreach (var mount in (created.Mounts ?? []).Where(mount => mount.Type != "tmpfs" && mount.Destination.TrimEnd('/') != dataPath))
-            mounts.Add((await CopyAsync(created.ID, mount), mount.Destination));
-        var inMemory = (created.Mounts ?? []).Where(mount => mount.Type == "tmpfs").Select(mount => mount.Destination);
-        foreach (var target in inMemory.Union(created.HostConfig?.Tmpfs?.Keys ?? []))
-        {
-            mounts.Add((ExportedContainers.NewPath(), target));
-            await RunAsync(["mkdir", "--mode=1777", mounts[^1].Copy], input: null, cancellation);
-        }
-
-        var passwd = Read("/etc/passwd");
-        var user = ContainerUser.Resolve(string.IsNullOrEmpty(config.User) ? "0" : config.User, passwd, Read("/etc/group"));
-        return container with
+        var (name, passwd, groups) = (string.IsNullOrEmpty(config.User) ? "0" : config.User, Read("/etc/passwd"), Read("/etc/group"));
+        var user = ContainerUser.Resolve(name, passwd, groups);
+        var supplementary = ContainerUser.FindGroups(name, host.GroupAdd ?? [], passwd, groups);
+        if (NetnsReexec.IsWithoutRoot && supplementary.Any(group => group != user.Gid))
+            _notices.Add("without root, lockstep cannot give nodes their supplementary groups");
+        if (NetnsReexec.IsWithoutRoot && user.Uid != 0)
+            _notices.Add("without root, lockstep ignores the file capabilities of programs in an image");
+        return await AddMountsAsync(created, dataPath, container with
         {
             Environment = [DefaultPath, $"HOME={ContainerUser.HomeOf(user.Uid, passwd)}", .. config.Env?.Where(e => e.Contains('=')) ?? []],
             WorkingDirectory = string.IsNullOrEmpty(config.WorkingDir) ? "/" : config.WorkingDir,
             User = user,
-            Mounts = mounts,
-        };
+            Groups = supplementary,
+            Names = new() { ExtraHosts = EngineSettings.ReadExtraHosts(host, _notices) },
+            Rights = EngineSettings.ReadRights(host, about, _notices),
+            Sysctls = EngineSettings.ReadSysctls(host, _notices),
+        });
 
         string Read(string path) => root + container.Resolve(path) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
     }
 
+    private async Task<ExportedContainer> AddMountsAsync(ContainerInspectResponse created, string? dataPath, ExportedContainer container)
+    {
+        var data = dataPath is null ? null : container.Resolve(dataPath);
+        var tmpfs = EngineSettings.ReadTmpfs(created.HostConfig!);
+        var mounts = new List<ContainerMount>();
+        foreach (var mount in (created.Mounts ?? []).Where(mount => mount.Type != "tmpfs"))
+        {
+            var target = container.Resolve(mount.Destination);
+            if (target == data || tmpfs.Exists(each => container.Resolve(each.Target) == target))
+                continue;
+            if (await FindTmpfsOptionsAsync(mount) is { } options)
+                tmpfs.Add((target, $"exec,suid,{options}{(mount.RW ? "" : ",ro")}"));
+            else if (mount.RW && data is not null && target.StartsWith($"{data}/", StringComparison.Ordinal))
+                mounts.Add(new ContainerMount.OnDisk(target));
+            else
+                mounts.Add(new ContainerMount.Copied(target, await CopyAsync(created.ID, mount.Destination), IsReadOnly: !mount.RW));
+        }
+
+        _notices.AddRange(mounts.OfType<ContainerMount.Copied>().Where(mount => !mount.IsReadOnly).Select(mount =>
+            $"lockstep keeps the volume {mount.Target} in memory, where no power cut reaches it: only 'data' is on a node's disk"));
+        mounts.Insert(0, EngineSettings.ParseTmpfs("/dev/shm", $"size={created.HostConfig!.ShmSize},mode=1777", null, _notices));
+        mounts.AddRange(tmpfs.Select(each => EngineSettings.ParseTmpfs(each.Target, each.Options, ModeAt(each.Target), _notices)));
+        return container with
+        {
+            Mounts = mounts,
+            // The engine's copy of a directory has the volumes inside it.
+            InitialData = mounts.OfType<ContainerMount.OnDisk>().Any() ? await CopyAsync(created.ID, data!) : null,
+        };
+
+        UnixFileMode? ModeAt(string path) =>
+            new DirectoryInfo(container.Root + container.Resolve(path)) is { Exists: true } directory ? directory.UnixFileMode : null;
+    }
+
+    /// <returns>Null unless it is a volume whose driver mounts a tmpfs.</returns>
+    private async Task<string?> FindTmpfsOptionsAsync(MountPoint mount)
+    {
+        var options = mount.Type == "volume" ? (await engine.Api.Volumes.InspectAsync(mount.Name!, cancellation)).Options : null;
+        return options?.Contains(new("type", "tmpfs")) is not true ? null : options.TryGetValue("o", out var text) ? text : "";
+    }
+
     /// <returns>The path of the copy.</returns>
-    private async Task<string> CopyAsync(string container, MountPoint mount)
+    private async Task<string> CopyAsync(string container, string path)
     {
         var archive = await engine.Api.Containers.GetArchiveFromContainerAsync(
-            container, new ContainerPathStatParameters { Path = mount.Destination }, statOnly: false, cancellation);
+            container, new ContainerPathStatParameters { Path = path }, statOnly: false, cancellation);
         await using var files = archive.Stream!;
         return Directory.GetFileSystemEntries(await ExtractAsync(files)) is [var copy] && new FileInfo(copy).LinkTarget is null
             ? copy
-            : throw Unsteppable($"they mount {mount.Source}, which is no file or directory");
+            : throw Unsteppable($"what they mount at {path} is not a file or a directory");
     }
 
     /// <summary>GNU tar keeps owners and absolute links, which the reader of .NET refuses, and follows no link that it made.</summary>
@@ -160,7 +203,9 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
     {
         var directory = Directory.CreateDirectory(ExportedContainers.NewPath()).FullName;
         var owners = NetnsReexec.IsWithoutRoot ? "--no-same-owner" : "--numeric-owner";
-        await RunAsync(["tar", "--extract", owners, "--anchored", .. options, "--directory", directory], archive, cancellation);
+        string[] capabilities = ["--xattrs", "--xattrs-include=security.capability"];
+        string[] tar = ["tar", "--extract", owners, .. capabilities, "--anchored", .. options, "--directory", directory];
+        await RunAsync(tar, archive, cancellation);
         return directory;
     }
 
@@ -172,7 +217,7 @@ internal sealed class ContainerExport(ContainerEngine engine, CancellationToken 
         await copying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // If the program has ended, its own message says why.
         process.StandardInput.BaseStream.Dispose();
         await process.WaitForExitAsync(cancellation);
-        if (process.ExitCode != 0)
+        if (process.ExitCode != 0 && copying.Exception?.InnerException is not EngineException)
             throw Unsteppable($"their files cannot be copied into memory ({(await errors).Split('\n')[0]})");
         await copying;
     }

@@ -42,6 +42,9 @@ namespace RaftTorture.Engine;
 /// <param name="CreateDirectory">Creates the run directory. Not called if the plan is refused.</param>
 public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 {
+    /// <summary>The entry of a run's environment with the warnings of its world, one a line.</summary>
+    internal const string WarningsName = "warnings";
+
     private static readonly string Version =
         typeof(TestRun).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
 
@@ -80,6 +83,9 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
 
     /// <summary>What the system's program has reported as its version; null before it was asked, or if it is not known.</summary>
     private string? SystemVersion { get; init; }
+
+    /// <summary>See <see cref="PreparedWorld.Warnings"/>.</summary>
+    private IReadOnlyList<string> WorldWarnings { get; init; } = [];
 
     /// <summary>The command that runs the same again, from any directory.</summary>
     public string Repeat => Program is null
@@ -216,8 +222,11 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
             Warn(warning);
         var version = system is null || resolved.World.HasRemoteHosts ? null : await system.VerifyInstalledAsync(plan, interrupt);
         await using var world = World ?? await WorldSelector.OpenAsync(plan, system, Programs, Container, interrupt);
+        foreach (var warning in world.Warnings)
+            Warn(warning);
         resolved = resolved with { Plan = NemesisCatalog.WithFamilies(plan, kind => world.WhyUnsupported(kind) is null) };
         var run = this with { Plan = resolved.Plan, System = system, Schedule = Schedule ?? resolved.Schedule, SystemVersion = version };
+        run = run with { WorldWarnings = world.Warnings };
         if (requiresFaults)
             ValidateFaults(plan, run.Schedule.Kinds, world.WhyUnsupported);
         var directory = CreateDirectory();
@@ -239,6 +248,7 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         new("node", node),
         .. Programs.Flags.Chunk(2).Select(flag => KeyValuePair.Create(flag[0], FullPath(flag[1]))),
         .. SystemVersion is null ? [] : (KeyValuePair<string, string>[])[new(RunRecord.SystemVersion, SystemVersion)],
+        .. WorldWarnings.Count == 0 ? [] : (KeyValuePair<string, string>[])[new(WarningsName, string.Join('\n', WorldWarnings))],
         new("started", DateTimeOffset.UtcNow.ToString("yyyy-MM-dd HH:mm:ss 'UTC'")),
         new("machine", $"{RuntimeInformation.OSDescription}, {RuntimeInformation.OSArchitecture}, {Environment.ProcessorCount} cores"),
         new("runtime", RuntimeInformation.FrameworkDescription),

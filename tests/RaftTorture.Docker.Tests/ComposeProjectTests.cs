@@ -194,8 +194,8 @@ public sealed class ComposeProjectTests
     {
         var project = Load(Config);
 
-        Assert.That(project.KeepOnlyNodes(), Is.EqualTo(["proxy"]));
-        Assert.That(project.AliasesOf("a"), Is.EqualTo(["store-a"]));
+        Assert.That(project.KeepOnlyNodes(), Has.One.EndsWith("without the services proxy"));
+        Assert.That(project.NamesOf("a").Aliases, Is.EqualTo(["store-a"]));
         Assert.That($"{project}", Does.Contain("/home/me/conf").And.Not.Contain("/home/me/a:").And.Not.Contain("8001"));
     }
 
@@ -203,9 +203,25 @@ public sealed class ComposeProjectTests
     [TestCase("a: {depends_on: [b, db]}, db: {}", "a depends on db")]
     [TestCase("a: {networks: {default: {ipv4_address: 198.18.9.2}}}", "a has a fixed address")]
     [TestCase("a: {privileged: true}", "a is privileged")]
+    [TestCase("a: {links: ['db:store']}, db: {}", "a depends on db")]
+    [TestCase("a: {volumes_from: [b]}", "a has the setting volumes_from")]
+    [TestCase("a: {volumes: ['own:/here', 'own:/there:ro']}", "a writes to own")]
+    [TestCase("a: {runtime: runsc}", "a has the setting runtime")]
+    [TestCase("a: {ipc: 'service:b'}", "a has the setting ipc")]
     public void What_lockstep_lacks_is_refused_with_the_command_that_works(string services, string why) => Assert.That(
         () => LoadWithVolumes(services).KeepOnlyNodes(),
         Throws.TypeOf<Scenarios.Plans.PlanException>().With.Message.Contains(why).And.Message.Contains("`raft-torture run` works"));
+
+    [TestCase("a: {mem_limit: 1g, depends_on: [b]}", "mem_limit (a), depends_on (a)")]
+    [TestCase("a: {setting_of_a_later_compose: 1}", "setting_of_a_later_compose (a)")]
+    [TestCase("a: {pid: host, deploy: {replicas: 1, resources: {limits: {cpus: 1}}}}", "pid (a), deploy.resources (a)")]
+    [TestCase("a: {networks: {default: {aliases: [x], mac_address: '02:00:00:00:00:01'}}}", "networks.mac_address (a)")]
+    public void A_setting_that_lockstep_does_not_apply_is_named(string services, string names) =>
+        Assert.That(LoadWithVolumes(services).KeepOnlyNodes(), Has.One.EndsWith($"of the Compose file: {names}"));
+
+    [Test]
+    public void Settings_that_lockstep_applies_get_no_notice() =>
+        Assert.That(LoadWithVolumes("a: {read_only: true, links: ['b:peer'], restart: always, x-note: 1}").KeepOnlyNodes(), Is.Empty);
 
     [TestCase("a: {privileged: true}", 1)]
     [TestCase("a: {volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']}", 1)]

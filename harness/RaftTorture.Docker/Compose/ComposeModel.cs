@@ -42,6 +42,10 @@ internal sealed record ComposeService(string Name, YamlMappingNode Fields)
 
     public IReadOnlyList<ComposeMount> Mounts => [.. Fields.Items("volumes").Select(ParseMount)];
 
+    /// <summary>The services that it links to, each with the name that it knows that by.</summary>
+    public IReadOnlyList<(string Service, string Alias)> Links =>
+        [.. Fields.Items("links").Select(link => $"{link}".Split(':')).Select(words => (words[0], words[^1]))];
+
     /// <summary>The ports in the container that it publishes or exposes.</summary>
     public IReadOnlyList<int> Ports =>
     [

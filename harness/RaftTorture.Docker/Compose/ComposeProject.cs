@@ -8,6 +8,7 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
 using RaftTorture.Systems.Described;
+using RaftTorture.Worlds.Netns;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Docker.Compose;
@@ -23,7 +24,7 @@ internal sealed class ComposeProject
 
     private readonly ComposeModel _model;
     private readonly ComposeService[] _nodes;
-    private readonly Dictionary<string, string[]> _aliases = [];
+    private readonly Dictionary<string, ContainerNames> _names = [];
 
     /// <summary>The networks between the nodes.</summary>
     private readonly string[] _shared;
@@ -93,34 +94,33 @@ internal sealed class ComposeProject
     }
 
     /// <summary>For lockstep: removes the other services, and the nodes' networks, ports and data, which that world has itself.</summary>
-    /// <returns>The names of those services.</returns>
+    /// <returns>Notices that name those services, and the settings that lockstep does not apply.</returns>
     /// <exception cref="PlanException">The nodes need something that lockstep does not have.</exception>
     public IReadOnlyList<string> KeepOnlyNodes()
     {
-        if (_nodes.Select(WhyUnsteppable).OfType<string>().FirstOrDefault() is { } why)
+        if (_nodes.Select(node => LockstepSettings.WhyRefused(node, _nodes, DataPath)).OfType<string>().FirstOrDefault() is { } why)
             throw ContainerExport.Unsteppable(why);
         string[] others = [.. _model.Services.Select(service => service.Name).Except(Cluster.Nodes)];
+        List<string> notices = [.. LockstepSettings.DescribeIgnored(_nodes)];
+        if (others.Length > 0)
+            notices.Add($"only the nodes run in lockstep, without the services {string.Join(", ", others)}");
         foreach (var name in others)
             _model.Root.Ensure("services").Children.Remove(name);
         _model.Root.Children.Remove("networks");
         foreach (var node in _nodes)
         {
-            var aliases = node.Fields.Entries("networks").SelectMany(each => each.Fields.Items("aliases")).Select(name => $"{name}");
-            _aliases[node.Name] = [.. aliases.Append(node.Fields.Text("container_name")).Append(HostNameOf(node.Name)).OfType<string>()];
+            _names[node.Name] = ReadNames(node);
             node.Fields.Children["volumes"] = new YamlSequenceNode(node.Mounts.Where(e => !e.IsAt(DataPath)).Select(mount => mount.Entry));
-            foreach (var field in (string[])["networks", "ports", "links"])
+            foreach (var field in (string[])["networks", "ports", "links", "external_links", "hostname", "domainname"])
                 node.Fields.Children.Remove(field);
             node.Fields.Set("network_mode", "none");
         }
 
-        return others;
+        return notices;
     }
 
-    /// <summary>The names of a node besides that of its service. Known after <see cref="KeepOnlyNodes"/>.</summary>
-    public IReadOnlyList<string> AliasesOf(string node) => _aliases[node];
-
-    /// <summary>Null if the file names none.</summary>
-    public string? HostNameOf(string node) => FindService(node).Fields.Text("hostname");
+    /// <summary>Known after <see cref="KeepOnlyNodes"/>. It lacks the extra hosts, which the engine reports in a single format.</summary>
+    public ContainerNames NamesOf(string node) => _names[node];
 
     /// <summary>Whether Compose may copy files into the container of a node.</summary>
     public bool HasOwnFiles(string node) =>
@@ -192,6 +192,18 @@ internal sealed class ComposeProject
             _model.Root.Ensure("volumes").Children.Remove(name);
     }
 
+    private static ContainerNames ReadNames(ComposeService node)
+    {
+        var aliases = node.Fields.Entries("networks").SelectMany(each => each.Fields.Items("aliases")).Select(name => $"{name}");
+        return new ContainerNames
+        {
+            Host = node.Fields.Text("hostname"),
+            Domain = node.Fields.Text("domainname"),
+            Aliases = [.. aliases.Append(node.Fields.Text("container_name")).Append(node.Fields.Text("hostname")).OfType<string>()],
+            Links = node.Links,
+        };
+    }
+
     private static void Isolate(ComposeService service, RunLabels labels)
     {
         // With another driver, which may be the engine's default, the log cannot be read, or goes to the user's collector.
@@ -256,22 +268,6 @@ internal sealed class ComposeProject
         : _shared.Except(node.Networks).FirstOrDefault() is { } network
             ? $"{node.Name} is not in the network {network}, which other nodes share: a network must join all nodes, or at most one"
         : null;
-
-    private string? WhyUnsteppable(ComposeService node)
-    {
-        var needed = node.Fields.Entries("depends_on").Select(each => each.Name)
-            .Concat(node.Fields.Items("depends_on").Select(e => $"{e}"));
-        var volumes = _nodes.Except([node]).SelectMany(other => other.Mounts).Select(mount => mount.Source);
-        var shared = node.Mounts.FirstOrDefault(
-            e => e is { IsReadOnly: false, Source: not null } && !e.IsAt(DataPath) && volumes.Contains(e.Source));
-        return needed.Except(Cluster.Nodes).FirstOrDefault() is { } service ? $"{node.Name} depends on {service}, which is no node"
-            : node.Fields.Entries("networks").Any(network => network.Fields.Text("ipv4_address") is not null)
-                ? $"{node.Name} has a fixed address, but in lockstep nodes must find each other by name"
-            : node.Fields.Text("privileged") == "true" || node.Fields.Items("devices").Count > 0
-                ? $"{node.Name} is privileged, or has devices"
-            : shared is not null ? $"{node.Name} writes to {shared.Source}, which another node has mounted too"
-            : null;
-    }
 
     private string? WhyUnfit(string name) => _model.Network(name) switch
     {

@@ -124,6 +124,17 @@ internal static class ContainerUser
         return (uid, gid);
     }
 
+    /// <summary>The supplementary groups: those that list the user, unless it is named with a group, and the added ones.</summary>
+    /// <exception cref="ClusterException">The image lacks one of the added groups.</exception>
+    public static int[] FindGroups(string user, IEnumerable<string> added, string passwd, string groups)
+    {
+        var name = user.Contains(':') ? null : Find(passwd, user)?[0];
+        var memberships = groups.Split('\n').Select(line => line.Split(':'))
+            .Where(fields => fields.Length > 3 && fields[3].Split(',').Contains(name))
+            .Select(fields => Number(fields[2]));
+        return [.. memberships.OfType<int>(), .. added.Select(group => Resolve($"0:{group}", passwd, groups).Gid)];
+    }
+
     /// <summary>The home directory of a user; the root if the image has no such user.</summary>
     public static string HomeOf(int uid, string passwd) => Find(passwd, $"{uid}") is [_, _, _, _, _, var home, ..] ? home : "/";
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Linux.Containers;
 
 namespace RaftTorture.Worlds.Netns;
 
@@ -36,14 +37,21 @@ internal sealed record ExportedContainer(
 
     public (int Uid, int Gid) User { get; init; }
 
-    /// <summary>Null for the name of its node.</summary>
-    public string? HostName { get; init; }
+    /// <summary>The supplementary groups of its user.</summary>
+    public IReadOnlyList<int> Groups { get; init; } = [];
 
-    /// <summary>Further names by which other nodes reach it.</summary>
-    public IReadOnlyList<string> Aliases { get; init; } = [];
+    public ContainerNames Names { get; init; } = new();
 
-    /// <summary>A copy of each file or directory that it has mounted, and its path in the container.</summary>
-    public IReadOnlyList<(string Copy, string Target)> Mounts { get; init; } = [];
+    public ContainerRights Rights { get; init; } = new();
+
+    /// <summary>Without the node's disk.</summary>
+    public IReadOnlyList<ContainerMount> Mounts { get; init; } = [];
+
+    /// <summary>A directory with the files that an empty disk begins with; null for those of the image.</summary>
+    public string? InitialData { get; init; }
+
+    /// <summary>Settings of its network namespace, by names that begin with <c>net.</c></summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Sysctls { get; init; } = [];
 
     /// <summary>Follows the symbolic links of a path as the container would. An absolute link must not lead out of the image.</summary>
     /// <returns>An absolute path in the container, without links.</returns>
@@ -72,4 +80,50 @@ internal sealed record ExportedContainer(
 
         return resolved == "" ? "/" : resolved;
     }
+}
+
+/// <summary>The host names of a container, and those that it knows.</summary>
+internal sealed record ContainerNames
+{
+    /// <summary>Null for the name of its node.</summary>
+    public string? Host { get; init; }
+
+    public string? Domain { get; init; }
+
+    /// <summary>Further names by which all nodes reach it.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
+    /// <summary>Names by which only this container reaches other nodes.</summary>
+    public IReadOnlyList<(string Node, string Alias)> Links { get; init; } = [];
+
+    /// <summary>Further lines of its <c>/etc/hosts</c>.</summary>
+    public IReadOnlyList<string> ExtraHosts { get; init; } = [];
+}
+
+/// <summary>What the processes of a container may do.</summary>
+internal sealed record ContainerRights
+{
+    /// <summary>A bit for each capability, at its number.</summary>
+    public ulong Capabilities { get; init; }
+
+    public bool IsRootReadOnly { get; init; }
+
+    public bool ForbidsNewPrivileges { get; init; }
+
+    public bool FiltersSystemCalls { get; init; } = true;
+}
+
+/// <param name="Target">Its path in the container.</param>
+internal abstract record ContainerMount(string Target)
+{
+    /// <summary>A volume, or a file or directory of the engine's machine. What a node writes there survives its restarts.</summary>
+    /// <param name="Copy">Its initial content. No node writes there.</param>
+    public sealed record Copied(string Target, string Copy, bool IsReadOnly) : ContainerMount(Target);
+
+    /// <summary>A volume inside the data directory. Its files are on the node's disk, so that faults reach them.</summary>
+    public sealed record OnDisk(string Target) : ContainerMount(Target);
+
+    /// <summary>Empty at each start.</summary>
+    /// <param name="Data">The options of the file system itself, such as its size.</param>
+    public sealed record Tmpfs(string Target, MountOptions Options, string Data) : ContainerMount(Target);
 }

@@ -1,28 +1,38 @@
 using System.Collections.Concurrent;
-using RaftTorture.Running;
+using System.Diagnostics;
+using RaftTorture.Linux.Containers;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Netns;
 
-/// <summary>Starts the nodes of one cluster in the files of their images, without a container engine.</summary>
+/// <summary>Starts the nodes of one cluster in containers as Docker would make them, without a container engine.</summary>
 /// <remarks>
-/// Each start has a mount namespace of its own, with an overlay on the image as its root. As in the <c>docker</c> world, what a node writes
-/// there survives its restarts, until it needs another command line.
+/// The root of a node is an overlay on its image. As in the <c>docker</c> world, what it writes there survives its restarts, until it needs
+/// another command line.
 /// </remarks>
 /// <param name="dataOf">The data directory of a node on this machine.</param>
 internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList<NodeEndpoint> nodes, Func<string, string> dataOf)
     : IDisposable
 {
-    /// <summary>Those that Docker grants by default, without MKNOD: no control group keeps a node from the machine's devices.</summary>
-    private const string Capabilities =
-        "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid,+setpcap,+setfcap,+net_bind_service,+net_raw,+sys_chroot";
+    private const MountOptions Inert = MountOptions.NoSetuid | MountOptions.NoDevices | MountOptions.NoExec;
 
-    /// <summary>A link in a mounted copy or on the disk is not known in advance, and might lead to the machine's own files.</summary>
-    private const string CheckNoLinks =
-        """no_links() { [ "$(realpath -m "$1")" = "${1%/}" ] || { echo "$2 is behind a symbolic link in a mount" >&2; exit 126; }; }""";
+    private static readonly string[] Devices = ["/dev/null", "/dev/zero", "/dev/full", "/dev/random", "/dev/urandom", "/dev/tty"];
 
-    private static readonly string[] Devices = ["null", "zero", "full", "random", "urandom"];
+    private static readonly (string Path, string Target)[] DeviceLinks =
+    [
+        ("/dev/fd", "/proc/self/fd"), ("/dev/stdin", "/proc/self/fd/0"), ("/dev/stdout", "/proc/self/fd/1"),
+        ("/dev/stderr", "/proc/self/fd/2"), ("/dev/ptmx", "pts/ptmx"),
+    ];
+
+    /// <summary>Docker's default, as is <see cref="HiddenPaths"/>.</summary>
+    private static readonly string[] ReadOnlyPaths = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"];
+
+    private static readonly string[] HiddenPaths =
+    [
+        "/proc/acpi", "/proc/asound", "/proc/interrupts", "/proc/kcore", "/proc/keys", "/proc/latency_stats", "/proc/sched_debug",
+        "/proc/scsi", "/proc/timer_list", "/proc/timer_stats", "/sys/devices/virtual/powercap", "/sys/firmware",
+    ];
 
     private readonly string _directory = ExportedContainers.NewPath();
     private readonly DateTime _created = DateTime.UtcNow;
@@ -30,9 +40,12 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
     /// <summary>By node, its last command line, and the directory with what it has written.</summary>
     private readonly ConcurrentDictionary<string, (string[] Command, string Layer)> _started = new();
 
-    /// <summary>The two parts of the command that starts a node. What goes between them still sees the machine's files.</summary>
+    /// <summary>
+    /// The two parts of the command that starts a node: one copies its files, and the other enters its container. What goes between them
+    /// still sees the machine's files, and must enter the node's network namespace.
+    /// </summary>
     /// <exception cref="ClusterException">The image has no program, or the nodes keep their data elsewhere.</exception>
-    public (string[] Mount, string[] Enter) CreateCommand(string node, NodeLaunch launch, IEnumerable<string> moreEnvironment)
+    public (string[] Copy, string[] Enter) CreateCommand(string node, NodeLaunch launch, IEnumerable<string> moreEnvironment)
     {
         var container = containers.ForNode(node);
         string[] command = !launch.Program.IsEmpty ? [.. launch.Program, .. launch.Arguments]
@@ -42,23 +55,27 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
         if (_started.TryGetValue(node, out var last))
             CheckDataWritten();
         var isNew = last.Command?.SequenceEqual(command) is not true;
-        var layer = isNew ? Directory.CreateDirectory($"{_directory}/{Guid.NewGuid():n}").FullName : last.Layer;
+        var layer = isNew ? CreateLayer(node, container) : last.Layer;
         _started[node] = (command, layer);
 
-        var (uid, gid) = container.User;
-        string[] user = !NetnsReexec.IsWithoutRoot ? [$"--setuid={uid}", $"--setgid={gid}"]
-            : (uid, gid) == (0, 0) ? []
-            : [$"--map-user={uid}", $"--map-group={gid}"];
-        var lines = Script(node, container, launch, layer, isNew).Select(words => string.Join(' ', words.Select(Quote)));
-        var script = string.Join('\n', lines.Prepend(CheckNoLinks));
-        return (
-            ["unshare", "--mount", "--uts", "--propagation=slave", "sh", "-ec", $"{script}\nexec \"$@\"", "sh"],
-            [
-                "setpriv", $"--bounding-set={Capabilities}", "env", "-i", .. moreEnvironment, $"HOSTNAME={container.HostName ?? node}",
-                .. container.Environment, .. launch.Environment.Select(each => $"{each.Key}={each.Value}"),
-                ExternalProgram.Locate("unshare")!, .. user, $"--root={layer}/root",
-                $"--wd={launch.Directory ?? container.WorkingDirectory}", "--", .. command,
-            ]);
+        var overlay = $"lowerdir={container.Root},upperdir={layer}/upper,workdir={layer}/work";
+        var setup = new ContainerSetup($"{layer}/root", NetnsReexec.IsWithoutRoot ? $"{overlay},userxattr" : overlay);
+        var hostName = container.Names.Host ?? node;
+        setup.SetHostName(hostName, container.Names.Domain ?? "(none)");
+        MountKernelFiles(setup, container);
+        MountOwnFiles(setup, node, layer, launch.SharedDirectory);
+        setup.ChangeDirectory(launch.Directory ?? container.WorkingDirectory);
+        DropRights(setup, container);
+        var environment = new Dictionary<string, string>();
+        foreach (var variable in moreEnvironment.Append($"HOSTNAME={hostName}").Concat(container.Environment))
+            environment[variable.Split('=')[0]] = variable.Split('=', 2)[1];
+        foreach (var (name, value) in launch.Environment)
+            environment[name] = value;
+        setup.Run(command, environment);
+
+        var copies = FillData(container, dataOf(node)).Concat(isNew ? CopyVolumes(container, layer) : []);
+        var script = string.Concat(copies.Select(words => $"{string.Join(' ', words.Select(Quote))}\n"));
+        return (["sh", "-ec", $"{script}exec \"$@\"", "sh"], ["env", "-i", .. setup.Save($"{layer}/steps")]);
     }
 
     public void Dispose()
@@ -69,88 +86,125 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
 
     private static string Quote(string word) => $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    /// <summary>The commands that build the root of a node.</summary>
-    private IEnumerable<string[]> Script(string node, ExportedContainer container, NodeLaunch launch, string layer, bool isNew)
+    /// <summary>These come first, so that no other mount can change where their paths lead before they are protected.</summary>
+    private static void MountKernelFiles(ContainerSetup setup, ExportedContainer container)
     {
-        var root = $"{layer}/root";
-        if (isNew)
-            CreateLayer(layer);
-        var layers = $"lowerdir={container.Root},upperdir={layer}/upper,workdir={layer}/work";
-        yield return ["mount", "-t", "overlay", "-o", NetnsReexec.IsWithoutRoot ? $"{layers},userxattr" : layers, "overlay", root];
-        yield return ["hostname", container.HostName ?? node];
-
-        List<(string Source, string Target, bool IsFile)> binds =
-        [
-            ($"{layer}/hosts", "/etc/hosts", true), ($"{layer}/dev", "/dev", false),
-            .. Devices.Select(name => ($"/dev/{name}", $"/dev/{name}", true)),
-        ];
-        foreach (var (n, (copy, target)) in container.Mounts.Index())
-        {
-            if (isNew)
-                yield return ["cp", "-a", copy, $"{layer}/mount-{n}"];
-            binds.Add(($"{layer}/mount-{n}", target, !Directory.Exists(copy)));
-        }
-
-        if (containers.DataPath is { } data)
-        {
-            foreach (var command in FillData(container, data, dataOf(node)))
-                yield return command;
-            binds.Add((dataOf(node), data, false));
-        }
-
-        if (launch.SharedDirectory is { } shared)
-            binds.Add((shared, shared, false));
-        var outerFirst = binds.Select(bind => bind with { Target = Inside(bind.Target) }).OrderBy(bind => bind.Target.Length);
-        foreach (var (source, target, isFile) in outerFirst)
-        {
-            var isDevice = isFile && source.StartsWith("/dev/", StringComparison.Ordinal);
-            if (!isDevice)
-                yield return ["no_links", target, target[root.Length..]];
-            if (isFile && !isDevice)
-                yield return ["install", "-D", "/dev/null", target];
-            yield return ["mount", "--bind", .. isFile ? [] : (string[])["-o", "X-mount.mkdir"], source, target];
-        }
-
-        var directory = launch.Directory ?? container.WorkingDirectory;
-        yield return ["no_links", Inside(directory), directory];
-        yield return ["mkdir", "-p", Inside(directory), Inside("/proc"), Inside("/sys")];
-        yield return ["mount", "-t", "proc", "proc", Inside("/proc")];
-        yield return ["mount", "--bind", "-o", "ro,nosuid,nodev,noexec", Inside("/proc/sys"), Inside("/proc/sys")];
-        yield return ["mount", "--rbind", "-o", "ro,nosuid,nodev,noexec", "/sys", Inside("/sys")];
-
-        string Inside(string path) => root + container.Resolve(path);
+        setup.Mount("tmpfs", "/dev", MountOptions.NoSetuid | MountOptions.NoDevices, "mode=755,size=64m");
+        // A read-only mount lets a node use a device, and keeps it from changing the owner or the mode that the machine has.
+        foreach (var device in Devices.Where(File.Exists))
+            setup.Bind(device, device, MountOptions.ReadOnly);
+        foreach (var (path, target) in DeviceLinks)
+            setup.Link(path, target);
+        setup.Mount("devpts", "/dev/pts", MountOptions.NoSetuid | MountOptions.NoExec, "newinstance,ptmxmode=0666,mode=0620");
+        setup.Mount("mqueue", "/dev/mqueue", Inert);
+        setup.Mount("sysfs", "/sys", Inert | MountOptions.ReadOnly);
+        setup.Mount("proc", "/proc", Inert);
+        setup.Write("/proc/sys/net/ipv4/ip_unprivileged_port_start", "0");
+        foreach (var (name, value) in container.Sysctls)
+            setup.Write($"/proc/sys/{name.Replace('.', '/')}", value);
+        foreach (var path in ReadOnlyPaths)
+            setup.Protect(path);
+        foreach (var path in HiddenPaths)
+            setup.Hide(path);
     }
 
-    /// <summary>An empty disk begins with the image's files at its path, and belongs to the node's user.</summary>
-    private static IEnumerable<string[]> FillData(ExportedContainer container, string path, string disk)
+    private void MountOwnFiles(ContainerSetup setup, string node, string layer, string? sharedDirectory)
     {
-        if (Directory.EnumerateFileSystemEntries(disk).Any())
+        var container = containers.ForNode(node);
+        List<(string Target, Action<string> MountAt)> mounts =
+        [
+            Bind($"{layer}/hosts", "/etc/hosts", container.Rights.IsRootReadOnly),
+            Bind($"{layer}/hostname", "/etc/hostname", container.Rights.IsRootReadOnly),
+        ];
+        if (containers.DataPath is { } data)
+            mounts.Add(Bind(dataOf(node), data, isReadOnly: false));
+        if (sharedDirectory is not null)
+            mounts.Add(Bind(sharedDirectory, sharedDirectory, isReadOnly: false));
+        mounts.AddRange(container.Mounts.Select((mount, n) => mount switch
+        {
+            ContainerMount.Copied copied => Bind(copied.IsReadOnly ? copied.Copy : VolumeIn(layer, n), mount.Target, copied.IsReadOnly),
+            ContainerMount.OnDisk => (mount.Target, setup.Rebind),
+            ContainerMount.Tmpfs tmpfs => (mount.Target, path => setup.Mount("tmpfs", path, tmpfs.Options, tmpfs.Data)),
+            _ => throw new UnreachableException(),
+        }));
+        var resolved = mounts.Select(each => each with { Target = container.Resolve(each.Target) });
+        foreach (var (path, mountAt) in resolved.OrderBy(each => each.Target.Length))
+            mountAt(path);
+
+        (string, Action<string>) Bind(string source, string target, bool isReadOnly) =>
+            (target, path => setup.Bind(source, path, MountOptions.NoDevices | (isReadOnly ? MountOptions.ReadOnly : MountOptions.None)));
+    }
+
+    private static void DropRights(ContainerSetup setup, ExportedContainer container)
+    {
+        var ((uid, gid), rights) = (container.User, container.Rights);
+        if (rights.IsRootReadOnly)
+            setup.MakeRootReadOnly();
+        var isMapped = NetnsReexec.IsWithoutRoot && (uid, gid) != (0, 0);
+        if (isMapped)
+            setup.MapRootTo(uid, gid);
+        foreach (var group in NetnsReexec.IsWithoutRoot ? [] : container.Groups.Prepend(gid).Distinct())
+            setup.AddGroup(group);
+        if (rights.FiltersSystemCalls)
+            setup.FilterSystemCalls();
+        // The memory of a program that gains capabilities belongs to root. A namespace without a root would lock the tracer out of it.
+        if (rights.ForbidsNewPrivileges || isMapped)
+            setup.ForbidNewPrivileges();
+        setup.SetUser(uid, gid, rights.Capabilities);
+    }
+
+    private static string VolumeIn(string layer, int index) => $"{layer}/mount-{index}";
+
+    private static IEnumerable<string[]> CopyVolumes(ExportedContainer container, string layer)
+    {
+        foreach (var (n, mount) in container.Mounts.Index())
+        {
+            if (mount is ContainerMount.Copied { IsReadOnly: false } volume)
+                yield return ["cp", "-a", volume.Copy, VolumeIn(layer, n)];
+        }
+    }
+
+    /// <summary>An empty disk begins with the container's files at its path, and belongs to the node's user.</summary>
+    private IEnumerable<string[]> FillData(ExportedContainer container, string disk)
+    {
+        if (containers.DataPath is not { } path || Directory.EnumerateFileSystemEntries(disk).Any())
             yield break;
-        var ofImage = container.Root + container.Resolve(path);
-        yield return Directory.Exists(ofImage) ? ["cp", "-a", $"{ofImage}/.", disk] : ["chmod", "777", disk];
+        var initial = container.InitialData ?? container.Root + container.Resolve(path);
+        yield return Directory.Exists(initial) ? ["cp", "-a", $"{initial}/.", disk] : ["chmod", "777", disk];
         if (container.User.Uid != 0 && !NetnsReexec.IsWithoutRoot)
             yield return ["chown", $"{container.User.Uid}:{container.User.Gid}", disk];
         if (!NetnsReexec.IsWithoutRoot)
             yield return ["sync", "--file-system", disk];
     }
 
-    private void CreateLayer(string layer)
+    /// <returns>Its directory.</returns>
+    private string CreateLayer(string node, ExportedContainer container)
     {
-        foreach (var name in (string[])["root", "upper", "work", "dev/shm"])
+        var layer = $"{_directory}/{Guid.NewGuid():n}";
+        foreach (var name in (string[])["root", "upper", "work"])
             Directory.CreateDirectory($"{layer}/{name}");
-        foreach (var device in Devices)
-            File.WriteAllText($"{layer}/dev/{device}", "");
-        foreach (var (name, target) in ((string, string)[])[("fd", ""), ("stdin", "/0"), ("stdout", "/1"), ("stderr", "/2")])
-            File.CreateSymbolicLink($"{layer}/dev/{name}", $"/proc/self/fd{target}");
-        var hosts = nodes.Select(each => string.Join(' ', [$"{each.Address}", each.Node, .. containers.ForNode(each.Node).Aliases]));
-        File.WriteAllLines($"{layer}/hosts", ["127.0.0.1 localhost", .. hosts]);
+        File.WriteAllLines($"{layer}/hosts", ListHosts(node, container.Names));
+        File.WriteAllLines($"{layer}/hostname", [container.Names.Host ?? node]);
         if (OperatingSystem.IsLinux())
         {
             // The umask of the harness must not keep the image's user out.
-            foreach (var name in (string[])["upper", "dev", "hosts"])
-                File.SetUnixFileMode($"{layer}/{name}", (UnixFileMode)0b111_101_101);
-            File.SetUnixFileMode($"{layer}/dev/shm", (UnixFileMode)0b1_111_111_111);
+            File.SetUnixFileMode($"{layer}/upper", (UnixFileMode)0b111_101_101);
+            foreach (var name in (string[])["hosts", "hostname"])
+                File.SetUnixFileMode($"{layer}/{name}", (UnixFileMode)0b110_100_100);
         }
+
+        return layer;
+    }
+
+    /// <summary>The lines of a node's <c>/etc/hosts</c>, which also has the names that Docker's DNS server would resolve.</summary>
+    private IEnumerable<string> ListHosts(string node, ContainerNames names)
+    {
+        string[] fullName = names.Domain is null ? [] : [$"{names.Host ?? node}.{names.Domain}"];
+        var peers = nodes.Select(peer => string.Join(' ', [
+            $"{peer.Address}", .. peer.Node == node ? fullName : [], peer.Node, .. containers.ForNode(peer.Node).Names.Aliases,
+            .. names.Links.Where(link => link.Node == peer.Node).Select(link => link.Alias),
+        ]));
+        return ["127.0.0.1 localhost", .. names.ExtraHosts, .. peers];
     }
 
     /// <summary>A power cut of a disk that nobody uses would test nothing.</summary>

@@ -47,7 +47,7 @@ internal sealed class NetnsWorld : IWorld
 
     public ISteppedWorld? Steps => _network as ISteppedWorld;
 
-    public IReadOnlyList<string> Notices => [.. _options.Containers?.Notices ?? [], .. _notices];
+    public IReadOnlyList<string> Notices => [.. _notices];
 
     /// <summary>Tests which faults of the plan are available, in the namespaces that this process has entered.</summary>
     /// <param name="otherBinary">The reference node's program in another version; null if there is none.</param>
@@ -95,9 +95,9 @@ internal sealed class NetnsWorld : IWorld
         var place = _network.NamespaceOf(node.Node);
         await _disks[node.Node].OpenAsync(cancellation);
         launch = WithFaketime(node.Node, launch);
-        var (mount, program) = _images?.CreateCommand(node.Node, launch, _network.Environment)
+        var (copy, program) = _images?.CreateCommand(node.Node, launch, _network.Environment)
             ?? ([], [.. isOtherVersion ? _options.OtherProgram ?? throw NoOther() : launch.InstalledProgram, .. launch.Arguments]);
-        string[] command = ["setsid", .. mount, .. _network.Wrap(node.Node, ["nsenter", $"--net={place}", "--", .. program])];
+        string[] command = ["setsid", .. copy, .. _network.Wrap(node.Node, ["nsenter", $"--net={place}", "--", .. program])];
         command = _options.Watched?.Command(command) ?? command;
         var started = _images is null
             ? await _launcher.StartAsync(node.Node, command, launch.Environment, launch.Directory)
