@@ -30,6 +30,9 @@ public sealed record MethodResult
     /// <summary>What the system, its description or the machine lacks, by the ids of <see cref="Unlock"/>.</summary>
     public IReadOnlyList<string> Lacks { get; init; } = [];
 
+    /// <summary>What its world has ignored of the system's description, such as the settings of a container.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The size of the cluster of a paced run.</summary>
     public int? Nodes { get; init; }
 }

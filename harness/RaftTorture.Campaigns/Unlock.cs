@@ -21,7 +21,9 @@ public sealed record Gap(string Title, string Gain, IReadOnlyList<string> Names)
 /// <param name="Besides">What it gains besides rules, activities and situations; null for nothing.</param>
 public sealed record Unlock(string Id, string Advice, string? Besides = null)
 {
-    /// <summary>The entry in the environment of a sweep that has the ids of those that are missing, with commas. Nothing reads it.</summary>
+    /// <summary>
+    /// The entry in the environment of a sweep that has the ids of those that are missing, with commas. Nothing reads it.
+    /// </summary>
     public const string EnvironmentName = "lacks";
 
     public static readonly Unlock

@@ -76,6 +76,9 @@ public sealed class ValidationAnswer
     public (int Tried, int All) Pairs =>
         (Activities.Sum(item => item.Accidents.Values.Sum()), Activities.Sum(item => Math.Max(item.Pairs, item.Accidents.Values.Sum())));
 
+    /// <summary>What lockstep has ignored of the system's description.</summary>
+    public IEnumerable<string> Warnings => _results.SelectMany(same => same).SelectMany(each => each.Details?.Warnings ?? []).Distinct();
+
     public bool HasPoints => _plan.Methods!.Contains(Method.Points);
 
     /// <summary>The methods that could not run, each with the reason.</summary>
@@ -104,7 +107,9 @@ public sealed class ValidationAnswer
         }
     }
 
-    /// <summary>A line for each expected gap, and for each expected finding that did not show. It says if one is no longer needed.</summary>
+    /// <summary>
+    /// A line for each expected gap, and for each expected finding that did not show. It says if one is no longer needed.
+    /// </summary>
     public IEnumerable<string> ExpectationNotes => FailedCheck is not null || HasStopped ? [] :
     [
         .. from id in _expected.Findings.Keys
@@ -207,7 +212,9 @@ public sealed class ValidationAnswer
     {
         var results = ResultsOf(method);
         if (method == Method.Check)
-            return results.Select(result => result.Details?.FailedStep).FirstOrDefault() is { } step ? $"target check reported {step}" : null;
+            return results.Select(result => result.Details?.FailedStep).FirstOrDefault() is { } step
+                ? $"target check reported {step}"
+                : null;
         if (!_results.Contains(method))
             return _shard == Shard.Whole && _plan.Methods!.Contains(method) ? $"{method.Word()} has not run: the time was up" : null;
         if (results.Count == 0 && _results[method].FirstOrDefault(result => result.Details is { IsUnusable: true }) is { } unusable)

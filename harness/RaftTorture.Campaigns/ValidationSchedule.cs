@@ -25,7 +25,9 @@ public interface ICaseSchedule
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
-    /// <summary>A sweep needs about so long to measure the system and to begin. A paced run needs at least that besides its faults.</summary>
+    /// <summary>
+    /// A sweep needs about so long to measure the system and to begin. A paced run needs at least that besides its faults.
+    /// </summary>
     private const int OverheadSeconds = 15;
 
     /// <summary>Shrinking a run in less time finds no plan.</summary>
@@ -171,7 +173,9 @@ public sealed class ValidationSchedule : ICaseSchedule
         };
     }
 
-    /// <summary>Rules hardly depend on the seed. So they come again only to decide the rest, and all of them only in long validations.</summary>
+    /// <summary>
+    /// Rules hardly depend on the seed. So they come again only to decide the rest, and all of them only in long validations.
+    /// </summary>
     private CampaignCase? WithOpenRules(CampaignCase each)
     {
         if (Answer.Rules.Count == 0 || (Answer.HasPoints && Answer.ResultsOf(Method.Fuzz).Count % RoundsBetweenRules == 0))

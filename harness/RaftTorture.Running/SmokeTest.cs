@@ -100,7 +100,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             yield return alone;
     }
 
-    private async IAsyncEnumerable<SmokeTestStep> ReadThroughEachAsync(Value written, [EnumeratorCancellation] CancellationToken cancellation)
+    private async IAsyncEnumerable<SmokeTestStep> ReadThroughEachAsync(
+        Value written, [EnumeratorCancellation] CancellationToken cancellation)
     {
         var expected = new Completion.Ok(written);
         _hasReadBack = _hasWritten
@@ -123,7 +124,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
     /// <summary>Sends an operation once to each node, without following a redirect.</summary>
     /// <returns>The leader first.</returns>
-    private async Task<(string Name, Completion Result, RawAnswer? Answer)[]> AskEachAsync(Operation operation, CancellationToken cancellation)
+    private async Task<(string Name, Completion Result, RawAnswer? Answer)[]> AskEachAsync(
+        Operation operation, CancellationToken cancellation)
     {
         var leader = (await cluster.ObserveAsync(cancellation)).Where(status => status.IsLeader).MaxBy(status => status.Term)?.Node;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -272,8 +274,9 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         cancellation.ThrowIfCancellationRequested();
         var words = $"{SmokeTestComparison.Words(answer)}; it must be {SmokeTestComparison.Words(expected)}";
 
-        // A compare-and-set that is sent again may have another result.
-        var answers = operation.F == Functions.Cas || cluster.UnexpectedExits.Count > 0 ? [] : await AskEachAsync(operation, cancellation);
+        // A compare-and-set that is sent again may have another result, and a write that is done late would disturb later steps.
+        var again = operation.F == Functions.Write ? operation with { Key = $"{Key}-again" } : operation;
+        var answers = operation.F == Functions.Cas || cluster.UnexpectedExits.Count > 0 ? [] : await AskEachAsync(again, cancellation);
         return new SmokeTestStep(false, $"{what}, through {Route()}", words)
         {
             Remedy = remedy is null || answer is Completion.Ok ? remedy
@@ -423,8 +426,9 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             return before;
         var what = "read of the last write, after another write";
         var after = await ExpectAsync(what, First, Read(Key), new Completion.Ok(last), cancellation, timeLimit / 4);
+        var isAbsent = after.Result is Completion.Ok { Value: Value.Nil };
         if (IsWrongValue(after))
-            return after with { Meaning = StepMeaning.LostAfterRestart, Remedy = after.Result is Completion.Ok { Value: Value.Nil } ? gone : null };
+            return after with { Meaning = StepMeaning.LostAfterRestart, Remedy = isAbsent ? gone : null };
         return !after.IsRight || before.Result is not Completion.Ok ? after
             : IsWrongValue(before) ? before with { Meaning = StepMeaning.StaleAfterRestart, Remedy = late }
             : before;

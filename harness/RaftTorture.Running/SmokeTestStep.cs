@@ -62,7 +62,8 @@ internal static partial class SmokeTestComparison
     public static bool IsRight(Completion actual, Completion expected) => (actual, expected) switch
     {
         (Completion.Ok ok, Completion.Ok wanted) => ok.Value.Equals(wanted.Value),
-        (Completion.Fail { Error: HistoryEvent.CasMiss } miss, Completion.Fail wanted) => miss.Observed is null || miss.Observed.Equals(wanted.Observed),
+        (Completion.Fail { Error: HistoryEvent.CasMiss } miss, Completion.Fail wanted) =>
+            miss.Observed is null || miss.Observed.Equals(wanted.Observed),
         _ => false,
     };
 

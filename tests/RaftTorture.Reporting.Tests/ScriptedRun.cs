@@ -76,7 +76,8 @@ internal sealed class ScriptedRun
     public ScriptedRun Exit(string node, double at, bool isAtStart = false)
     {
         var sentence = $"{node} ended by itself with code 2; its log ends: leads | panic: no such entry | bye";
-        var exit = new NodeExit(node, 2, sentence) { ClockNs = Ns(at), IsAtStart = isAtStart, Log = ["leads", "panic: no such entry", "bye"] };
+        string[] log = ["leads", "panic: no such entry", "bye"];
+        var exit = new NodeExit(node, 2, sentence) { ClockNs = Ns(at), IsAtStart = isAtStart, Log = log };
         return With(ProcessesVerdict.Of([exit]));
     }
 

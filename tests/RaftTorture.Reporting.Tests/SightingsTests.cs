@@ -9,8 +9,8 @@ public class SightingsTests
     public void Crashes_do_not_hide_lost_data_or_two_leaders_of_the_same_run()
     {
         var run = new ScriptedRun().Exit("n3", at: 2)
-            .Leads("n1", term: 1, from: 0).Leads("n2", term: 1, from: 60, until: 62)
-            .Write("n1", "k", 1, at: 10).Read("n1", "k", 1, at: 11).Read("n1", "k", null, at: 20).Read("n1", "k", null, at: 95);
+            .Leads("n1", term: 1, from: 0, until: 50).Leads("n1", term: 5, from: 60).Leads("n2", term: 5, from: 61, until: 63)
+            .Write("n1", "k", 1, at: 10).Read("n1", "k", 1, at: 11).Read("n1", "k", null, at: 20);
 
         var sightings = Sightings.FromRun(run.Diagnosed(), "seed 1", "run");
 
@@ -23,7 +23,8 @@ public class SightingsTests
     public void A_crash_is_named_by_its_error_on_whichever_node_and_at_whatever_time()
     {
         var causes = new[] { ("n1", 2), ("n3", 50) }.Select(crash =>
-            Sightings.FromRun(new ScriptedRun().Write("n2", "k", 1, at: 1).Exit(crash.Item1, crash.Item2).Diagnosed(), "", "").Single().Cause);
+            Sightings.FromRun(new ScriptedRun().Write("n2", "k", 1, at: 1).Exit(crash.Item1, crash.Item2).Diagnosed(), "", "").Single()
+                .Cause);
 
         Assert.That(
             causes.Select(cause => (cause.Id, cause.Sentence)),

@@ -48,10 +48,10 @@ public sealed class RehearsalTests
     {
         var findings = await PlayAsync(new MemoryCluster { Nodes = Three, StaleNode = "n3" });
 
-        Assert.That(findings.Where(smokeTestStep => !smokeTestStep.IsRight), Is.EqualTo(new[]
-        {
-            new SmokeTestStep(false, "read of what was written, through n3", "absent; it must be ok, 1-amber"),
-        }));
+        var wrong = findings.Single(step => !step.IsRight);
+        Assert.That((wrong.What, wrong.Words), Is.EqualTo(("read of what was written, through n3", "absent; it must be ok, 1-amber")));
+        Assert.That(wrong.Meaning, Is.EqualTo(StepMeaning.StaleNode));
+        Assert.That(wrong.Answers, Is.EqualTo(["n1, the leader: ok, 1-amber", "n2: ok, 1-amber", "n3: absent"]));
     }
 
     [Test]
@@ -60,7 +60,8 @@ public sealed class RehearsalTests
         var right = await PlayAsync(new MemoryCluster { Nodes = Three, Tell = (node, log) => new CommittedLog(node, log) });
         var wrong = await PlayAsync(new MemoryCluster { Nodes = Three, Tell = (node, log) => new CommittedLog(node, [.. log.Select(entry => new CommittedEntry(entry.Index))]) });
 
-        Assert.That(right.Single(smokeTestStep => smokeTestStep.What == "committed log"), Is.EqualTo(new SmokeTestStep(true, "committed log", "1 entries on each node; 1 is the write")));
+        var step = right.Single(each => each.What == "committed log");
+        Assert.That((step.IsRight, step.Words), Is.EqualTo((true, "1 entries on each node; 1 is the write")));
         Assert.That(wrong.Single(smokeTestStep => !smokeTestStep.IsRight).Words, Does.StartWith("none of its 1 entries is rehearsal = 1-amber; the last is nothing"));
     }
 
@@ -93,7 +94,7 @@ public sealed class RehearsalTests
             StaleNode = "n3",
             Before = async (node, operation, late) =>
             {
-                if (node == "n3" && operation.F == Functions.Read && ++reads > 1)
+                if (node == "n3" && operation.F == Functions.Read && ++reads > 2) // The first is sent to all nodes at once.
                     await Task.Delay(Timeout.Infinite, late);
             },
         };
@@ -111,7 +112,7 @@ public sealed class RehearsalTests
             Unsupported = FaultKind.Kill,
             Before = async (_, operation, late) =>
             {
-                if (operation.F == Functions.Write && ++writes > 0)
+                if (operation is { F: Functions.Write, Key: "rehearsal" } && ++writes > 0)
                     await Task.Delay(Timeout.Infinite, late);
             },
         };

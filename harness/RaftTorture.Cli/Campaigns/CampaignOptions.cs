@@ -18,7 +18,9 @@ internal sealed class CampaignOptions
     /// <summary>For schedulers such as Docker Swarm, which can number their tasks only in an environment variable.</summary>
     private const string ShardVariable = "RAFTTORTURE_SHARD";
 
-    /// <summary>So long after an interrupt the files are written, also if runs are still healing. A CI server kills after a few more.</summary>
+    /// <summary>
+    /// So long after an interrupt the files are written, also if runs are still healing. A CI server kills after a few more.
+    /// </summary>
     private static readonly TimeSpan MaxStopDelay = TimeSpan.FromSeconds(4);
 
     /// <summary>The assemblies that decide how a seed is played.</summary>

@@ -71,7 +71,8 @@ public sealed class PointsCommand
 
     private Plan PlanOf(ParseResult parsed)
     {
-        var plan = _options.Aggregate(PointSweep.DefaultPlan with { Seed = parsed.GetValue(_seed) }, (plan, option) => option.Apply(parsed, plan));
+        var plan = _options.Aggregate(
+            PointSweep.DefaultPlan with { Seed = parsed.GetValue(_seed) }, (plan, option) => option.Apply(parsed, plan));
         var system = SystemName.Parse(plan.System);
         return plan with
         {

@@ -168,7 +168,8 @@ public static class TargetCommand
             isRight = wrong == 0;
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
-            var isDefaultWorld = plan.World == (SystemCatalog.Find(plan) is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
+            var isDefaultWorld =
+                plan.World == (SystemCatalog.Find(plan) is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
             var next = isDefaultWorld ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
             var things = $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong.";
             output.WriteLine(

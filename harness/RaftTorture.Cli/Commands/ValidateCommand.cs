@@ -4,6 +4,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Campaigns;
 using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
+using RaftTorture.Docker;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
@@ -81,7 +82,7 @@ public sealed class ValidateCommand
         return command;
     }
 
-    private Task<int> RunAsync(ParseResult parsed)
+    private async Task<int> RunAsync(ParseResult parsed)
     {
         var system = parsed.GetRequiredValue(_system);
         string[] flags =
@@ -94,16 +95,24 @@ public sealed class ValidateCommand
         PlanValidation.Demand(run.Plan);
         if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
             throw new PlanException($"--world {run.World.Name} is not for validate: choose netns, docker or local");
-        var subject = new ValidationSubject(written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan);
+        var subject = new ValidationSubject(
+            written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan);
         var plan = subject.CreateCampaign(system, parsed.GetValue(_budget)) with { RunFlags = [.. flags] };
         plan = parsed.GetValue(_seed) is { } seed ? plan with { FirstSeed = seed } : plan;
         if (string.Join('\n', plan.Problems()) is { Length: > 0 } problems)
             throw new PlanException(problems);
         foreach (var warning in run.Notes.AddRange(run.System?.Warnings ?? []))
             Failure.Say(warning, parsed.InvocationConfiguration.Error);
-        return _options.RunAsync(
-            parsed, plan, isBisection: false, (directory, interrupt) => RunCasesAsync(parsed, subject, directory, interrupt),
-            subject.Fingerprint([]));
+        using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
+        return await _options.RunAsync(parsed, plan, isBisection: false, RunUntilLostAsync, subject.Fingerprint(images?.ImageIds ?? []));
+
+        async Task<bool> RunUntilLostAsync(CampaignDirectory directory, CancellationToken interrupt)
+        {
+            var lost = images?.Watchdog.Lost ?? CancellationToken.None;
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lost);
+            await using var _ = lost.Register(() => Failure.Say(images!.Watchdog.WhyLost!, parsed.InvocationConfiguration.Error));
+            return await RunCasesAsync(parsed, subject, directory, end.Token);
+        }
     }
 
     /// <summary>The command that runs one case in a process of its own. Nobody types it.</summary>
@@ -154,7 +163,9 @@ public sealed class ValidateCommand
             var found = string.Join(", ", schedule.Answer.Findings.Select(finding => finding.Id)
                 .Union(sweep?.Findings.Where(id => !schedule.Answer.WasSeen(id)) ?? []));
             var doing = run.Running.OrderByDescending(each => each.Method).Select(each =>
-                each.Known is not null ? "a known finding" : each.Method == Method.Run ? $"run of seed {each.Seed}" : each.Method!.Value.Word());
+                each.Known is not null ? "a known finding"
+                : each.Method == Method.Run ? $"run of seed {each.Seed}"
+                : each.Method!.Value.Word());
             var state = $"{(found == "" ? "" : $"found {found}; ")}{string.Join(", ", doing.DefaultIfEmpty("finishing"))}";
             var time = $"{(int)elapsed.TotalMinutes}:{elapsed.Seconds:00} of {plan.BudgetMinutes}:00";
             line.Show(VisibleText.Of($"{time}  {state}{(sweep is var (counts, _) ? $": {counts}" : "")}"), state);

@@ -12,7 +12,9 @@ public static class CampaignOutput
 {
     /// <param name="directory">It is created if necessary.</param>
     /// <param name="trend">A file with a line for each campaign; null for none.</param>
-    /// <param name="isComplete">False if it was interrupted. A validation has all files but its results then, and a line in the trend.</param>
+    /// <param name="isComplete">
+    /// False if it was interrupted. A validation has all files but its results then, and a line in the trend.
+    /// </param>
     /// <param name="warn">Receives problems with the files, which do not affect the verdict.</param>
     /// <returns>The findings of the trend, and the text of <c>summary.md</c> if there is one.</returns>
     public static (IReadOnlyList<FindingLife> Lives, string? Summary) Save(

@@ -49,7 +49,8 @@ public sealed class CampaignRun(
         using (var journal = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.CasesFile)))
         {
             foreach (var (index, world) in plan.Worlds.Index())
-                await RunCasesAsync(Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, interrupt);
+                await RunCasesAsync(
+                    (ICaseSchedule?)Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, interrupt);
         }
 
         if (Schedule is not { Answer.HasStopped: true })
@@ -66,7 +67,7 @@ public sealed class CampaignRun(
         _runners.TryGetValue(world, out var runner) ? runner : _runners[world] = new SafeCaseRunner(runners(world));
 
     /// <param name="worldsLeft">They share the rest of the time equally.</param>
-    private ICaseSchedule ScheduleOf(string world, int worldsLeft)
+    private WorldSchedule ScheduleOf(string world, int worldsLeft)
     {
         var played = directory.Journal().Results.Select(result => result.Case).ToHashSet();
         var cases = CampaignCase.Of(plan).Where(each => each.World == world && shard.Has(each) && !played.Contains(each.Number));
@@ -110,7 +111,7 @@ public sealed class CampaignRun(
 }
 
 /// <summary>The cases of a campaign in one world, in their order, until the time is up. It reports the progress.</summary>
-file sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCase[] cases, Func<TimeSpan> timeLeft, Action<string> report)
+internal sealed class WorldSchedule(CampaignPlan plan, string world, CampaignCase[] cases, Func<TimeSpan> timeLeft, Action<string> report)
     : ICaseSchedule
 {
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(5);

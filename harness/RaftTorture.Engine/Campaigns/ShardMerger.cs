@@ -33,7 +33,8 @@ public static class ShardMerger
 
     private static void Demand(CampaignDirectory part, CampaignIdentity first, Action<string> notice)
     {
-        if ((part.Identity with { Shard = first.Shard, Program = first.Program, Fingerprint = null }).DifferenceFrom(first) is { } difference)
+        var comparable = part.Identity with { Shard = first.Shard, Program = first.Program, Fingerprint = null };
+        if (comparable.DifferenceFrom(first) is { } difference)
             throw new PlanException($"{part.Path} is not a part of the same campaign as the first: {difference}");
         if (part.Identity.Shard.Count != first.Shard.Count)
             throw new PlanException($"{part.Path} is shard {part.Identity.Shard}, and the first is {first.Shard}: they overlap");

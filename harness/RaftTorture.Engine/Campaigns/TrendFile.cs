@@ -20,7 +20,8 @@ public static class TrendFile
         try
         {
             TrendPoint[] before = [.. JsonLines.Read<TrendPoint>(path, notice: null).Where(campaign => campaign.Name == plan.Name)];
-            var untried = FindingLife.Of(before).Where(life => life.Stage == FindingTrend.NotTried).Select(life => life.Signature).ToHashSet();
+            var untried = FindingLife.Of(before).Where(life => life.Stage == FindingTrend.NotTried).Select(life => life.Signature)
+                .ToHashSet();
 
             // What was not tried comes first, and stays known until it is.
             var known = before.Reverse().SelectMany(campaign => campaign.Replays).Where(finding => untried.Contains(finding.Signature))
@@ -45,7 +46,8 @@ public static class TrendFile
         try
         {
             if (replaces is not null && JsonLines.Read<TrendPoint>(path, notice: null) is var old && old.Any(IsReplaced))
-                AtomicFile.Write(path, old.Where(each => !IsReplaced(each)).Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n"));
+                AtomicFile.Write(
+                    path, old.Where(each => !IsReplaced(each)).Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n"));
             if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder)
                 Directory.CreateDirectory(folder);
             using (var lines = JsonLines.Continue<TrendPoint>(path))

@@ -11,7 +11,8 @@ namespace RaftTorture.Engine.Campaigns;
 
 /// <summary>Runs the cases of a <see cref="Validation"/>: it writes the plan of each, has it started, and reads its result.</summary>
 /// <param name="startAsync">
-/// Runs the <see cref="MethodRun"/> of a directory, and returns why that has failed, or null. The command and a unit test differ only in this.
+/// Runs the <see cref="MethodRun"/> of a directory, and returns why that has failed, or null. The command and a unit test differ only in
+/// this.
 /// </param>
 /// <param name="maxJobs">For the trials of a sweep, and for the cases side by side; null for the default.</param>
 public sealed class ValidationCases(

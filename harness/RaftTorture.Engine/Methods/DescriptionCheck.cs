@@ -14,7 +14,9 @@ using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Methods;
 
-/// <summary><c>target check</c>: does each operation once, restarts the nodes, and tries the description's own workloads and faults.</summary>
+/// <summary>
+/// <c>target check</c>: does each operation once, restarts the nodes, and tries the description's own workloads and faults.
+/// </summary>
 /// <param name="template">Its plan is one of <see cref="PlanFor"/>. The logs of the nodes are kept in its directory.</param>
 /// <param name="print">Receives the steps as they end, line by line.</param>
 public sealed class DescriptionCheck(TestRun template, Action<string> print)
@@ -155,7 +157,8 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
             StepMeaning.StaleAfterRestart => Sightings.FromMistake(
                 Mistake.EarlyRead, [written, restart, "The value is read only after a further write.", finding], place),
             StepMeaning.LostAfterRestart => Sightings.FromMistake(
-                Mistake.LostInRestart, [written, restart, "It acknowledges another write.", finding], place with { SecondReading = step.Remedy }),
+                Mistake.LostInRestart, [written, restart, "It acknowledges another write.", finding],
+                place with { SecondReading = step.Remedy }),
             StepMeaning.WrongLargeValue => Sightings.FromMistake(
                 Mistake.WrongLargeValue, [written, finding], place with { SecondReading = step.Remedy }),
             _ => null,

@@ -16,7 +16,9 @@ using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Methods;
 
-/// <summary>One case of a validation, in the process that runs it. It takes a plan and a request, and leaves one file with its result.</summary>
+/// <summary>
+/// One case of a validation, in the process that runs it. It takes a plan and a request, and leaves one file with its result.
+/// </summary>
 public sealed class MethodRun
 {
     private const string RequestFile = "method.json", ReportFile = "method-result.json";
@@ -32,7 +34,8 @@ public sealed class MethodRun
     private CampaignCase Case => _request.Case;
 
     /// <returns>Null if the directory is that of a plain run.</returns>
-    public static MethodRun? Open(RunDirectory files) => Read<MethodRequest>(files, RequestFile) is { } request ? new(files, request) : null;
+    public static MethodRun? Open(RunDirectory files) =>
+        Read<MethodRequest>(files, RequestFile) is { } request ? new(files, request) : null;
 
     /// <summary>Prepares a directory for <see cref="Open"/>.</summary>
     internal static void Prepare(RunDirectory files, Plan plan, MethodRequest request)
@@ -75,7 +78,9 @@ public sealed class MethodRun
         new(each.Number, Validity.Unknown) { Sentence = why, Details = new() { IsLeftOut = true, IsUnusable = isUnusable } };
 
     private static T? Read<T>(RunDirectory files, string name) where T : class =>
-        Path.Combine(files.Path, name) is var path && File.Exists(path) ? JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), RunJson.Line) : null;
+        Path.Combine(files.Path, name) is var path && File.Exists(path)
+            ? JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), RunJson.Line)
+            : null;
 
     private void Write(MethodReport report) =>
         AtomicFile.Write(Path.Combine(_files.Path, ReportFile), JsonSerializer.Serialize(report, RunJson.Line));
@@ -89,7 +94,10 @@ public sealed class MethodRun
         (sweep.Jobs, sweep.Earlier) = (_request.Jobs, (Case.Tried, Case.Explained));
         sweep.Changed = (counts, result) => Write(new(new(Case.Number, Validity.Unknown) { Details = result }) { Progress = counts });
         var (record, _, startFailure) = await sweep.RunAsync(interrupt);
-        return startFailure is null ? RealCases.ResultOf(Case, record, ".") with { Details = sweep.Result } : NoStart(record.Verdict);
+        var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
+        return startFailure is null
+            ? RealCases.ResultOf(Case, record, ".") with { Details = sweep.Result with { Warnings = [.. warnings] } }
+            : NoStart(record.Verdict);
     }
 
     /// <summary>A paced run, or the episodes of a known finding.</summary>
@@ -153,7 +161,8 @@ public sealed class MethodRun
             StopsAtViolation = template.Plan.StopAtViolation,
             MinCoveragePercent = 0,
         };
-        var sweep = PointSweep.InStore(_files.Path, template with { Plan = template.Plan with { StopAtViolation = false } }, TextWriter.Null);
+        var sweep = PointSweep.InStore(
+            _files.Path, template with { Plan = template.Plan with { StopAtViolation = false } }, TextWriter.Null);
         await sweep.PlayAsync(options, interrupt);
         if (sweep.Results.ToList() is not [_, ..] strikes)
             return LeftOut(Case, sweep.WhyUntested ?? "the time was up before the first strike");

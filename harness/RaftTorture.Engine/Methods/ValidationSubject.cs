@@ -124,7 +124,8 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     private Plan SweepOf(CampaignCase each)
     {
         var flags = (each.Known?.Flags ?? []).Chunk(2).ToLookup(pair => pair[0], pair => pair[^1]);
-        var plan = WithSystem(new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
+        var plan = WithSystem(
+            new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
         if (int.TryParse(flags["--snapshot-threshold"].FirstOrDefault(), CultureInfo.InvariantCulture, out var threshold))
             plan = plan with { SnapshotThreshold = threshold };
         return flags.Contains("--episode") ? plan with { Episodes = [.. flags["--episode"]] }

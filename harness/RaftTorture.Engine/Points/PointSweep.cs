@@ -56,7 +56,8 @@ public sealed class PointSweep
     /// <summary>The world of a sweep that names none. Only nodes with disks of their own can lose power, which shows most.</summary>
     /// <exception cref="PlanException">The nodes are containers.</exception>
     public static string DefaultWorld(SystemFactory? system) =>
-        system is { NeedsImages: true } ? throw new PlanException("points needs nodes that are processes of this machine, not an image: use fuzz")
+        system is { NeedsImages: true }
+            ? throw new PlanException("points needs nodes that are processes of this machine, not an image: use fuzz")
         : OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess ? WorldCatalog.Netns
         : WorldCatalog.Local;
 

@@ -18,7 +18,8 @@ public static class CampaignFiles
     /// <param name="outcome">The result.</param>
     /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
     /// <param name="isComplete">False if it was interrupted. It has no results then, so that it can resume.</param>
-    public static IEnumerable<(string Name, string Text)> Of(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete = true)
+    public static IEnumerable<(string Name, string Text)> Of(
+        CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete = true)
     {
         var (trials, lives) = (CampaignTrials.Of(outcome, isComplete), FindingLife.Of(trend));
         if (!isComplete && outcome.Answer is null)

@@ -100,7 +100,8 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
     public static string Badge(IReadOnlyList<FindingLife> lives)
     {
         const string label = "raft-torture";
-        var (present, fresh, back) = (lives.Count(life => life.Stage < FindingTrend.NotTried), lives.Count(life => life.Stage == FindingTrend.New), lives.Count(life => life.Stage == FindingTrend.Back));
+        var present = lives.Count(life => life.Stage < FindingTrend.NotTried);
+        var (fresh, back) = (lives.Count(life => life.Stage == FindingTrend.New), lives.Count(life => life.Stage == FindingTrend.Back));
         var text = present == 0 ? "nothing found" : $"{present} found{(fresh > 0 ? $", {fresh} new" : "")}{(back > 0 ? $", {back} back" : "")}";
         text += lives.Count(life => life.Stage == FindingTrend.NotTried) is > 0 and var untried ? $", {untried} not tried" : "";
         var (left, right) = (WidthOf(label), WidthOf(text));

@@ -29,7 +29,7 @@ internal static class ValidationPage
             </header>
             {Section("Check of the description", Listing(answer.CheckLines))}
             {Section("Findings", [.. answer.Findings.Select(each => Finding(each, lives))])}
-            {ValidationText.Earlier(answer, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
+            {ValidationText.Remarks(answer, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {Section("Tested", [.. ValidationText.Tested(answer).Select(each => Tested(outcome, each.Method, each.Text))])}
             {Section("Not tested, the largest gain first", Gaps(answer))}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}

@@ -71,7 +71,7 @@ public static class ValidationText
             WriteFact(console, "repeat", CommandOf(finding, directory));
         }
 
-        foreach (var (heading, lines) in Earlier(answer, lives))
+        foreach (var (heading, lines) in Remarks(answer, lives))
             WriteSection(console, heading, lines.Select(line => ("-", line)));
         WriteSection(console, "Tested", Tested(answer).Select(each => (each.Method.Word(), each.Text)));
         WriteSection(console, "Not tested, the largest gain first", GapLines(answer).Select(line => ("-", line)));
@@ -98,7 +98,7 @@ public static class ValidationText
                 .Append(MarkdownText.Fenced("", Details(finding)));
         }
 
-        foreach (var (heading, lines) in Earlier(answer, lives))
+        foreach (var (heading, lines) in Remarks(answer, lives))
             Section(heading, lines);
         Section("Tested", Tested(answer).Select(each => $"{each.Method.Word()}: {each.Text}"));
         Section("Not tested, the largest gain first", GapLines(answer));
@@ -170,12 +170,14 @@ public static class ValidationText
         yield return ("id", finding.Id);
     }
 
-    /// <summary>What became of the findings of earlier validations that did not show, and of what the target file expects.</summary>
-    internal static IEnumerable<(string Heading, IEnumerable<string> Lines)> Earlier(ValidationAnswer answer, IReadOnlyList<FindingLife> lives) =>
+    /// <summary>What became of the findings of earlier validations that did not show, and what concerns the target file.</summary>
+    internal static IEnumerable<(string Heading, IEnumerable<string> Lines)> Remarks(
+        ValidationAnswer answer, IReadOnlyList<FindingLife> lives) =>
     [
         ("Gone", InStage(lives, FindingTrend.Gone, "passed its own replay")),
         ("Known, and not tried", InStage(lives, FindingTrend.NotTried, "has had no replay that passed")),
         ("Expected", answer.ExpectationNotes),
+        ("Notices", answer.Warnings),
     ];
 
     /// <summary>Beside a finding they do not matter, because the verdict is certain.</summary>
@@ -185,7 +187,8 @@ public static class ValidationText
             : [];
 
     private static IEnumerable<string> InStage(IReadOnlyList<FindingLife> lives, FindingTrend stage, string what) =>
-        lives.Where(life => life.IsNews && life.Stage == stage).Select(life => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, {what}");
+        lives.Where(life => life.IsNews && life.Stage == stage)
+            .Select(life => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, {what}");
 
     private static string Details(FoundBug finding) => string.Join('\n', [
         .. finding.Result.Sighting!.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
@@ -193,7 +196,9 @@ public static class ValidationText
     ]);
 
     private static string Status(FoundBug finding, IReadOnlyList<FindingLife> lives) =>
-        finding.Expected is not null ? " [expected]" : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]" : "";
+        finding.Expected is not null ? " [expected]"
+        : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]"
+        : "";
 
     private static IEnumerable<string> GapLines(ValidationAnswer answer)
     {

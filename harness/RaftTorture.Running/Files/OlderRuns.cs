@@ -47,7 +47,8 @@ internal static class OlderRuns
 
     /// <summary>The summary ends with the last lines of the first node that ended.</summary>
     private static NodeFailure[]? ParseLog(Verdict verdict) =>
-        verdict is { Checker: ProcessesVerdict.Name, Validity: Validity.Invalid } && verdict.Summary.Split("; its log ends: ", 2) is [_, var log]
+        verdict is { Checker: ProcessesVerdict.Name, Validity: Validity.Invalid }
+        && verdict.Summary.Split("; its log ends: ", 2) is [_, var log]
             ? [(verdict.NodeFailure ?? ParseNodeFailure(verdict) ?? new("", 0)) with { Log = log.Split(" | ") }]
             : null;
 

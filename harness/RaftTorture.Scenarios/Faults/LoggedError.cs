@@ -54,7 +54,9 @@ public static partial class LoggedError
 
     /// <summary>The line of a node that has not ended is the one that matched a pattern.</summary>
     private static string? ErrorOf(NodeFailure failure) =>
-        (FindLine(failure.Log ?? []) ?? (failure is { ExitCode: null, Log: [var only] } ? only : null)) is { } line ? MessageOf(line) : null;
+        (FindLine(failure.Log ?? []) ?? (failure is { ExitCode: null, Log: [var only] } ? only : null)) is { } line
+            ? MessageOf(line)
+            : null;
 
     private static string HowEnded(int? code) => code is null ? "unknown"
         : code > 128 && code <= 128 + Signals.Length ? Signals[code.Value - 129]
@@ -101,7 +103,7 @@ public static partial class LoggedError
     /// <summary>What loggers put first: glog's header; or process ids, dates and times in any order, and the bars between them.</summary>
     [GeneratedRegex(
         @"^[IWEF]\d{4} [\d:.]+ +\d+ "
-        + @"|^(\[?(\d{4}[-/]\d\d[-/]\d\d|(\d\d? )?(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)( +\d{1,4}\b)+"
+        + @"|^(\[?(\d{4}[-/]\d\d[-/]\d\d|(\d\d? )?(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)( +\d{1,4}\b(?!:))+"
         + @"|T?\d\d:\d\d:\d\d([.,]\d+)?(Z| ?[+-]\d\d:?\d\d| UTC)?|\d+:[A-Z]?(?= )|\d+\.\d+(?=[] ])|\d+(?=\]))\]?[ |:#*-]*)+",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Prefix();

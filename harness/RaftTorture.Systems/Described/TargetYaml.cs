@@ -107,9 +107,12 @@ internal static class TargetYaml
         return target with { Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct()] };
     }
 
-    private static ImmutableSortedDictionary<string, string> ReasonsOf(YamlFieldReader? fields) => (fields?.Names ?? []).ToImmutableSortedDictionary(
-        name => name,
-        name => fields!.Demand(name).Trim() is { Length: > 0 } reason ? reason : throw fields.Refusal(name, "needs the reason why it is expected"));
+    private static ImmutableSortedDictionary<string, string> ReasonsOf(YamlFieldReader? fields) =>
+        (fields?.Names ?? []).ToImmutableSortedDictionary(
+            name => name,
+            name => fields!.Demand(name).Trim() is { Length: > 0 } reason
+                ? reason
+                : throw fields.Refusal(name, "needs the reason why it is expected"));
 
     private static bool Uses(YamlScalarNode text, string word) => new TextTemplate(text.Value ?? "").Uses(word);
 

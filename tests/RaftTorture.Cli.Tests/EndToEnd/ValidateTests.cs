@@ -21,6 +21,20 @@ public class ValidateTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(files, "report.html")), Does.Contain("both lead term"));
     }
 
+    [Test, Slow]
+    public async Task A_sound_system_is_valid_when_the_gaps_of_a_short_budget_are_expected()
+    {
+        var system = TinyRaft();
+        File.AppendAllText(system, "\nexpected:\n  gaps: {rules: one minute, fuzz: one minute, run: one minute}\n");
+        using var run = TortureRun.StartValidate(system, "--budget", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
+        Assert.That(output, Does.Match(@"no finding; [1-9]\d* rules? held"));
+        Assert.That(File.ReadAllLines(Path.Combine(run.Store, "copy-validate", "trend.jsonl")), Has.Length.EqualTo(1));
+    }
+
     [Test]
     public async Task A_wrong_description_is_shown_blames_nobody_and_stays_out_of_the_trend()
     {

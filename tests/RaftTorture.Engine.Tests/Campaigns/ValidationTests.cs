@@ -225,7 +225,8 @@ public class ValidationTests
         _plan = _plan with
         {
             Expected = new(
-                new Dictionary<string, string> { ["one-vote"] = "ticket 7" }, new Dictionary<string, string> { ["figure-8"] = "pre-votes" }),
+                new Dictionary<string, string> { ["one-vote"] = "ticket 7" },
+                new Dictionary<string, string> { ["figure-8"] = "pre-votes" }),
         };
 
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, new("figure-8", rule, "")) : null);
@@ -447,7 +448,8 @@ public class ValidationTests
             new(0, "local", "reference", null, null, 1) { Method = Method.Run, TimeLimitSeconds = 5 }, CancellationToken.None);
 
         Assert.That(
-            (result!.Validity, result.IsHarnessFailure, result.Sentence), Is.EqualTo((Validity.Unknown, true, problem ?? "it left no result")));
+            (result!.Validity, result.IsHarnessFailure, result.Sentence),
+            Is.EqualTo((Validity.Unknown, true, problem ?? "it left no result")));
     }
 
     [Test]

@@ -19,7 +19,7 @@ internal sealed class EpisodeTableTests
     private static IEnumerable<TestCaseData> EachAccident => Accident.All.Select(accident => new TestCaseData(accident.Name));
 
     [TestCaseSource(nameof(EachHabit))]
-    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 40);
+    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 50);
 
     [TestCaseSource(nameof(EachHabit)), Nightly]
     public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);

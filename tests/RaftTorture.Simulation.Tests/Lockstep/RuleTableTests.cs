@@ -38,6 +38,9 @@ internal sealed class RuleTableTests
         ("snapshot-conflict", "a longer log is kept", system => system with { IgnoresSnapshotWithinLog = true }),
     ];
 
+    /// <summary>With these, the replica stops at one of its own assertions. That is a finding, but it breaks no rule.</summary>
+    private static readonly string[] Crashing = ["E06", "E07a", "E15", "R03", "R08", "C01", "old replies count"];
+
     /// <summary>Where a habit rules out the situation of a rule.</summary>
     private static readonly (string Rule, string Habit)[] NotTested =
     [
@@ -63,13 +66,14 @@ internal sealed class RuleTableTests
     }
 
     [TestCaseSource(nameof(EachBug))]
-    public void A_bug_breaks_its_rule_and_no_habit_makes_it_held(string rule, string bug)
+    public void A_bug_fails_a_trial_of_its_rule_and_no_habit_makes_it_held(string rule, string bug)
     {
         var plant = Bugs.Single(each => (each.Rule, each.Bug) == (rule, bug)).Plant;
 
         var outcomes = Correct.Select(system => (System: system, Outcome: Test(rule, plant(system), system))).ToList();
 
-        Assert.That(outcomes.Single(each => each.System == Plain).Outcome, Has.Property("State").EqualTo(RuleState.Broken));
+        var plain = outcomes.Single(each => each.System == Plain).Outcome;
+        Assert.That(Crashing.Contains(bug) ? plain.HasCrashed : plain.State == RuleState.Broken, Is.True, $"{plain}");
         Assert.That(string.Join('\n', outcomes.Where(each => each.Outcome.State == RuleState.Held)), Is.Empty);
     }
 
@@ -93,7 +97,7 @@ internal sealed class RuleTableTests
         var greets = Plain with { GreetingBytes = 1500 };
 
         Assert.That(Test("late-request", greets).State, Is.EqualTo(RuleState.Held));
-        Assert.That(Test("late-request", greets.With("R03"), greets).State, Is.EqualTo(RuleState.Broken));
+        Assert.That(Test("late-request", greets.With("R03"), greets).HasCrashed, Is.True);
         AssertOutcome(Test("late-request", greets with { MaxValueBytes = 1000 }), RuleState.Untestable, "needs values of");
     }
 
@@ -131,7 +135,7 @@ internal sealed class RuleTableTests
 
     [Test]
     public void Any_log_that_stays_on_the_disk_beside_a_snapshot_shows_at_the_restart() =>
-        AssertOutcome(Test("snapshot-conflict", Plain.With("S03")), RuleState.FailedEarlier, "also without the conflicting entries");
+        AssertOutcome(Test("snapshot-conflict", Plain.With("S03")), RuleState.Broken, "xx");
 
     [Test]
     public void A_bug_shows_in_the_history_if_there_are_no_digests_and_no_roles()

@@ -1,0 +1,39 @@
+using RaftTorture.Docker.Images;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+
+namespace RaftTorture.Docker;
+
+/// <summary>
+/// What a command that starts many clusters in other processes must know itself: the images, and that the engine answers.
+/// </summary>
+internal sealed class ImageWatch(ContainerEngine engine, IReadOnlyList<string> ids) : IDisposable
+{
+    /// <summary>Of the images that the system names. They change when one is built again.</summary>
+    public IReadOnlyList<string> ImageIds => ids;
+
+    public EngineWatchdog Watchdog => engine.Watchdog;
+
+    /// <exception cref="ClusterException">No engine answers, or the system's image or Compose file cannot be used.</exception>
+    public static async Task<ImageWatch> OpenAsync(Plan plan, SystemFactory? system, CancellationToken cancellation)
+    {
+        ContainerEngine? engine = null;
+        try
+        {
+            engine = await ContainerEngine.ConnectAsync(cancellation);
+            var found = system is { NeedsImages: true } ? await ClusterImages.FindAsync(engine, plan, system, cancellation) : null;
+            var ids = new List<string>();
+            foreach (var name in found is null ? [] : found.Compose?.NodeImages ?? [found.Image])
+                ids.Add((await new ImageBuilder(engine).FindAsync(name, cancellation))?.Id ?? "");
+            return new ImageWatch(engine, ids);
+        }
+        catch (Exception refused) when (refused is ClusterException || refused.IsOfEngine())
+        {
+            engine?.Dispose();
+            throw new ClusterException(refused is ClusterException ? refused.Message : refused.InOneLine(), refused);
+        }
+    }
+
+    public void Dispose() => engine.Dispose();
+}
