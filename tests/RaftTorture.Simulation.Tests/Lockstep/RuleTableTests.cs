@@ -79,7 +79,7 @@ internal sealed class RuleTableTests
 
     /// <summary>Mutants near a rule that its scenario does not expose. A change that finds one moves it to the table of bugs.</summary>
     [TestCase("old-leader", "E13", Description = "it harms only availability, and the voter refuses the entry")]
-    [TestCase("late-snapshot", "S01", Description = "the replica drops the late chunks before the mutant sees them")]
+    [TestCase("late-snapshot", "S01", Description = "it needs chunks that arrive twice, and TCP repeats nothing")]
     public void A_known_miss_leaves_its_rule_held(string rule, string mutant) =>
         AssertOutcome(Test(rule, Plain.With(mutant), Plain), RuleState.Held, "");
 
