@@ -73,7 +73,11 @@ public static class Validation
             from _ in Enumerable.Range(0, finding.Method == Method.Fuzz ? ReplaysOfEpisode : 1)
             select first with
             {
-                Method = finding.Method, Seed = finding.Seed, Workload = finding.Workload, Nemesis = finding.Nemesis, Known = finding,
+                Method = finding.Method,
+                Seed = finding.Seed,
+                Workload = finding.Workload,
+                Nemesis = finding.Nemesis,
+                Known = finding,
             };
         var runs = RunsOfRound * Math.Clamp(plan.BudgetMinutes / DefaultMinutes, 1, 4);
         var rounds =

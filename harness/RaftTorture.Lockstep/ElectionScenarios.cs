@@ -28,7 +28,7 @@ internal static class ElectionScenarios
         }
 
         var mayLead = c.TimeOut(voter); // From now on only its log keeps it from voting.
-        if (c.Habits.HasTerms && !c.Habits.HasPreVotes && candidate.Leads)
+        if (c.Abilities.ReportsLeader && !c.Habits.HasPreVotes && candidate.Leads)
         {
             // A voter may ignore an old leader, which would then never become a candidate.
             c.Drive(voter, [candidate], () => !candidate.Leads);

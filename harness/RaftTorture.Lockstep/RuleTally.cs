@@ -100,6 +100,7 @@ internal sealed class RuleTally(Rule rule)
             return false;
         suspicion.Running--;
         suspicion.Passed += outcome.State == RuleState.Held ? 1 : 0;
+        suspicion.Crash ??= outcome.HasCrashed ? outcome : null;
         if (outcome.State < RuleState.FailedEarlier)
             return false;
         (_suspicion, _failure) = (null, new RuleOutcome(RuleState.FailedEarlier, $"also without {rule.DecisiveMove}: {outcome.Why}"));
@@ -123,8 +124,9 @@ internal sealed class RuleTally(Rule rule)
         return ofCase.All(each => each.Attempts == 0) ? 0 : 1 + variant.Attempts;
     }
 
-    private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0
-        ? suspicion.Outcome
+    /// <summary>A crash may have another cause, so it clears the rule only if no baseline has passed.</summary>
+    private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0 ? suspicion.Outcome
+        : suspicion.Crash is { } crash ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveMove}, {crash.Why}")
         : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no trial has shown whether that needs {rule.DecisiveMove})" };
 
     /// <summary>Each case has the best outcome of its variants, and the rule has the worst of its cases.</summary>
@@ -184,6 +186,8 @@ internal sealed class RuleTally(Rule rule)
         public RuleOutcome Outcome => outcome;
 
         public int Passed { get; set; }
+
+        public RuleOutcome? Crash { get; set; }
 
         public bool IsDecided => Passed >= WantedBaselines || (Attempts >= MaxAttempts && Running == 0);
     }

@@ -51,7 +51,7 @@ public sealed class RehearsalTests
         var wrong = findings.Single(step => !step.IsRight);
         Assert.That((wrong.What, wrong.Words), Is.EqualTo(("read of what was written, through n3", "absent; it must be ok, 1-amber")));
         Assert.That(wrong.Meaning, Is.EqualTo(StepMeaning.StaleNode));
-        Assert.That(wrong.Answers, Is.EqualTo(["n1, the leader: ok, 1-amber", "n2: ok, 1-amber", "n3: absent"]));
+        Assert.That(wrong.Answers, Is.EqualTo(["n2, the leader: ok, 1-amber", "n1: ok, 1-amber", "n3: absent"]));
     }
 
     [Test]

@@ -71,7 +71,10 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
             Method.Run => RunOf(each, campaign) with { StopAtViolation = stops },
             Method.Points => WithSystem(PointSweep.DefaultPlan) with
             {
-                Name = "points", Seed = each.Seed, World = PointSweep.DefaultWorld(system), StopAtViolation = stops,
+                Name = "points",
+                Seed = each.Seed,
+                World = PointSweep.DefaultWorld(system),
+                StopAtViolation = stops,
             },
             _ => SweepOf(each) with { StopAtViolation = stops },
         });

@@ -96,8 +96,10 @@ internal sealed class RuleSweep : Sweep
     private RuleOutcome OutcomeOf(RuleTally tally) => tally.Outcome ?? new(RuleState.NotTested, WhyNotRun);
 
     private Sighting PlaceOf(Rule rule, TestRunResult trial) =>
-        Sighting.At(rule.Name, FolderOf(trial), (Template with { Plan = PlanOf(rule) }).Repeat)
-            with { ReplayFlags = ["--rule", rule.Name] };
+        Sighting.At(rule.Name, FolderOf(trial), (Template with { Plan = PlanOf(rule) }).Repeat) with
+        {
+            ReplayFlags = ["--rule", rule.Name],
+        };
 
     private Plan PlanOf(Rule rule) => Plan with { Rules = [rule.Name], StopAtViolation = false };
 

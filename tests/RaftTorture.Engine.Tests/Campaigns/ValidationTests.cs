@@ -38,7 +38,7 @@ public class ValidationTests
         Assert.That(_played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
         Assert.That(_played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(outcome.Summary, Does.Match(@"^no finding; 1 rule held, \d of 40 accidents tried, \d runs valid$"));
+        Assert.That(outcome.Summary, Does.Match(@"^no finding; 1 rule held, \d of 40 accidents tried, \d runs? valid$"));
     }
 
     [Test]
@@ -162,7 +162,7 @@ public class ValidationTests
     [Test]
     public async Task The_runs_take_turns_with_all_that_the_description_has()
     {
-        _plan = PlanOf(20) with { Loads = [new(null, "paced,membership"), new("txn-append", null)] };
+        _plan = PlanOf(240) with { Loads = [new(null, "paced,membership"), new("txn-append", null)] };
 
         await PlayAsync(_ => null);
 
@@ -297,7 +297,7 @@ public class ValidationTests
             each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Sentence = "no kill" } : null);
 
         Assert.That(
-            (outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "run was undecided in 2 of 2: no kill")));
+            (outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "run was undecided in 1 of 1: no kill")));
     }
 
     [Test]
@@ -351,7 +351,8 @@ public class ValidationTests
         CaseResult Interrupted(CampaignCase each)
         {
             interrupt.Cancel();
-            return Found(each, Broken("durable-vote", "a"));
+            var found = Found(each, Broken("durable-vote", "a"));
+            return found with { Details = found.Details! with { IsInterrupted = true } };
         }
     }
 

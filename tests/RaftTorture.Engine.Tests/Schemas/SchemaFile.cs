@@ -15,7 +15,7 @@ internal sealed class SchemaFile(string name)
 {
     public static string Repository { get; } = FindRepository();
 
-    public JsonNode Root { get; } = JsonNode.Parse(File.ReadAllText(Path.Combine(Repository, "docs", "schemas", $"{name}.schema.json")))!;
+    public JsonNode Root { get; } = Load(Path.Combine(Repository, "docs", "schemas", $"{name}.schema.json"));
 
     /// <summary>Every part of the schema that describes a mapping with named fields.</summary>
     public IEnumerable<JsonNode> Records => Descendants(Root).Where(part => part is JsonObject && part["properties"] is not null);
@@ -88,6 +88,9 @@ internal sealed class SchemaFile(string name)
         JsonArray items => items.SelectMany(Descendants),
         _ => [],
     };
+
+    /// <summary>Visits every node, because a node makes its children when it is first read, and tests read side by side.</summary>
+    private static JsonNode Load(string path) => Descendants(JsonNode.Parse(File.ReadAllText(path))!).ToList()[0].Root;
 
     private static string FindRepository()
     {

@@ -135,7 +135,7 @@ internal sealed class RuleTableTests
 
     [Test]
     public void Any_log_that_stays_on_the_disk_beside_a_snapshot_shows_at_the_restart() =>
-        AssertOutcome(Test("snapshot-conflict", Plain.With("S03")), RuleState.Broken, "xx");
+        AssertOutcome(Test("snapshot-conflict", Plain.With("S03")), RuleState.FailedEarlier, "without the conflicting entries, a node");
 
     [Test]
     public void A_bug_shows_in_the_history_if_there_are_no_digests_and_no_roles()
