@@ -107,6 +107,10 @@ internal static class ClientScenarios
             c.AwaitApplier(old);
         c.Say($"The clients of {old} get: {string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
         trial.Control(isReplaced, $"other writes are committed in their place in the log of {old}");
+
+        // After true answers, wrong data come from another mistake.
+        if (writes.All(write => write.Completion is Completion.Unknown || (!write.IsOpen && write.IsOk == (write == kept))))
+            trial.CancelTest();
     }
 
     /// <summary>A deposed leader hears its successor on one connection, while a client is in the middle of a write.</summary>

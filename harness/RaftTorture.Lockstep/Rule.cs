@@ -63,6 +63,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A node obeyed a deposed leader.",
             Scenario = ElectionScenarios.OldLeader, DecisiveMove = "the deposed leader's request", Needs = Leader,
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
+            FollowsFrom = ["previous-entry"],
         },
         new("previous-entry", "The previous entry must match.", "§5.3")
         {

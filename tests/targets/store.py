@@ -85,7 +85,7 @@ class Handler(BaseHTTPRequestHandler):
     def do_PUT(self):
         global has_committed
         value = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        if habit == "crashes":
+        if habit == "crashes" and "rehearsal" in self.path:  # Not at the write by which a slow start is probed.
             end("index out of range")
         if habit == "races":
             os.write(2, b"WARNING: DATA RACE\n")

@@ -46,7 +46,8 @@ public static class Sightings
         if (isBroken)
         {
             var cause = new LikelyCause(rule.Name, rule.Violation, part.Summary, $"{rule.Statement.TrimEnd('.')} ({rule.Source}).");
-            return seen with { Cause = cause, ExplainedBy = [.. WithOrigins(rule.FollowsFrom)] };
+            var origins = WithOrigins(rule.FollowsFrom).Where(origin => Rule.Find(origin)!.Prevents.Contains(seen.Harm));
+            return seen with { Cause = cause, ExplainedBy = [.. origins] };
         }
 
         // Any scenario may show the mistake of another rule.

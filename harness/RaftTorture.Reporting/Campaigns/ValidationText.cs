@@ -15,7 +15,7 @@ namespace RaftTorture.Reporting.Campaigns;
 public static class ValidationText
 {
     /// <summary>Further findings have only their last sentence on the terminal.</summary>
-    private const int MaxStories = 3;
+    private const int MaxStories = 4;
 
     private const string Interruption = "It was interrupted. The same command resumes it.";
 
@@ -66,7 +66,10 @@ public static class ValidationText
             var seen = finding.Result.Sighting!;
             var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
             console.Write(new Text($"\n✗ {Title(finding)}{Status(finding, lives)}\n", style));
-            RulesSummary.WriteStory(console, n < MaxStories && finding.Expected is null ? seen.Story : [seen.Story[^1]]);
+            if (n < MaxStories && finding.Expected is null)
+                RulesSummary.WriteStory(console, seen.Story);
+            else
+                WriteRows(console, [("…", seen.Story[^1])]);
             WriteRows(console, Notes(finding).Append(("seen by", Places(finding))));
             WriteFact(console, "repeat", CommandOf(finding, directory));
         }

@@ -22,8 +22,8 @@ public sealed class BadTargetTests
     [TestCase("sh -c 'echo thinking; exec tail -f {here}/target.yaml'", "within 2 s; its log ends: thinking", 2, TestName = "A_target_that_never_gets_ready")]
     [SlowCase($"sh -c 'exec {Server}'", "no client was served within 10 s: a read through n1: no rule for the answer 404",
         TestName = "A_target_that_answers_garbage")]
-    [SlowCase($"sh -c 'setsid {Server} & wait'", "let its command be the node itself", 10, "{status: 404, then: absent}",
-        TestName = "A_target_that_ignores_a_kill")]
+    [SlowCase($"sh -c '(setsid {Server} &); exec tail -f {{here}}/target.yaml'", "let its command be the node itself", 10,
+        "{status: 404, then: absent}", TestName = "A_target_that_ignores_a_kill")]
     [TestCase($"sh -c '[ ! -e {{here}}/once ] || exit 3; touch {{here}}/once; exec {Server}'", "did not start again: node n1 ended with code 3", 10, "{status: 404, then: absent}", TestName = "A_target_that_starts_only_once")]
     [TestCase("no-such-raft", "no-such-raft", TestName = "A_target_that_is_not_installed")]
     public async Task Is_named_in_a_line(string command, string complaint, int within = 10, string answer = "{status: 200, then: ok}")

@@ -88,6 +88,10 @@ internal sealed class RuleTableTests
         Assert.That(Test("old-leader", Plain.With("C12"), Plain).State, Is.EqualTo(RuleState.Held));
 
     [Test]
+    public void A_log_that_keeps_a_conflict_does_not_break_the_rule_of_answers() =>
+        Assert.That(Test("deposed-answer", Plain.With("R01"), Plain).State, Is.Not.EqualTo(RuleState.Broken));
+
+    [Test]
     public void Without_a_flush_that_was_seen_to_hang_durable_entry_is_not_tested() =>
         AssertOutcome(Test("durable-entry", Plain with { HasVisibleFlushes = false }), RuleState.Untestable, "needs an fsync");
 
