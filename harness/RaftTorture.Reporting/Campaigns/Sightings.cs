@@ -145,6 +145,7 @@ public static class Sightings
             _ => part.Checker == RuleOutcome.Replicas ? "the replicas differ" : $"the check '{part.Checker}' failed",
         };
         string[] rules = seen.Harm == Harm.Other ? [] : IsStale(violation) ? [.. ReadRules, .. LogRules] : LogRules;
+        rules = [.. rules.OrderBy(name => !Rule.Find(name)!.Prevents.Contains(seen.Harm))];
         var causes = Mistake.All.Where(each => each.Rules.Intersect(rules).Any() || (IsStale(violation) && each == Mistake.FollowerRead));
         string[] plainer = seen.Harm != Harm.WrongData || id is LostWrite or StaleRead ? [] : [LostWrite, StaleRead];
         return seen with

@@ -25,7 +25,7 @@ public static class ValidationText
     public static IEnumerable<(Method Method, string Text)> Tested(ValidationAnswer answer)
     {
         if (answer.Rules.Count > 0)
-            yield return (Method.Rules, $"{Passed(answer.Rules)} rules of Raft held{Failed(answer.Rules, "broken")}");
+            yield return (Method.Rules, $"{Passed(answer.Rules)} rules of Raft held{Failed(answer.Rules, "failed")}");
         if (answer.Activities.Count > 0)
         {
             var (tried, all) = answer.Pairs;
@@ -166,8 +166,9 @@ public static class ValidationText
             yield return ("expected", reason);
         if (seen.SecondReading is { } advice)
             yield return ("or else", $"The description is wrong: {advice}.");
-        foreach (var other in finding.Seen.Skip(1).Select(group => group.Runs[0].Result).Where(other => other.Sighting!.Harm < seen.Harm))
-            yield return ("and worse", other.Sentence);
+        var worse = finding.Seen.Skip(1).Select(group => group.Runs[0].Result).Where(other => other.Sighting!.Harm < seen.Harm);
+        if (worse.MinBy(other => (other.Sighting!.Harm, other.Sentence.Length)) is { } worst)
+            yield return ("and worse", worst.Sentence);
         if (finding.Seen.Count > 1)
             yield return ("also as", string.Join(", ", finding.Seen.Skip(1).Select(group => group.Signature)));
         yield return ("id", finding.Id);
