@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -32,6 +33,11 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     /// <summary>Shrinking a run in less time finds no plan.</summary>
     private const int MinShrinkSeconds = 90;
+
+    /// <summary>
+    /// The most that is kept free for the end of a run, and the least that undecided rules get. One slow run must not rule out all others.
+    /// </summary>
+    private const int LongOverheadSeconds = 60;
 
     private const int RoundsBetweenRules = 3;
 
@@ -101,7 +107,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (isRetried)
             _open.Insert(0, each);
         if (each is { Method: Method.Run, Known: null, TimeLimitSeconds: { } limit })
-            _runOverheadSeconds = Math.Max(OverheadSeconds, result.Seconds - limit);
+            _runOverheadSeconds = Math.Clamp(result.Seconds - limit, OverheadSeconds, LongOverheadSeconds);
 
         // A run that was ended before its final reads has shown nothing, unless it is invalid.
         if (details.IsInterrupted && result.Validity != Validity.Invalid && (each.Method == Method.Run || each.Known is not null))
@@ -181,6 +187,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (Answer.Rules.Count == 0 || (Answer.HasPoints && Answer.ResultsOf(Method.Fuzz).Count % RoundsBetweenRules == 0))
             return each;
         string[] open = [.. Answer.Rules.Where(rule => rule.IsUndecided && !Answer.IsExpected(rule)).Select(rule => rule.Name)];
-        return open.Length > 0 ? each with { Rules = open } : null;
+        var share = Math.Max(LongOverheadSeconds, Validation.TimeLimitSeconds(_plan, Method.Rules) * open.Length / Rule.All.Length);
+        return open.Length > 0 ? each with { Rules = open, TimeLimitSeconds = Math.Min(each.TimeLimitSeconds!.Value, share) } : null;
     }
 }

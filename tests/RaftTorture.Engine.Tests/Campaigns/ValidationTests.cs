@@ -286,7 +286,9 @@ public class ValidationTests
         var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Tested(
             each, Held, new("figure-8", holdsThen && each.Rules is not null ? Validity.Valid : Validity.Unknown, "the time was up")));
 
-        Assert.That(_played.Where(each => each.Method == Method.Rules).ElementAt(1).Rules, Is.EqualTo(["figure-8"]));
+        var again = _played.Where(each => each.Method == Method.Rules).ElementAt(1);
+        Assert.That(again.Rules, Is.EqualTo(["figure-8"]));
+        Assert.That(again.TimeLimitSeconds, Is.EqualTo(60));
         Assert.That(outcome.Validity, Is.EqualTo(expected));
     }
 
