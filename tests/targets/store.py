@@ -85,7 +85,9 @@ class Handler(BaseHTTPRequestHandler):
     def do_PUT(self):
         global has_committed
         value = self.rfile.read(int(self.headers["Content-Length"])).decode()
-        if habit == "crashes" and "rehearsal" in self.path:  # Not at the write by which a slow start is probed.
+        if habit.startswith("crashes") and "rehearsal" in self.path:  # Not at the write by which a slow start is probed.
+            if habit == "crashes-with-child":
+                os.spawnlp(os.P_NOWAIT, "sleep", "sleep", "100")
             end("index out of range")
         if habit == "races":
             os.write(2, b"WARNING: DATA RACE\n")

@@ -7,6 +7,9 @@ namespace RaftTorture.Worlds.Nodes;
 /// <summary>One run of a node as a process.</summary>
 internal class NodeProcess : INodeProcess
 {
+    /// <summary>How long the children of a node that has failed may go on writing to its log.</summary>
+    private static readonly TimeSpan LastOutputTimeout = TimeSpan.FromMilliseconds(500);
+
     private readonly Process _process;
 
     /// <param name="process">A started process with all three standard streams redirected.</param>
@@ -47,10 +50,15 @@ internal class NodeProcess : INodeProcess
 
     private async Task<int> EndAsync(NodeLog log, Func<StreamReader, Task> listenAsync)
     {
-        await Task.WhenAll(listenAsync(_process.StandardOutput), log.CopyAsync(_process.StandardError));
+        var output = Task.WhenAll(listenAsync(_process.StandardOutput), log.CopyAsync(_process.StandardError));
         await _process.WaitForExitAsync();
-        Identity?.RemoveDiagnosticFiles();
         var code = _process.ExitCode;
+
+        // A child that outlives a failed node keeps its output open, and would hide its end. So its group is killed, as in a container.
+        if (code != 0 && !OperatingSystem.IsWindows() && await Task.WhenAny(output, Task.Delay(LastOutputTimeout)) != output)
+            Signal.Kill.SendTo(-Pid);
+        await output;
+        Identity?.RemoveDiagnosticFiles();
         log.Write($"{NodeLog.EndOf}{Pid} ended with code {code}");
         _process.Dispose();
         return code;

@@ -161,11 +161,11 @@ public sealed class ServerHabitTests
     }
 
     [Test]
-    public async Task The_check_of_a_target_reports_a_crash_as_such()
+    public async Task The_check_of_a_target_reports_a_crash_as_such([Values("crashes", "crashes-with-child")] string habit)
     {
         using var store = new ScriptedStore();
 
-        var check = await Invocation.OfAsync("target", "check", store.Describe("crashes", ScriptedStore.Http), "--world", "local");
+        var check = await Invocation.OfAsync("target", "check", store.Describe(habit, ScriptedStore.Http), "--world", "local");
 
         Assert.That(check.ExitCode, Is.EqualTo(ExitCode.Invalid), check.Output + check.Error);
         Assert.That(check.Output, Does.Contain("WRONG  n1 crashed").And.Contain("index out of range").And.Not.Contain("refused"));
