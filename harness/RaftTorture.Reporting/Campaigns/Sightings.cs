@@ -53,6 +53,8 @@ public static class Sightings
         // Any scenario may show the mistake of another rule.
         var mistake = EpisodeCause.MistakeOf(trial.Verdict, episode: null);
         var unexplained = Unexplained(part, part.Violations().FirstOrDefault(), seen);
+        if (!ReadRules.Contains(rule.Name)) // Only their scenarios ask a deposed leader.
+            unexplained = unexplained with { ExplainedBy = [.. unexplained.ExplainedBy.Except(["deposed-read", "read-quorum"])] };
         return mistake is null ? unexplained : unexplained with
         {
             Cause = new Guess(mistake, 0, part.Summary).ToCause(trial),
