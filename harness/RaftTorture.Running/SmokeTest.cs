@@ -20,6 +20,7 @@ namespace RaftTorture.Running;
 public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 {
     private const string Key = "rehearsal";
+    private const int MaxRereads = 200;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ExitDelay = TimeSpan.FromMilliseconds(500);
@@ -33,6 +34,9 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
     /// <summary>Whether a node has kept answering with an old value. Later reads then try the others too.</summary>
     private bool _hasStaleNode;
+
+    /// <summary>Whether an overwritten value has come back. Later wrong steps then say nothing about the description.</summary>
+    private bool _hasUnstableValues;
 
     /// <summary>The node that has served a write whose outcome another node had left open; null if that never happened.</summary>
     private string? _writer;
@@ -51,7 +55,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
                 await Task.Delay(ExitDelay, cancellation);
             var exits = cluster.UnexpectedExits;
             if (step.IsRight || exits.Count == 0)
-                yield return step;
+                yield return _hasUnstableValues && step.Meaning == StepMeaning.Unusable ? step with { Meaning = StepMeaning.Doubt } : step;
             foreach (var exit in exits)
             {
                 yield return new SmokeTestStep(false, $"{exit.Node} crashed, during or before this step ({step.What})", exit.Sentence)
@@ -80,7 +84,11 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         if (cluster.Operations.Contains(Functions.Cas))
         {
             await foreach (var finding in CasAsync(written, cancellation))
+            {
+                if (!finding.IsRight && _hasReadBack && !_hasUnstableValues && await OverwriteAsync(cancellation) is { } back)
+                    yield return back;
                 yield return finding;
+            }
         }
 
         await foreach (var finding in WriteThroughOthersAsync(cancellation))
@@ -206,6 +214,32 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             ? $"the rule in line {answer.RuleLine} takes '{SmokeTestComparison.Words(answer)}' for absent, but the answer for an absent "
                 + $"key is '{SmokeTestComparison.Words(_absent)}': add a 'status' or 'matches' that only this one meets"
             : null;
+
+    /// <summary>Tells a wrong description of compare-and-set from a system whose values change, by plain writes and reads.</summary>
+    /// <returns>Null unless the first value was read again after the second.</returns>
+    private async Task<SmokeTestStep?> OverwriteAsync(CancellationToken cancellation)
+    {
+        var (key, old, next) = ($"{Key}-twice", Value.Of("7-ivory"), Value.Of("8-lilac"));
+        foreach (var value in (Value[])[old, next])
+        {
+            if (!(await ExpectAsync("write", First, new(Functions.Write, key, value), new Completion.Ok(value), cancellation)).IsRight)
+                return null;
+        }
+
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(timeLimit / 8);
+        await using var client = new FailoverClient(cluster, new ProcessId(0), First);
+        for (var (reads, hasSeenNext) = (0, false); reads < MaxRereads && !timeout.IsCancellationRequested && !_hasUnstableValues; reads++)
+        {
+            var found = (await InvokeAsync(client, Read(key), timeout.Token) as Completion.Ok)?.Value;
+            (_hasUnstableValues, hasSeenNext) = (hasSeenNext && old.Equals(found), hasSeenNext || next.Equals(found));
+        }
+
+        return !_hasUnstableValues ? null : new(false, $"read after two writes, through {client.Node}", $"{next}, and then {old} again")
+        {
+            Meaning = StepMeaning.ValueCameBack,
+        };
+    }
 
     private async IAsyncEnumerable<SmokeTestStep> CasAsync(Value held, [EnumeratorCancellation] CancellationToken cancellation)
     {

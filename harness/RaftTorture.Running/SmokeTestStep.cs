@@ -49,6 +49,9 @@ public enum StepMeaning
     LostAfterRestart,
     WrongLargeValue,
 
+    /// <summary>A value is read again after the one that has replaced it.</summary>
+    ValueCameBack,
+
     /// <summary>A short run with a workload or a fault of the description is invalid.</summary>
     InvalidRun,
 }

@@ -54,6 +54,25 @@ public sealed class RehearsalTests
         Assert.That(wrong.Answers, Is.EqualTo(["n2, the leader: ok, 1-amber", "n1: ok, 1-amber", "n3: absent"]));
     }
 
+    [TestCase(false, StepMeaning.Unusable)]
+    [TestCase(true, StepMeaning.ValueCameBack)]
+    public async Task A_wrong_cas_is_blamed_on_the_description_unless_plain_values_come_back_too(bool comeBack, StepMeaning first)
+    {
+        var reads = 0;
+        var cluster = new MemoryCluster
+        {
+            Nodes = Three,
+            Intercept = (_, operation) => operation.F == Functions.Cas ? new Completion.Ok(operation.Value)
+                : comeBack && operation is { F: Functions.Read, Key: "rehearsal-twice" } && ++reads > 2
+                    ? new Completion.Ok(Value.Of("7-ivory"))
+                    : null,
+        };
+
+        var meanings = (await PlayAsync(cluster)).Where(step => !step.IsRight).Select(step => step.Meaning).ToList();
+
+        Assert.That((meanings[0], meanings.Contains(StepMeaning.Unusable)), Is.EqualTo((first, !comeBack)));
+    }
+
     [Test]
     public async Task A_log_must_have_what_was_written()
     {

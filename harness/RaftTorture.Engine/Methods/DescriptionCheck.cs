@@ -159,6 +159,8 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
             StepMeaning.LostAfterRestart => Sightings.FromMistake(
                 Mistake.LostInRestart, [written, restart, "It acknowledges another write.", finding],
                 place with { SecondReading = step.Remedy }),
+            StepMeaning.ValueCameBack => Sightings.FromMistake(
+                Mistake.AppliedTwice, ["The cluster acknowledges two writes of one key, one after the other.", finding], place),
             StepMeaning.WrongLargeValue => Sightings.FromMistake(
                 Mistake.WrongLargeValue, [written, finding], place with { SecondReading = step.Remedy }),
             _ => null,
