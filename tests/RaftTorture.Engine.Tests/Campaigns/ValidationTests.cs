@@ -150,7 +150,7 @@ public class ValidationTests
     [Test]
     public async Task A_later_search_knows_what_was_tried_and_found()
     {
-        _plan = PlanOf(60);
+        _plan = PlanOf(240);
 
         await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
 
@@ -299,7 +299,7 @@ public class ValidationTests
             each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Sentence = "no kill" } : null);
 
         Assert.That(
-            (outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "run was undecided in 1 of 1: no kill")));
+            (outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "run was undecided in 2 of 2: no kill")));
     }
 
     [Test]
