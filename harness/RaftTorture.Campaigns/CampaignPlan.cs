@@ -60,6 +60,11 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
 
+    /// <summary>Of a <see cref="Validation"/>: what earlier ones have tried, as <see cref="TriedPairs"/> writes it; null for nothing.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? Tried { get => field ?? Defaults?.Tried; init; }
+
     /// <summary>Those of a <see cref="Validation"/>; null for any other campaign. A file cannot name them.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -95,6 +100,10 @@ public sealed record CampaignPlan
         var defaults = (Defaults ?? new()) with { FirstSeed = seed, Known = known.Length == 0 ? null : known };
         return _firstSeed is null ? this with { Defaults = defaults } : this;
     }
+
+    /// <summary>The plan with the pairs that its searches leave out. Unchanged if it names its first seed.</summary>
+    internal CampaignPlan ContinueAfter(IReadOnlyList<string>? tried) =>
+        _firstSeed is null && tried is not null ? this with { Defaults = (Defaults ?? new()) with { Tried = tried } } : this;
 
     /// <summary>Whether the system is a control.</summary>
     public bool IsControl(string system) => Controls.Contains(system);

@@ -1,3 +1,4 @@
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -119,3 +120,36 @@ public static class Validation
 /// <param name="Workload">Null for the default.</param>
 /// <param name="Nemesis">As for <c>--nemesis</c>; null for the default.</param>
 public sealed record RunLoad(string? Workload, string? Nemesis);
+
+/// <summary>
+/// The pairs of a step and an accident that the nights so far have tried, in one text for each activity:
+/// <c>catch-up/behind: lost m1 m4, power-cut d2 e</c>.
+/// </summary>
+public static class TriedPairs
+{
+    /// <summary>Those of a validation and of the ones before it.</summary>
+    /// <returns>Null if all have had their turn, so that the next one begins again.</returns>
+    public static IReadOnlyList<string>? After(CampaignSummary validation)
+    {
+        if (validation.Answer is not { } answer || (answer.Activities.Count > 0 && !answer.Activities.Any(item => item.LackedTime)))
+            return null;
+        var pairs = Episodes(validation.Plan.Tried).Union(answer.Activities.SelectMany(item => item.Tried)).Select(Episode.Parse);
+        return [.. pairs.GroupBy(episode => episode.Activity, episode => episode.Accidents[0]).Select(Write)];
+
+        static string Write(IGrouping<Activity, AccidentAt> tried) => $"{tried.Key}: " + string.Join(
+            ", ", tried.GroupBy(each => each.Accident, each => Shorten(each.Step)).Select(same => $"{same.Key} {string.Join(' ', same)}"));
+
+        static string Shorten(StepId step) => step == StepId.End ? "e" : $"{$"{step}"[0]}{step.Number}";
+    }
+
+    /// <summary>The texts of their episodes. What a later version has written, and this one does not know, is left out.</summary>
+    internal static IEnumerable<string> Episodes(IReadOnlyList<string>? texts) =>
+        from text in texts ?? []
+        let parts = text.Split(": ", 2)
+        from words in parts[^1].Split(", ").Select(accident => accident.Split(' '))
+        from step in words.Skip(1)
+        let at = step switch { ['m', .. var n] => $"message {n}", ['d', .. var n] => $"disk {n}", _ => "end" }
+        let episode = $"{parts[0]}: {words[0]} at {at}"
+        where Episode.WhyInvalid(episode) is null
+        select episode;
+}

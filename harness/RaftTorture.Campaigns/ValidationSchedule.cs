@@ -167,7 +167,7 @@ public sealed class ValidationSchedule : ICaseSchedule
             Method.Rules when !isFirst => WithOpenRules(each),
             Method.Fuzz => each with
             {
-                Tried = [.. Answer.Activities.SelectMany(activity => activity.Tried)],
+                Tried = [.. TriedPairs.Episodes(_plan.Tried), .. Answer.Activities.SelectMany(activity => activity.Tried)],
                 Explained =
                 [
                     .. Answer.Findings.SelectMany(finding => finding.Seen)

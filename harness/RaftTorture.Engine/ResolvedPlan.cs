@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -47,7 +48,9 @@ public sealed record ResolvedPlan(Plan Plan, SystemFactory? System)
         plan = plan with
         {
             Name = keepsName ? plan.Name : DefaultName(plan, system),
-            Nodes = Rule.OfTrial(plan) is { } rule ? [.. plan.Nodes.Take(rule.NodeCount)] : plan.Nodes,
+            Nodes = Rule.OfTrial(plan) is { } rule ? [.. plan.Nodes.Take(rule.NodeCount)]
+                : system?.ComposeNodes is null ? Episode.NodesFor(plan)
+                : plan.Nodes,
             Workload = plan.Workload,
             Nemesis = !plan.Has.Nemesis && OperatingSystem.IsWindows() ? plan.Nemesis.Remove("pause") : plan.Nemesis, // It cannot pause.
             Concurrency = plan.Concurrency,

@@ -9,7 +9,10 @@ namespace RaftTorture.Lockstep;
 internal static class Audit
 {
     /// <summary>Every node must catch up and have the same state. Then each one leads in turn and is asked for the keys.</summary>
-    /// <param name="isShort">Whether no node is asked twice, and equal digests stand in for a follower that cannot be asked.</param>
+    /// <param name="isShort">
+    /// Whether no node is asked twice, and equal digests stand in for a follower that cannot be asked. Each majority with the leader must
+    /// serve instead.
+    /// </param>
     /// <param name="trustsDigests">Whether only the leader is asked if the digests are equal.</param>
     /// <returns>Null, or what could not be done.</returns>
     /// <exception cref="FindingException">The cluster does not serve, a node stays behind, or replicas differ.</exception>
@@ -18,6 +21,8 @@ internal static class Audit
         var first = Heal(c);
         var areEqual = CompareDigests(c);
         CompareMembers(c, c.All);
+        if (isShort)
+            first = RequireMajoritiesWith(c, first, c.All);
 
         // The first one leads twice, because its first answers may come from a state that it has had since before the scenario.
         Member[] readers = !isShort ? [first, .. c.Others(first), first]
@@ -26,6 +31,29 @@ internal static class Audit
         c.Say(readers is [_] ? $"{first} is asked for the keys." : "Each node is made the leader in turn, and is asked for the keys.");
         var gaps = readers.Select(node => ReadAsLeader(c, node)).ToList();
         return isShort && areEqual ? gaps[0] : gaps.Find(gap => gap is not null);
+    }
+
+    /// <summary>Each follower in turn is one of the few with which the leader must commit, while the rest hears nothing.</summary>
+    /// <param name="isOutdated">Whether these are no longer the voters.</param>
+    /// <returns>The leader afterwards.</returns>
+    /// <exception cref="FindingException">A majority does not serve.</exception>
+    public static Member RequireMajoritiesWith(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
+    {
+        Member[] followers = [.. voters.Except([leader])];
+        foreach (var first in Enumerable.Range(0, followers.Length > 1 ? followers.Length : 0))
+            RequireMajority(c, [leader, .. followers.Concat(followers).Skip(first).Take(voters.Length / 2)], voters, isOutdated);
+        c.Flow(voters);
+        return Service.LeaderAmong(voters) ?? leader;
+    }
+
+    /// <summary>The followers must elect one of them, and serve. Then the old leader hears of it.</summary>
+    /// <inheritdoc cref="RequireMajoritiesWith"/>
+    public static Member RequireMajorityWithout(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
+    {
+        if (voters.Length > 2)
+            RequireMajority(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, isOutdated);
+        c.Elapse(voters, Habits.LongestTimeout, () => voters.Count(node => node.Leads) == 1 && Service.LeaderAmong(voters) is not null);
+        return Service.LeaderAmong(voters) ?? leader;
     }
 
     /// <summary>Checks the keys of the audit now. The whole history is checked when the cluster has ended.</summary>
@@ -63,15 +91,24 @@ internal static class Audit
             .FirstOrDefault();
     }
 
+    /// <summary>Nothing is demanded of a system in which a majority has not sufficed before anything was disturbed.</summary>
+    private static void RequireMajority(Conductor c, Member[] majority, Member[] voters, Func<bool>? isOutdated)
+    {
+        if (c.Habits.IsNeverWhole)
+            return;
+        c.Awaited = $"{Names(majority)} to serve";
+        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+        while (!write.IsOkAt(majority) && isOutdated?.Invoke() is not true)
+            deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority of the voters {Names(voters)}");
+    }
+
     /// <summary>Lets go of all that is held, and waits for every node. No leader is deposed: that would cure a stuck follower.</summary>
     /// <returns>The leader.</returns>
     private static Member Heal(Conductor c)
     {
         c.Cluster.Record(new LockstepMove(MoveKind.Audit));
         c.Say("All traffic is delivered again.");
-        c.AllowFlushes();
-        c.Unpark();
-        c.CloseHalfOpen();
+        c.LetGo();
         var leader = c.Stabilize();
         c.Clients.AbandonAll();
         if (c.Habits.IsAppliedComparable)
@@ -110,7 +147,7 @@ internal static class Audit
         if (leader != node && c.Abilities.CanTransfer)
         {
             var transfer = c.Clients.Operate(leader, Commands.Transfer, node);
-            c.Elapse(c.All, Habits.LongestTimeout, () => node.Leads);
+            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), () => node.Leads);
             leader = c.Stabilize();
             c.Clients.Abandon(transfer);
         }

@@ -270,6 +270,18 @@ internal static class Calibration
         c.Habits = c.Habits with { HasDigests = problem is null, DigestProblem = problem };
     }
 
+    /// <summary>Whether a write that reaches no follower leaves the applied index alone. The length of a log may rightly go back.</summary>
+    private static bool AwaitsCommit(Conductor c, Member leader)
+    {
+        var (applied, write) = (leader.Applied, c.Clients.Write(leader, UnreadKey));
+        c.Tick(leader);
+        c.AwaitApplier(leader);
+        var isStill = leader.Applied == applied;
+        c.Flow(c.All);
+        c.Clients.Abandon(write);
+        return isStill;
+    }
+
     /// <summary>Measures what needs a status: how followers apply, when a leader steps down, and whether there are pre-votes.</summary>
     private static void MeasureRoles(Conductor c)
     {
@@ -277,6 +289,7 @@ internal static class Calibration
         var lags = c.All.Any(node => node.Applied < leader.Applied);
         var isComparable = leader.Applied is not null && c.AwaitApplied(leader.Applied, elections: 2 * LongestTimeout);
         c.Habits = c.Habits with { AppliedLags = lags, IsAppliedComparable = isComparable };
+        c.Habits = c.Habits with { AppliedOnlyRises = isComparable && c.Abilities.ChecksApplied && AwaitsCommit(c, c.Stabilize()) };
 
         leader = c.Stabilize();
         var (follower, term, startNs) = (c.Others(leader)[0], leader.Term, leader.TickedNs);

@@ -20,6 +20,9 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>How many writes were sent.</summary>
     public int Writes { get; private set; }
 
+    /// <summary>The last command of the operator; null before the first.</summary>
+    public Request? LastCommand { get; private set; }
+
     /// <summary>The keys that the audit reads.</summary>
     public List<string> Keys { get; } = [];
 
@@ -91,7 +94,7 @@ internal sealed class Clients(Conductor conductor, long seed)
     {
         var operation = new Operation(command, member.Name, Value.Absent);
         node.IsReportOld = true;
-        return Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
+        return LastCommand = Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
     }
 
     /// <returns>Whether the last byte of a slow write was still waiting.</returns>

@@ -51,6 +51,15 @@ internal sealed class Conductor
     /// <summary>How many writes were sent before the scenario began.</summary>
     public int EarlierWrites { get; private set; }
 
+    /// <summary>Whether a long wait for service ends with <see cref="LetGo"/>. Episodes leave things unfinished; rules do not.</summary>
+    public bool LetsGoWhenStuck { get; set; }
+
+    /// <summary>Whether an applied index that goes back ends the trial.</summary>
+    public bool WatchesApplied { get; set; }
+
+    /// <summary>Whether an accident has happened to this cluster.</summary>
+    public bool WasDisturbed { get; set; }
+
     public LockstepAbilities Abilities => Cluster.Abilities;
 
     /// <summary>How long a healthy cluster may take to serve, in the time of the nodes and also in real time.</summary>
@@ -67,7 +76,8 @@ internal sealed class Conductor
 
     private IReadOnlyList<Burst> Held => Cluster.Nodes.Held;
 
-    public Member[] Others(params Member[] nodes) => [.. All.Except(nodes)];
+    /// <summary>Without those that are wiped.</summary>
+    public Member[] Others(params Member[] nodes) => [.. All.Except(nodes).Where(node => !node.IsWiped)];
 
     public Member Named(string name) => All.First(node => node.Name == name);
 
@@ -85,17 +95,21 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(MoveKind.Scenario));
     }
 
-    /// <summary>The bursts on these links that are not parked, oldest first.</summary>
+    /// <summary>The bursts on these links that are not parked, oldest first. Those of a node that is away are left out.</summary>
     public Burst[] Waiting(Member[] senders, Member[] receivers) =>
     [
         .. Held.Where(burst => !IsParked(burst))
-            .Where(burst => senders.Any(node => node.Name == burst.From) && receivers.Any(node => node.Name == burst.To)),
+            .Where(burst => senders.Any(node => node.Name == burst.From && !node.IsAway))
+            .Where(burst => receivers.Any(node => node.Name == burst.To && !node.IsAway)),
     ];
 
     /// <param name="ns">Null for one tick.</param>
     /// <returns>The bursts with data that the node has sent because of it.</returns>
     public Burst[] Tick(Member node, long? ns = null)
     {
+        if (!node.IsPresent)
+            return [];
+
         // A byte now and then keeps a timeout of the receiver's socket from ending the connection.
         foreach (var burst in _trickling.Where(burst => burst.To == node.Name && burst.Bytes > 1 && Held.Contains(burst)))
             Release(burst, 1);
@@ -251,6 +265,21 @@ internal sealed class Conductor
         _hanging.Clear();
     }
 
+    /// <summary>Connects the nodes that are away, and lets go of all flushes and bursts that are held back.</summary>
+    /// <returns>Whether there were any.</returns>
+    public bool LetGo()
+    {
+        var away = Array.FindAll(All, node => node.IsAway);
+        var wasHeld = away.Length + _hanging.Count + _parked.Count + _halfOpen.Count > 0;
+        foreach (var node in away)
+            node.IsAway = false;
+        Lose([.. Waiting(away, All).Union(Waiting(All, away))]);
+        AllowFlushes();
+        Unpark();
+        CloseHalfOpen();
+        return wasHeld;
+    }
+
     /// <summary>Restarts a node, with a power cut if that is possible. What it has sent is still on its way.</summary>
     /// <param name="talkers">The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.</param>
     /// <exception cref="RestartFailedException">It does not start again.</exception>
@@ -259,7 +288,7 @@ internal sealed class Conductor
         var (cutsPower, how) = (CutsPower, CutsPower ? "loses power" : "is killed");
         Awaited = $"{node} to start again";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
-        node.LastReport = node.LastReport with { Leads = false };
+        (node.LastReport, node.HighestApplied) = (node.LastReport with { Leads = false }, null);
         _hanging.RemoveAll(each => each == node);
         var failure = Cluster.Restart(node.Name, cutsPower, () => TickWhileStarting(node, talkers));
         Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.");
@@ -274,20 +303,25 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "loses its disk" });
         Cluster.Wipe(node.Name);
         (node.LastReport, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
+        (node.IsWiped, node.IsAway, node.HighestApplied) = (true, false, null);
+        _hanging.RemoveAll(each => each == node);
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
         Lose([.. Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
         Say($"{node} is shut down, and its disk is emptied.");
     }
 
     /// <summary>Starts a wiped node as a new member.</summary>
-    public void Join(Member node)
+    /// <returns>Null, or why it did not start.</returns>
+    public string? Join(Member node)
     {
         Awaited = $"{node} to start as a new member";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "starts empty" });
-        var failure = Cluster.Join(node.Name, () => TickWhileStarting(node, All));
-        NotBuiltException.Require(failure is null, $"{node} did not start as a new member: {failure}");
+        if (Cluster.Join(node.Name, () => TickWhileStarting(node, All)) is { } failure)
+            return $"{node} did not start as a new member: {failure}";
+        (node.IsWiped, node.IsLeaving) = (false, false);
         Started(node);
         Say($"{node} starts as a new member.");
+        return null;
     }
 
     /// <summary>A write that a node has acknowledged confirms its claim to lead, unless it can have forwarded it to its rival.</summary>
@@ -331,6 +365,7 @@ internal sealed class Conductor
     private void Started(Member node)
     {
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
+        node.HighestApplied = null;
         AskRole(node);
         foreach (var each in All)
             each.ReconnectTicks = ReconnectTicks;
@@ -362,9 +397,10 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Amount = bytes });
 
     /// <exception cref="TwoLeadersException">Another node has led this term.</exception>
+    /// <exception cref="AppliedFellException">It has reported a higher applied index before.</exception>
     private void AskRole(Member node)
     {
-        if (!Abilities.ReportsLeader || Cluster.AskRole(node.Name) is not { } report)
+        if (!Abilities.ReportsLeader || node.IsWiped || Cluster.AskRole(node.Name) is not { } report)
             return;
         var last = node.LastReport;
         if ((report.Leads, report.Term) != (last.Leads, last.Term))
@@ -375,6 +411,13 @@ internal sealed class Conductor
         var counts = report.Leads && !node.IsClaimDoubtful && Habits.HasTerms;
         if (counts && !_leaders.TryAdd(report.Term, node) && _leaders[report.Term] != node)
             throw new TwoLeadersException(_leaders[report.Term], node, report.Term);
+
+        // A node may report 0, or anything else, while it replaces its state by a snapshot.
+        if (!WatchesApplied || !Habits.AppliedOnlyRises || node.IsLeaving || report.Applied is not (> 0 and var applied))
+            return;
+        if (applied < node.HighestApplied && Cluster.Nodes.HeldDiskCall(node.Name) is null)
+            throw new AppliedFellException(node, node.HighestApplied.Value, applied);
+        node.HighestApplied = Math.Max(applied, node.HighestApplied ?? 0);
     }
 }
 

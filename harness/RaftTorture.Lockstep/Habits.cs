@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace RaftTorture.Lockstep;
 
 /// <summary>
@@ -77,6 +79,24 @@ internal sealed record Habits
     /// <summary>Whether a node did not start after a power cut. Later trials kill nodes, so that this hides no other finding.</summary>
     public bool FailsAfterPowerCut { get; init; }
 
+    /// <summary>Whether the applied index counts only committed entries, and was never seen to dip. It must not go back then.</summary>
+    public bool AppliedOnlyRises { get; init; }
+
+    /// <summary>The longest time that an undisturbed node has needed to catch up, as by a snapshot in many small messages.</summary>
+    public long CatchUpNs { get; init; }
+
+    /// <summary>
+    /// For each of <see cref="Commands"/> that was tried twice on an undisturbed cluster: the longest time until its effect, or null if it
+    /// had none. <see cref="Commands.Remove"/> stands for all steps of a replacement.
+    /// </summary>
+    public ImmutableDictionary<string, long?> CommandNs { get; init; } = ImmutableDictionary<string, long?>.Empty;
+
+    /// <summary>The order in which a node has joined; null before one has.</summary>
+    public bool? AddsBeforeStart { get; init; }
+
+    /// <summary>Whether a leader lists a removal only when it is committed, and not as soon as it is in its log.</summary>
+    public bool ListsCommittedRemovals { get; init; }
+
     /// <summary>The times, for the report.</summary>
     public string Times => string.Join(", ", new[]
     {
@@ -91,6 +111,9 @@ internal sealed record Habits
 
     public int Ticks(double elections) => (int)Math.Ceiling(elections * ElectionNs / TickNs);
 
+    /// <summary>How long to wait for the effect of a command, in election times.</summary>
+    public double ElectionsFor(string command) => Math.Max(LongestTimeout, 1.5 * (CommandNs.GetValueOrDefault(command) ?? 0) / ElectionNs);
+
     /// <summary>The next tick of a wait. Ticks grow while nothing is known, for a system whose timeouts are many seconds.</summary>
     public long TickAfter(long waitedNs) => IsMeasured ? TickNs : Math.Clamp(waitedNs / 20, Math.Min(TickNs, 50 * MsNs), 2000 * MsNs);
 
@@ -102,5 +125,10 @@ internal sealed record Habits
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
         SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,
         FailsAfterPowerCut = FailsAfterPowerCut || after.FailsAfterPowerCut,
+        AppliedOnlyRises = AppliedOnlyRises && after.AppliedOnlyRises,
+        CatchUpNs = Math.Max(CatchUpNs, after.CatchUpNs),
+        CommandNs = CommandNs.SetItems(after.CommandNs.Where(each => CommandNs.GetValueOrDefault(each.Key) is null)),
+        AddsBeforeStart = AddsBeforeStart ?? after.AddsBeforeStart,
+        ListsCommittedRemovals = ListsCommittedRemovals || after.ListsCommittedRemovals,
     };
 }

@@ -147,6 +147,15 @@ internal sealed record LockstepAbilities(
 
     /// <summary>Whether a new member must be added before it starts. Otherwise it starts first.</summary>
     public bool AddsBeforeStart { get; init; }
+
+    /// <summary>Whether only trying shows if that order works.</summary>
+    public bool IsOrderGuessed { get; init; }
+
+    /// <summary>Whether a new member asks to join when it starts. Nobody can ask again for it.</summary>
+    public bool JoinsByItself { get; init; }
+
+    /// <summary>False if the target file switches off <c>rising-applied</c>.</summary>
+    public bool ChecksApplied { get; init; } = true;
 }
 
 /// <summary>What an operator can ask of a node.</summary>

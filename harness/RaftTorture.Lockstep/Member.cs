@@ -39,6 +39,20 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>The longest chain of ticks, of any nodes, that has led to its state: so much real time must have passed.</summary>
     public long CausalNs { get; set; }
 
+    /// <summary>Whether it stays cut off, whatever the moves are: its traffic is held, and it gets no time.</summary>
+    public bool IsAway { get; set; }
+
+    /// <summary>Whether it was removed, and is down with an empty disk.</summary>
+    public bool IsWiped { get; set; }
+
+    public bool IsPresent => !IsAway && !IsWiped;
+
+    /// <summary>Whether its removal was asked for. It may then end, and its status may say anything.</summary>
+    public bool IsLeaving { get; set; }
+
+    /// <summary>The highest applied index that its present process has reported.</summary>
+    public long? HighestApplied { get; set; }
+
     public int ReconnectTicks { get; set; }
 
     private RoleReport Report

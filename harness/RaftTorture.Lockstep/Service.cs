@@ -8,9 +8,9 @@ namespace RaftTorture.Lockstep;
 /// <summary>The moves in which time passes for several nodes and all their traffic is delivered. They must serve then.</summary>
 internal static class Service
 {
-    /// <summary>The node that leads the latest term of these; null if there is none.</summary>
+    /// <summary>The node that leads the latest term of those that are present; null if there is none.</summary>
     public static Member? LeaderAmong(Member[] nodes) =>
-        nodes.FirstOrDefault(node => node.Leads && nodes.All(other => other.Term <= node.Term));
+        nodes.FirstOrDefault(node => node.IsPresent && node.Leads && nodes.All(other => !other.IsPresent || other.Term <= node.Term));
 
     /// <summary>Delivers the traffic among some nodes, and the replies to it. No time passes.</summary>
     public static bool Flow(this Conductor c, Member[] nodes, Func<bool>? until = null)
@@ -85,7 +85,7 @@ internal static class Service
     /// <exception cref="FindingException">That limit is reached.</exception>
     public static bool AwaitApplied(this Conductor c, long? index, double? elections = null)
     {
-        var deadline = new Deadline(c) { IsCatchUp = true };
+        var deadline = new Deadline(c) { Symptom = Symptoms.Behind };
         for (var tick = 1; c.All.FirstOrDefault(node => node.Applied < index) is { } behind; tick++)
         {
             if (tick > elections * c.Habits.Ticks(1))
@@ -193,15 +193,23 @@ internal sealed class Deadline(Conductor c)
     /// <summary>Between two ticks while only real time is missing, so that other trials get the processor.</summary>
     private const long SleepNs = 100 * MsNs;
 
+    /// <summary>After so many election times, what an episode has left unfinished may be the reason.</summary>
+    private const double LetGoElections = 2 * LongestTimeout;
+
     private readonly long _startNs = c.Cluster.ElapsedNs;
 
     /// <summary>Those before the wait. A leader that refuses at once gets one with each tick, which must not put off the limit.</summary>
     private readonly int _writes = c.Clients.Writes - c.EarlierWrites;
 
+    private long _letGoNs;
+
     public long TickedNs { get; private set; }
 
-    /// <summary>Whether the cluster serves, and a follower is awaited.</summary>
-    public bool IsCatchUp { get; init; }
+    /// <summary>The symptom if the cluster serves, and something else is awaited; otherwise null.</summary>
+    public string? Symptom { get; init; }
+
+    /// <summary>The limit on the nodes' clocks is at least this.</summary>
+    public long MinLimitNs { get; init; }
 
     /// <summary>Ticks each node. Its messages arrive before the next one's tick, or two that time out would split the vote.</summary>
     /// <param name="until">Ends the round early.</param>
@@ -212,10 +220,17 @@ internal sealed class Deadline(Conductor c)
 
         // A leader may go back in a follower's log by one entry a heartbeat.
         var repairNs = _writes * habits.HeartbeatNs;
-        var limitNs = Math.Max(c.LivenessNs, (habits.IsMeasured ? 15 : 200) * habits.ElectionNs) + repairNs;
+        var limitNs = Math.Max(Math.Max(c.LivenessNs, MinLimitNs), (habits.IsMeasured ? 15 : 200) * habits.ElectionNs)
+            + repairNs + (3 * habits.CatchUpNs) + _letGoNs;
+        if (c.LetsGoWhenStuck && TickedNs - _letGoNs > LetGoElections * habits.ElectionNs && c.LetGo())
+        {
+            c.Say("All traffic is delivered again.");
+            _letGoNs = TickedNs;
+        }
+
         if (TickedNs > limitNs)
         {
-            var symptom = IsCatchUp ? Symptoms.Behind : nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader;
+            var symptom = Symptom ?? (nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader);
             if (c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
             {
                 var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered";

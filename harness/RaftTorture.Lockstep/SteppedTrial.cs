@@ -64,6 +64,13 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             else
                 Situation = NotBuilt($"the role or the term in the status of {claim.Later} lags, so it cannot show who leads a term");
         }
+        catch (AppliedFellException fall)
+        {
+            if (IsLasting(fall))
+                Note(new FindingException(RuleOutcome.Replicas, fall.Message) { Symptom = Symptoms.AppliedFalls });
+            else
+                Situation = NotBuilt($"the applied index in the status of {fall.Node} dips for a moment, so it cannot show that it falls");
+        }
         catch (FindingException finding)
         {
             Note(finding);
@@ -119,6 +126,19 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         c.Habits = habits with { HasTerms = isLasting };
         return isLasting;
     }
+
+    /// <summary>The node gets two heartbeats to finish what it does, and hears nobody.</summary>
+    private bool IsLasting(AppliedFellException fall)
+    {
+        var (c, node) = (Conductor, fall.Node);
+        (c.WatchesApplied, c.Watcher, node.IsAway) = (false, null, false);
+        c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
+        c.Tick(node, c.Habits.HeartbeatNs);
+        c.Tick(node, c.Habits.HeartbeatNs);
+        var isLasting = c.Cluster.AskRole(node.Name)?.Applied is > 0 and var applied && applied < fall.Before;
+        c.Habits = c.Habits with { AppliedOnlyRises = isLasting };
+        return isLasting;
+    }
 }
 
 /// <summary>The nodes do what no correct Raft does.</summary>
@@ -139,6 +159,8 @@ public static class Symptoms
     public const string Behind = "a node stays behind", NoLeader = "no leader", NoService = "a leader does not serve";
 
     public const string Members = "lists of members differ";
+
+    public const string StuckCommand = "a command no longer works", AppliedFalls = "an applied index goes back";
 
     /// <summary>The history is not linearizable, or digests differ. One mistake may show as either.</summary>
     public const string State = "wrong state";
@@ -179,6 +201,15 @@ internal sealed class TwoLeadersException(Member earlier, Member later, long ter
     public Member Later => later;
 
     public long Term => term;
+}
+
+/// <summary>A node has reported a lower applied index than before, without a restart.</summary>
+internal sealed class AppliedFellException(Member node, long before, long after)
+    : Exception($"the applied index of {node} went back from {before} to {after} while it ran")
+{
+    public Member Node => node;
+
+    public long Before => before;
 }
 
 /// <summary>A node did not become ready after a restart. It is a finding only if the node has ended.</summary>

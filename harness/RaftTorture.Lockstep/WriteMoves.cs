@@ -110,9 +110,12 @@ internal static class WriteMoves
     public static void FillLog(this Conductor c, Member leader, Member[] followers, int count)
     {
         var key = c.CommitMany(leader, followers, count, LargeBytes);
+        var before = leader.Snapshot;
         foreach (var node in followers.Prepend(leader))
             c.Cluster.TakeSnapshot(node.Name);
         c.Drive(leader, followers, () => false, LongestTimeout); // A node may look at the length of its log only now and then.
+        if (c.Abilities.CanSnapshot && before is not null)
+            c.Drive(leader, followers, () => leader.Snapshot > before, (double)CommandMoves.MaxDelayNs / c.Habits.ElectionNs, peersAfter: 0);
         c.Say($"{leader} commits {count} writes of {key} with {Names(followers)}, and may compact its log.");
     }
 

@@ -72,6 +72,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
     private async IAsyncEnumerable<SmokeTestStep> StepsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
+        var operated = new OperatorSmokeTest(cluster, timeLimit);
         yield return await ExpectAsync("read of a key that is absent", First, Read(Key), new Completion.Ok(Value.Absent), cancellation);
         var written = Value.Of("1-amber");
         yield return await ExpectAsync("write", First, new Operation(Functions.Write, Key, written), new Completion.Ok(written), cancellation);
@@ -95,16 +96,25 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             yield return finding;
         if (await LargeValueAsync(cancellation) is { } large)
             yield return large;
-        yield return await LeaderAsync(cancellation);
+        yield return await LeaderAsync(cancellation) with { MayBeMisread = true };
         await foreach (var finding in FieldsAsync(cancellation))
-            yield return finding with { Meaning = StepMeaning.Doubt };
+            yield return finding with { Meaning = StepMeaning.Doubt, MayBeMisread = finding.Remedy is not null };
+        if (_hasReadBack && cluster.HasDigests && cluster.UnreadableFields.Count == 0)
+            yield return await operated.DigestAsync(cancellation);
         if (cluster.WhyUnsupported(FaultKind.Kill) is null)
         {
             await foreach (var finding in KillAllAsync(cancellation))
                 yield return finding;
         }
 
-        if (await ReadWithoutMajorityAsync(cancellation) is { } alone)
+        var isWhole = true;
+        await foreach (var finding in operated.CommandsAsync(_hasReadBack && cluster.UnreadableFields.Count == 0, cancellation))
+        {
+            isWhole &= finding.IsRight;
+            yield return finding;
+        }
+
+        if (isWhole && await ReadWithoutMajorityAsync(cancellation) is { } alone)
             yield return alone;
     }
 
@@ -204,7 +214,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
         cancellation.ThrowIfCancellationRequested();
         var words = remedy is null ? "no error was taken for an absent key" : "absent, although the key was written";
-        return new SmokeTestStep(remedy is null, $"read without a majority, through {First}", words) { Remedy = remedy };
+        return new(remedy is null, $"read without a majority, through {First}", words) { Remedy = remedy, MayBeMisread = true };
     }
 
     /// <summary>The remedy if a rule has taken an answer for that of an absent key, although it differs from the real one.</summary>
@@ -318,6 +328,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             Answers = [.. answers.Select(each => $"{each.Name}: {SmokeTestComparison.Words(each.Result, each.Answer)}")],
             Result = answer,
             IsRead = operation.F == Functions.Read,
+            MayBeMisread = operation.F != Functions.Cas && (!_hasReadBack || remedy is not null),
         };
 
         string Route() => client.Node == node ? node

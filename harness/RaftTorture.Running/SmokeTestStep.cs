@@ -29,6 +29,9 @@ public sealed record SmokeTestStep(bool IsRight, string What, string Words)
     internal Completion? Result { get; init; }
 
     internal bool IsRead { get; init; }
+
+    /// <summary>Whether a wrong rule of a read or a write, or a wrong field of the status, could explain it.</summary>
+    internal bool MayBeMisread { get; init; }
 }
 
 /// <summary>What a wrong step shows. All but the first two are failures of the system.</summary>

@@ -14,6 +14,9 @@ internal interface IOperatedSystem : ISystem
 
     MembershipBehavior Members => MembershipBehavior.Usual;
 
+    /// <summary>How long after an accepted request a snapshot or a transfer may happen; zero if it is known to come at once.</summary>
+    TimeSpan MaxEffectDelay => TimeSpan.Zero;
+
     /// <param name="all">The initial members of the cluster, including this one.</param>
     INodeApi ApiOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all);
 
@@ -22,12 +25,21 @@ internal interface IOperatedSystem : ISystem
 }
 
 /// <summary>How a system handles changes of its members.</summary>
-/// <param name="IsForGood">Whether a removed member shuts down for good. It can return only as a new member, which must be added before it starts.</param>
+/// <param name="IsForGood">Whether a removed member shuts down for good. It can return only as a new member.</param>
 /// <param name="Patience">How long a change may make no visible progress before it is given up.</param>
 internal sealed record MembershipBehavior(bool IsForGood, TimeSpan Patience)
 {
     /// <summary>Removed members keep running and can be added again.</summary>
     public static readonly MembershipBehavior Usual = new(IsForGood: false, TimeSpan.FromSeconds(2));
+
+    /// <summary>Whether a new member is added before it starts. Otherwise it starts first.</summary>
+    public bool AddsBeforeStart { get; init; } = IsForGood;
+
+    /// <summary>Whether only trying shows if that order works, and if a leader removes itself.</summary>
+    public bool IsGuessed { get; init; }
+
+    /// <summary>Whether a new member asks to join when it starts. Nobody else can ask for it.</summary>
+    public bool JoinsByItself { get; init; }
 }
 
 /// <summary>Status queries to a node. The answers are the node's claims, in the format of the reference node.</summary>
@@ -53,6 +65,9 @@ internal sealed record SnapshotStatus(long Applied, long Snapshot, long First);
 /// <summary>Administrative requests to a node. A reply is only the node's claim, not proof of the effect.</summary>
 internal interface IAdminApi
 {
+    /// <summary>Whether the leader cannot choose a successor itself.</summary>
+    bool NeedsSuccessor => false;
+
     /// <param name="to">The new leader, or null to let the current leader choose.</param>
     Task<AdminReply> TransferAsync(string? to, CancellationToken cancellation);
 
@@ -61,4 +76,9 @@ internal interface IAdminApi
     Task<AdminReply> ChangeMembersAsync(string change, string node, CancellationToken cancellation);
 
     Task<AdminReply> SnapshotAsync(CancellationToken cancellation);
+
+    /// <summary>Called when the node was removed and has lost its disk, for systems in which an id can be used only once.</summary>
+    void RenewId()
+    {
+    }
 }

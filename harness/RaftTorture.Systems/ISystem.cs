@@ -153,6 +153,10 @@ public interface ISystem
     /// <inheritdoc cref="ICluster.UnreadableFields"/>
     internal IReadOnlyList<string> UnreadableFields => [];
 
+    /// <inheritdoc cref="ICluster.ProposeDescriptionAsync"/>
+    internal Task<DescriptionProposal> ProposeDescriptionAsync(
+        ICluster cluster, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) => throw new NotSupportedException();
+
     /// <summary>What the user should know about the system's description so far, one line each.</summary>
     internal IReadOnlyList<string> Notices => [];
 

@@ -35,12 +35,18 @@ public static class SystemCatalog
 
     /// <summary>The system that a plan names, or the one that its target file describes.</summary>
     /// <exception cref="PlanException">There is no such system, the target file is invalid, or the system lacks an option that the plan sets.</exception>
-    public static SystemFactory Of(Plan plan)
+    public static SystemFactory Of(Plan plan) => Of(plan, mayBeIncomplete: false);
+
+    /// <summary>Like <see cref="Find"/>, but a target file may lack what <c>target check</c> can find by experiment.</summary>
+    internal static SystemFactory? FindToCheck(Plan plan) =>
+        plan.System == Plan.ReferenceSystem || plan.Traits().SpeaksMaelstrom ? null : Of(plan, mayBeIncomplete: true);
+
+    private static SystemFactory Of(Plan plan, bool mayBeIncomplete)
     {
         var name = FromAnywhere(plan.System);
-        var kind = Create(name.Name, name.Versions.FirstOrDefault()) with
+        var kind = Create(name.Name, name.Versions.FirstOrDefault(), mayBeIncomplete) with
         {
-            Other = name.Versions is [_, var second] ? Create(name.Name, second) : null,
+            Other = name.Versions is [_, var second] ? Create(name.Name, second, mayBeIncomplete) : null,
         };
         kind.Demand(plan);
         return kind;
@@ -94,12 +100,12 @@ public static class SystemCatalog
         return name with { Versions = [.. name.Versions.Select(each => SystemName.IsPath(each) ? Path.GetFullPath(each) : each)] };
     }
 
-    private static SystemFactory Create(string name, string? version)
+    private static SystemFactory Create(string name, string? version, bool mayBeIncomplete)
     {
         if (BuiltIn.FirstOrDefault(system => system.Name == name) is { } builtIn)
             return builtIn.In(version);
         if (TargetFileOf(name) is { } file)
-            return DescribedSystem.KindOf(name, new TargetSource(file, version));
+            return DescribedSystem.KindOf(name, new TargetSource(file, version) { MayBeIncomplete = mayBeIncomplete });
         throw new PlanException(name == Plan.ReferenceSystem
             ? "the reference system has no versions: name its program with --node-binary"
             : $"unknown system '{name}': choose one of {string.Join(", ", Names)}, or name a target file (.yaml)");

@@ -56,6 +56,15 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>Whether its nodes can start only from an image or a Compose file.</summary>
     internal bool NeedsImages { get; init; }
 
+    /// <inheritdoc cref="Described.TargetFile.WhyIncomplete"/>
+    internal string? WhyIncomplete { get; init; }
+
+    /// <summary>Whether it has the requests from which experiments can find the rest of its description.</summary>
+    internal bool CanBeLearned { get; init; }
+
+    /// <summary>Whether its clusters are for those experiments. They count as started when all nodes are ready.</summary>
+    internal bool IsForExperiments { get; init; }
+
     /// <summary>The kind of a system that exists already, for one cluster. Only that cluster disposes it.</summary>
     public static SystemFactory Of(ISystem system) => new(system.Name, _ => system) { IsMadeAlready = true };
 
@@ -165,6 +174,9 @@ public sealed record SystemContext(Plan Plan)
 
     /// <summary>The number of the last request of each process, shared in the same way.</summary>
     internal ConcurrentDictionary<ProcessId, long> Requests { get; } = new();
+
+    /// <summary>How often each node was replaced by an empty one, shared in the same way.</summary>
+    internal ConcurrentDictionary<string, int> Replacements { get; } = new();
 
     /// <summary>What the plan's workload stores in a key.</summary>
     public ValueShape ValueShape => WorkloadValueShapes.Of(Plan.Workload);

@@ -12,7 +12,7 @@ public static class TargetSkeleton
     internal static string Introduction => Text[..Text.IndexOf("# --- How to start a node", StringComparison.Ordinal)];
 
     /// <summary>The parts that do not depend on how nodes are started.</summary>
-    internal static string AfterStart => Text[Text.IndexOf("# --- When a node is ready", StringComparison.Ordinal)..];
+    internal static string AfterStart => Text[Text.IndexOf("# --- How to ask a node", StringComparison.Ordinal)..];
 
     public static string Text => Resource("skeleton");
 

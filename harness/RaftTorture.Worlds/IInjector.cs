@@ -50,6 +50,12 @@ internal sealed record InjectorContext(IWorld World, ISystem System, IReadOnlyDi
     /// <summary>Removes and adds members. All injectors share one instance, because it knows which removals were asked for.</summary>
     public MembershipInjector Membership => field ??= new(AnyNodes, Rules);
 
+    /// <summary>All injectors share one instance, because it learns how long a snapshot takes.</summary>
+    public SnapshotInjector Snapshots => field ??= new(MaxEffectDelay);
+
+    /// <summary>Real time brings no effect while the nodes' clocks stand.</summary>
+    public TimeSpan MaxEffectDelay => World.Steps is null && System is IOperatedSystem operated ? operated.MaxEffectDelay : TimeSpan.Zero;
+
     /// <summary>The same nodes by their common interface, for injectors that work in every world.</summary>
     public IReadOnlyDictionary<string, INode> AnyNodes => Nodes.ToDictionary(node => node.Key, INode (node) => node.Value);
 

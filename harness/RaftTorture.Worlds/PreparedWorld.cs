@@ -32,6 +32,7 @@ public sealed record PreparedWorld(string Node, Func<FaultKind, string?> WhyUnsu
             {
                 OtherVersion = factory.Other?.Make(context),
                 Faults = factory.Faults,
+                IsForExperiments = factory.IsForExperiments,
             };
             return new WorldCluster(plan.Nodes, system, createWorld(system, runDirectory, runId), options);
         });

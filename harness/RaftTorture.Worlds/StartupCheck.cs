@@ -53,7 +53,10 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
 
         throw new ClusterException(await EndedNodesAsync() is { } ended
             ? $"no leader was elected, and {ended}"
-            : $"no leader after {timeout.TotalSeconds} s though all nodes are up{WhyNoStatus()}: {Logs}; {FirstLog}");
+            : $"no leader after {timeout.TotalSeconds} s though all nodes are up{WhyNoStatus()}: {Logs}; {FirstLog}")
+        {
+            MayBeMisread = !HasLostMajority,
+        };
     }
 
     /// <summary>Reads through one node after the other until one answers. A system without reads is not asked.</summary>
@@ -68,7 +71,10 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
             : _program is { HasAnswered: false } program
                 ? $"the client program `{program.Command}` gave no answer {late} ({why}): check that it starts and flushes its output, "
                 + $"or allow more time with 'ready: {{within: SECONDS}}'; if it waits for a node, {Logs}"
-            : $"all nodes are up, but no client was served {late}: {why}; {FirstLog}");
+            : $"all nodes are up, but no client was served {late}: {why}; {FirstLog}")
+        {
+            MayBeMisread = !HasLostMajority,
+        };
     }
 
     /// <summary>

@@ -38,6 +38,9 @@ internal sealed record WorldClusterOptions
     /// </summary>
     public bool MayInferLeader { get; init; } = true;
 
+    /// <inheritdoc cref="SystemFactory.IsForExperiments"/>
+    public bool IsForExperiments { get; init; }
+
     /// <summary>Whether it also includes a test pause, if the clients do not know which node answers them.</summary>
     public bool VerifiesPause { get; init; }
 

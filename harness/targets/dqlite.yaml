@@ -9,6 +9,9 @@ directory: "{data}"
 ports: {client: 8001, peer: 9001}
 # The API is open only once there is a leader, the database as soon as the node is up.
 ready: {port: peer}
+# Only the trace of its Raft library says who leads.
+environment: {LIBRAFT_TRACE: "1"}
+leader: {log-line: 'old_state:\d new_state:3', until: 'old_state:3 new_state'}
 # Its default: further nodes stand by.
 voters: 3
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Cli.Help;
 using RaftTorture.Docker.Compose;
+using RaftTorture.Engine;
 using RaftTorture.Engine.Methods;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -129,7 +130,7 @@ public static class TargetCommand
             HelpName = "DIR",
             Description = "Keep the logs of a failed check in a new folder below DIR. Default: the directory for temporary files.",
         };
-        var command = new DocumentedCommand("check", "Start a cluster, do each operation once, kill and restart its nodes, and print what is wrong.")
+        var command = new DocumentedCommand("check", "Start a cluster, try each operation and command, and print what is wrong or missing.")
         {
             path,
             new Example("raft-torture target check my-raft.yaml", "Tests my-raft.yaml in network namespaces."),
@@ -143,24 +144,25 @@ public static class TargetCommand
         {
             var plan = DescriptionCheck.DefaultPlan with { System = parsed.GetRequiredValue(path), World = WorldCatalog.Netns };
             plan = options.Aggregate(plan, (rest, option) => option.Apply(parsed, rest));
-            if (SystemCatalog.Find(plan) is { NeedsImages: true } system)
+            var system = SystemCatalog.FindToCheck(plan);
+            if (system is { NeedsImages: true })
                 plan = plan with { Nodes = system.ComposeNodes ?? plan.Nodes, World = WorldCatalog.Docker };
             plan = hosts.Apply(parsed, plan with { World = parsed.GetValue(world) ?? plan.World });
-            WorldSelector.Enter(ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine));
+            WorldSelector.Enter(ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine, system));
             using var interrupt = new Interrupt();
             var problems = new RunProblems(parsed.InvocationConfiguration.Error);
             var directory = new Lazy<RunDirectory>(() => parsed.GetValue(logs) is { } folder
                 ? RunDirectory.At(Path.Combine(folder, $"check-{Guid.NewGuid():N}"))
                 : RunDirectory.CreateTemporary("raft-torture-target-"));
-            return problems.ExitCodeOf(await TestAsync(plan, directory, problems, parsed.InvocationConfiguration.Output, interrupt.Token));
+            var run = problems.TestRunOf(plan, () => directory.Value) with { System = SystemCatalog.FindToCheck(plan) };
+            return problems.ExitCodeOf(await TestAsync(run, directory, parsed.InvocationConfiguration.Output, interrupt.Token));
         });
         return command;
     }
 
-    private static async Task<Validity> TestAsync(
-        Plan plan, Lazy<RunDirectory> directory, RunProblems problems, TextWriter output, CancellationToken interrupt)
+    private static async Task<Validity> TestAsync(TestRun template, Lazy<RunDirectory> directory, TextWriter output, CancellationToken interrupt)
     {
-        var (check, isRight) = (new DescriptionCheck(problems.TestRunOf(plan, () => directory.Value), output.WriteLine), false);
+        var (plan, check, isRight) = (template.Plan, new DescriptionCheck(template, output.WriteLine), false);
         try
         {
             await check.RunAsync(interrupt);
@@ -168,12 +170,12 @@ public static class TargetCommand
             isRight = wrong == 0;
             var run = $"{OwnProgram.Name} run --system {RepeatCommand.Quoted(plan.System)} --world {plan.World}"
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
-            var isDefaultWorld =
-                plan.World == (SystemCatalog.Find(plan) is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
+            var isDefaultWorld = plan.World == (template.System is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
             var next = isDefaultWorld ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
             var things = $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong.";
             output.WriteLine(
                 isRight ? $"The description is right. Test the system with `{next}`."
+                : check.HasProposal ? $"Paste that into {plan.System}, and check it again."
                 : check.WrongSteps.All(step => step.Meaning > StepMeaning.Doubt)
                     ? $"{things} The description works, so that is most likely a bug of the system. Test the rest with `{next}`."
                 : $"{things} Correct {plan.System}, or the system.");

@@ -10,6 +10,7 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Methods;
@@ -37,6 +38,9 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
 
     public IEnumerable<SmokeTestStep> WrongSteps => _steps.Where(step => !step.IsRight);
 
+    /// <summary>Whether it has printed sections for the target file.</summary>
+    public bool HasProposal { get; private set; }
+
     /// <summary>The failures of the system, with paths relative to the directory of the check.</summary>
     public IReadOnlyList<Sighting> Failures => _sightings;
 
@@ -59,11 +63,62 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     /// <exception cref="ClusterException">The cluster does not start.</exception>
     public async Task RunAsync(CancellationToken interrupt)
     {
-        var (plan, system) = (template.Plan, template.System ?? SystemCatalog.Find(template.Plan));
+        var system = template.System ?? SystemCatalog.Find(template.Plan);
+        if (system?.WhyIncomplete is not null)
+        {
+            await ProposeAsync(system, interrupt);
+            _steps.Add(new SmokeTestStep(false, "description", system.WhyIncomplete));
+            return;
+        }
+
+        try
+        {
+            await TestAsync(system, interrupt);
+        }
+        catch (ClusterException failed) when (failed.MayBeMisread && system is { CanBeLearned: true })
+        {
+            await ProposeAsync(system, interrupt);
+            throw;
+        }
+
+        if (system is { CanBeLearned: true } && WrongSteps.Any(step => step.MayBeMisread))
+            await ProposeAsync(system, interrupt);
+    }
+
+    /// <summary>Experiments on a new cluster, and prints the sections of the target file that are missing or wrong.</summary>
+    private async Task ProposeAsync(SystemFactory system, CancellationToken interrupt)
+    {
+        print("       Writing, reading and changing the leader, to find out what the answers mean.");
+        var run = template with
+        {
+            System = system with { IsForExperiments = true },
+            CreateDirectory = () => system.WhyIncomplete is not null
+                ? _directory.Value
+                : RunDirectory.At(Path.Combine(_directory.Value.Path, "experiment")),
+        };
+        await run.WithClusterAsync(
+            async cluster =>
+            {
+                await cluster.StartAsync(interrupt);
+                var (yaml, problems) = await cluster.ProposeDescriptionAsync(interrupt);
+                HasProposal = yaml.Count > 0;
+                string[] proposal = HasProposal ? ["", "# Put these sections into the target file, in place of its own:", .. yaml, ""] : [];
+                foreach (var line in problems.Select(problem => $"WRONG  {problem}").Concat(proposal))
+                    print(VisibleText.Of(line));
+            },
+            interrupt);
+    }
+
+    private async Task TestAsync(SystemFactory? system, CancellationToken interrupt)
+    {
+        var plan = template.Plan;
         var first = system is null ? plan : SystemCatalog.WithSupportedWorkload(plan, system);
         if (first.Workload == plan.Workload)
         {
-            await (template with { CreateDirectory = () => _directory.Value }).WithClusterAsync(TestClusterAsync, interrupt);
+            // The world tests only the families that a plan names.
+            var nemesis = system?.Title is null ? plan.Nemesis : [.. plan.Nemesis.Union(["snapshot", "transfer", "membership"])];
+            var run = template with { Plan = plan with { Nemesis = nemesis }, CreateDirectory = () => _directory.Value };
+            await run.WithClusterAsync(TestClusterAsync, interrupt);
             if (system?.Trace is { } file && TraceVerdictBuilder.Check(plan, _directory.Value, file) is { } traces)
                 Add(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary) { Meaning = StepMeaning.Doubt });
         }
@@ -91,7 +146,8 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     private static IEnumerable<(string What, Plan Plan)> ShortRuns(Plan plan, SystemFactory system)
     {
         plan = plan with { Nemesis = [], Concurrency = 2 * plan.Nodes.Length, RateHz = 30, TimeLimitSeconds = 2, QuietSeconds = 1 };
-        foreach (var workload in system.DescribedWorkloads)
+        var hasTransactions = system.Title is not null && system.Ask(plan, made => made.Operations.Contains(Functions.Txn));
+        foreach (var workload in hasTransactions ? system.DescribedWorkloads.Add(TransactionWorkload.Append) : system.DescribedWorkloads)
             yield return ($"workload {workload}", plan with { Workload = workload });
         if (!system.HasCustomCommands)
             yield break;

@@ -28,6 +28,8 @@ internal sealed class FuzzSweep : Sweep
         new EpisodeSearch(Activity.Select(Plan.Activities ?? []), Plan.Seed, Earlier.Tried)
         {
             IsKnown = failure => failure.Ids.All(Earlier.Explained.Contains),
+            HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || IsCompose,
+            WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && IsCompose ? "the Compose file has three nodes" : null,
         });
 
     private protected override bool HasFinding => Search.Findings.Any(finding => finding.IsDone);
@@ -78,6 +80,8 @@ internal sealed class FuzzSweep : Sweep
         }
     }
 
+    private bool IsCompose => (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
+
     private EpisodeSearch Search => _lazySearch.Value;
 
     private IEnumerable<AccidentTally> Accidents => Search.Tallies.SelectMany(tally => tally.Accidents);
@@ -127,6 +131,8 @@ internal sealed class FuzzSweep : Sweep
         var (verdict, outcomes) = (result.Record.Verdict, trial?.Outcomes ?? []);
         var begun = Math.Max(1, trial?.Begun ?? 0);
         _abilities ??= trial?.Conductor.Abilities;
+        if (_abilities?.Voters <= Episode.NodeCount)
+            Search.WhyNoBystander ??= $"'voters' is {_abilities.Voters}";
         var failure = verdict.Validity == Validity.Invalid ? FailureOf(batch.Episodes[..begun], result.Record) : null;
         var situation = RuleOutcome.From(verdict, rule: null);
         if (failure is null && Doubt(verdict) is { } doubt)
@@ -190,19 +196,21 @@ internal sealed class FuzzSweep : Sweep
     private FuzzRow RowOf(ActivityTally tally)
     {
         var (tried, pairs) = (tally.Accidents.Sum(each => each.Tried.Count), tally.Accidents.Sum(each => each.Pairs));
-        var counts = $"{tally.Steps.Length} {(tally.Steps.Length == 1 ? "step" : "steps")}, {tally.Accidents.Length} accidents"
-            + $", {tried} of {pairs} pairs"
+        var earlier = tally.Accidents.Sum(each => each.Earlier);
+        var counts = tally.Activity.IsWalk ? $"{tally.Combinations} {(tally.Combinations == 1 ? "walk" : "walks")}"
+            : $"{tally.Steps.Length} {(tally.Steps.Length == 1 ? "step" : "steps")}, {tally.Accidents.Length} accidents"
+            + $", {tried} of {pairs} pairs{(earlier > 0 ? $" and {earlier} before" : "")}"
             + (tally.Combinations > 0 ? $", {tally.Combinations} combined" : "");
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without an accident")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
-            : tried > 0 ? (FuzzState.Passed, counts)
+            : tried + earlier + (tally.Activity.IsWalk ? tally.Combinations : 0) > 0 ? (FuzzState.Passed, counts)
             : (FuzzState.NotTested, tally.WhyNot ?? WhyNotRun);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
-            IsPartial = tally.Accidents.Any(each => each.HasOpenSteps),
+            IsPartial = tally.Accidents.Any(each => each.HasOpenSteps && (Search.WhyNoBystander is null || each.Accident.MinNodes <= 3)),
             Accidents = tally.Accidents.ToDictionary(each => each.Accident.Name, each => each.Tried.Count),
         };
     }
@@ -217,6 +225,8 @@ internal sealed class FuzzSweep : Sweep
             yield return "a missing fsync: a kill stood in for each power cut, which needs root, and unflushed data survive a kill";
         if (!abilities.OwnsClocks)
             yield return "accidents at disk calls, because this machine cannot trace the nodes";
+        if (Search.WhyNoBystander is { } size)
+            yield return $"accidents that hit a bystander, because {size}";
         if (!abilities.HasCas)
             yield return "most entries that a node skips or applies twice: that needs 'cas' in the target file";
     }

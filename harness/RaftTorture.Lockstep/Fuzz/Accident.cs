@@ -10,46 +10,92 @@ namespace RaftTorture.Lockstep.Fuzz;
 public sealed record Accident(string Name, StepKind Steps)
 {
     /// <summary>
-    /// The last three are second activities. "The node" is the one that the activity is about, and its peer is mostly the leader.
+    /// "The node" is the one that the activity is about, and its peer is mostly the leader. The bystander is the last of four or five
+    /// nodes. In a walk, each move names its node.
     /// </summary>
     public static ImmutableArray<Accident> All { get; } =
     [
-        new("power-cut", Disk | Message | End) { Strike = run => Restart(run, run.Node), Restarts = true },
-        new("lost", Message) { Strike = Lose },
-        new("cut-off", Message) { Strike = run => CutOff(run, run.Node) },
+        new("power-cut", Disk | Message | End | Move) { Strike = run => Restart(run, run.Node), Restarts = true },
+        new("lost", Message | Move) { Strike = Lose, NeedsBurst = true },
+        new("cut-off", Message | Move) { Strike = run => CutOff(run, run.Node) },
         new("slow-disk", Disk) { Strike = SlowDisk },
-        new("half-delivered", Message) { Strike = DeliverHalf },
-        new("delayed", Message) { Strike = Delay },
-        new("writes", Message) { Strike = run => WriteWithout(run, 2 * Chains.Count), NeedsLeader = true },
+        new("half-delivered", Message | Move) { Strike = DeliverHalf, NeedsBurst = true },
+        new("delayed", Message | Move) { Strike = Delay, NeedsBurst = true },
+        new("writes", Message | Move) { Strike = run => WriteWithout(run, run.Node, 2 * Chains.Count), NeedsLeader = true },
         new("peer-power-cut", Message) { Strike = run => Restart(run, run.Peer), Restarts = true },
         new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer) },
         new("snapshot-power-cut", Message | End) { Strike = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
-        new("all-power-cut", Disk | End) { Strike = run => Restart(run, run.Reachable), Restarts = true },
-        new("snapshot", Disk | Message) { Strike = StartSnapshot, Command = Commands.Snapshot },
-        new("transfer", Disk | Message) { Strike = StartTransfer, Command = Commands.Transfer, NeedsLeader = true },
-        new("compaction", Message) { Strike = Compact, NeedsLeader = true },
+        new("all-power-cut", Disk | End | Move) { Strike = run => Restart(run, run.Reachable), Restarts = true },
+        new("give-up", Message) { Strike = GiveUp },
+
+        // Second activities, which are begun and left to themselves.
+        new("snapshot", Disk | Message | Move) { Strike = StartSnapshot, Command = Commands.Snapshot },
+        new("transfer", Disk | Message | Move) { Strike = StartTransfer, Command = Commands.Transfer, NeedsLeader = true },
+        new("compaction", Message | Move) { Strike = run => Compact(run, run.Node), NeedsLeader = true },
+        new("requests", Disk | Move) { Strike = StartWrites },
+        new("timeouts", Message | Move) { Strike = run => TimeOut(run, run.Node) },
+        new("peer-timeouts", Message) { Strike = run => TimeOut(run, run.Peer) },
+        new("remove", Message | Move) { Strike = run => StartRemoval(run, run.Node), Command = Commands.Remove, NeedsLeader = true },
+
+        new("bystander-power-cut", Message) { Strike = run => Restart(run, run.Bystander), Restarts = true, MinNodes = 4 },
+        new("bystander-left-behind", Message) { Strike = LeaveBehind, NeedsLeader = true, MinNodes = 4 },
+        new("bystander-remove", Message)
+        {
+            Strike = run => StartRemoval(run, run.Bystander), Command = Commands.Remove, NeedsLeader = true, MinNodes = 4,
+        },
+        new("bystander-join", Message)
+        {
+            Prepare = TakeOutBystander, Strike = run => Seen(run.Members.TryContinue(run.Bystander)), Command = Commands.Remove,
+            NeedsLeader = true, MinNodes = 4,
+        },
+
+        // In an episode, these would be the same as one of the above.
+        new("isolate", Move) { Strike = Isolate },
+        new("hang", Move) { Strike = Hang },
+        new("heal", Move) { Strike = Heal },
+        new("read", Move) { Strike = StartRead },
+        new("rejoin", Move) { Strike = run => Seen(run.Members.TryContinue()), Command = Commands.Remove },
     ];
 
     internal bool Restarts { get; private init; }
 
     internal bool NeedsLeader { get; private init; }
 
+    internal bool NeedsBurst { get; private init; }
+
+    internal int MinNodes { get; private init; } = Episode.NodeCount;
+
+    /// <summary>What must happen before the activity; null for nothing.</summary>
+    internal Action<EpisodeRun>? Prepare { get; private init; }
+
     /// <summary>Makes it happen. What it returns says after the audit whether it was seen to hit.</summary>
     internal Func<EpisodeRun, Func<bool>> Strike { get; init; } = _ => () => false;
 
-    private string? Command { get; init; }
+    /// <summary>The command of the operator that it needs; null for none.</summary>
+    internal string? Command { get; private init; }
 
     public override string ToString() => Name;
 
-    internal bool IsPossible(LockstepAbilities abilities) => !(Restarts && abilities.WhyNoRestart is not null)
-        && Command switch { Commands.Snapshot => abilities.CanSnapshot, Commands.Transfer => abilities.CanTransfer, _ => true };
+    internal bool IsPossible(LockstepAbilities abilities) =>
+        !((Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null) && Command switch
+        {
+            Commands.Snapshot => abilities.CanSnapshot,
+            Commands.Transfer => abilities.CanTransfer,
+            Commands.Remove => abilities.CanChangeMembers && !(Prepare is not null && abilities.JoinsByItself),
+            _ => true,
+        };
+
+    /// <summary>Whether a search tries it in an activity. Changes of members have starting states of their own for a bystander.</summary>
+    internal bool Suits(Activity activity) => activity.IsWalk ? Steps.HasFlag(Move)
+        : !(NeedsLeader && activity.IsElection)
+        && (activity.Command != Commands.Remove || (MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > 3)));
 
     private static Func<bool> Seen(bool hasHit) => () => hasHit;
 
     /// <summary>A node that is being removed need not start again.</summary>
     private static Func<bool> Restart(EpisodeRun run, params Member[] nodes)
     {
-        Member[] struck = [.. nodes.Where(node => node != run.Leaving)];
+        Member[] struck = [.. nodes.Where(node => !node.IsLeaving)];
         foreach (var node in struck)
             run.Restart(node);
         return Seen(struck.Length > 0);
@@ -89,10 +135,10 @@ public sealed record Accident(string Name, StepKind Steps)
         Member[] rest = [.. run.Reachable.Where(each => each != node)];
         var lost = Isolate();
         c.Say($"{node} is cut off.");
-        if (run.AllVote && rest.Length > c.All.Length / 2)
+        if (!run.Members.IsOpen && rest.Length > c.All.Length / 2)
             c.Say($"{c.AwaitService(rest)} acknowledges a write without it.");
         else
-            c.Elapse(rest, LongestTimeout);
+            c.Elapse(rest, 2 * LongestTimeout, () => node.Leads && Service.LeaderAmong(rest) is not null);
         lost += Isolate();
         c.Say($"{node} is connected again.");
         return Seen(lost > 0);
@@ -123,22 +169,23 @@ public sealed record Accident(string Name, StepKind Steps)
         return Seen(c.Clients.Writes > before && c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
     }
 
-    private static Func<bool> WriteWithout(EpisodeRun run, int count)
+    private static Func<bool> WriteWithout(EpisodeRun run, Member absent, int count)
     {
-        Member[] others = [.. run.Reachable.Where(node => node != run.Node && node != run.CurrentLeader)];
+        Member[] others = [.. run.Reachable.Where(node => node != absent && node != run.CurrentLeader)];
         if (run.CurrentLeader is not { } leader || others is [] || !run.Conductor.Chains.TryExtend(leader, others, count, elections: 1))
             return Seen(false);
         run.Conductor.Say($"Meanwhile {leader} commits {count} writes with {Names(others)}.");
         return Seen(true);
     }
 
-    private static Func<bool> Compact(EpisodeRun run)
+    private static Func<bool> Compact(EpisodeRun run, Member absent)
     {
         var c = run.Conductor;
-        if (c.Habits.SnapshotEntries is not (> 0 and var count) || run.CurrentLeader is not { } leader || !WriteWithout(run, count)())
+        var count = c.Habits.SnapshotEntries ?? (c.Abilities.CanSnapshot ? LogActivities.SomeWrites : Lag.FewWrites);
+        if (count == 0 || run.CurrentLeader is not { } leader || !WriteWithout(run, absent, count)())
             return Seen(false);
         var before = leader.Snapshot;
-        var isTaken = LogActivities.TryCompact(c, leader, [.. run.Reachable.Except([leader, run.Node])]);
+        var isTaken = LogActivities.TryCompact(c, leader, [.. run.Reachable.Except([leader, absent])]);
         return Seen(isTaken && !(leader.Snapshot < before));
     }
 
@@ -150,7 +197,7 @@ public sealed record Accident(string Name, StepKind Steps)
         // Most nodes need nobody for it, so that the activity stays where it is.
         if (command.IsOpen && !c.Drive(node, [], () => !command.IsOpen, elections: 0.3))
             c.Elapse(run.Reachable, elections: 1, () => !command.IsOpen);
-        if (!command.IsOk)
+        if (!command.IsOk || node.IsLeaving)
             return Seen(false);
         c.Say($"{node} takes a snapshot.");
         return Restart(run, node);
@@ -165,10 +212,106 @@ public sealed record Accident(string Name, StepKind Steps)
 
     private static Func<bool> StartTransfer(EpisodeRun run)
     {
-        if (run.CurrentLeader is not { } leader || (leader == run.Node ? run.Peer : run.Node) is var successor && successor == run.Leaving)
+        if (run.Claimant is not { } leader || (leader == run.Node ? run.Peer : run.Node) is not { IsLeaving: false } successor)
             return Seen(false);
+        var isDeposed = leader != run.CurrentLeader;
         var command = run.Conductor.Clients.Operate(leader, Commands.Transfer, successor);
         run.Conductor.Say($"Meanwhile {leader} is asked to hand over to {successor}.");
-        return () => command.IsOk;
+        return () => command.IsOk || isDeposed;
+    }
+
+    private static Func<bool> StartRemoval(EpisodeRun run, Member member)
+    {
+        if (run.Claimant is not { } leader || run.Members.Begin(member) is not { } removal)
+            return Seen(false);
+        run.Members.Ask(removal, leader);
+        run.Conductor.Say($"Meanwhile {leader} is asked to remove {member}.");
+        return Seen(true);
+    }
+
+    /// <summary>At a disk call, the writes come while that hangs: perhaps the flush of the term that deposes the node.</summary>
+    private static Func<bool> StartWrites(EpisodeRun run)
+    {
+        run.Conductor.Write(run.Node, count: 2);
+        run.Conductor.Say($"Meanwhile {run.Node} gets two writes.");
+        return Seen(true);
+    }
+
+    private static Func<bool> StartRead(EpisodeRun run)
+    {
+        var (c, node, wasAway) = (run.Conductor, run.Node, run.Node.IsAway);
+        node.IsAway = false;
+        c.CatchUpClock(node, isPause: false);
+        node.IsAway = wasAway;
+        c.Clients.Read(node, c.Chains.Keys.FirstOrDefault(Clients.UnreadKey));
+        c.Say($"{node} gets as much time as the others, and a read.");
+        return Seen(true);
+    }
+
+    /// <summary>A follower comes back as a candidate, perhaps some terms ahead. A leader has had no majority.</summary>
+    private static Func<bool> TimeOut(EpisodeRun run, Member node)
+    {
+        var (c, wasAway, sent) = (run.Conductor, node.IsAway, 0);
+        node.IsAway = false;
+        for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout); tick++)
+            sent += c.Tick(node).Length;
+        c.Lose([.. c.Waiting([node], c.All), .. c.Waiting(c.All, [node])]);
+        node.IsAway = wasAway;
+        c.Say($"{node} hears nobody for some election timeouts, and what it sends is lost.");
+        return Seen(sent > 0);
+    }
+
+    private static Func<bool> GiveUp(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        var lost = c.Waiting(c.All, c.All);
+        c.Clients.AbandonAll();
+        c.Lose(lost);
+        c.Say("All that is on its way is lost, and clients and operator give up.");
+        return Seen(lost.Length > 0);
+    }
+
+    /// <summary>The bystander hears no more of the activity, and learns of it by a snapshot in the audit.</summary>
+    private static Func<bool> LeaveBehind(EpisodeRun run)
+    {
+        var (node, isCompacted) = (run.Bystander, (Func<bool>)(() => false));
+        node.IsAway = !node.IsWiped;
+        run.Conductor.Say($"{node} is cut off until the audit.");
+        run.Afterwards.Add(() => isCompacted = run.Conductor.Habits.SnapshotEntries == 0 ? Seen(true) : Compact(run, node));
+        return () => isCompacted();
+    }
+
+    private static void TakeOutBystander(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        if (run.Members.Begin(run.Bystander) is { } replacement)
+            run.Members.Reach(replacement, c.Habits.AddsBeforeStart ?? c.Abilities.AddsBeforeStart ? Stage.Empty : Stage.Adding);
+    }
+
+    /// <summary>One node at a time, so that the next one is cut off before the last has caught up.</summary>
+    private static Func<bool> Isolate(EpisodeRun run)
+    {
+        if (run.Conductor.All.Any(node => node.IsAway))
+            Heal(run);
+        run.Node.IsAway = true;
+        run.Conductor.Say($"{run.Node} is cut off, and stays so.");
+        return Seen(true);
+    }
+
+    private static Func<bool> Hang(EpisodeRun run)
+    {
+        if (!run.Conductor.Abilities.OwnsClocks)
+            return Seen(false);
+        run.Conductor.HoldFlushes(run.Node);
+        run.Conductor.Say($"From now on the flushes of {run.Node} hang.");
+        return Seen(true);
+    }
+
+    private static Func<bool> Heal(EpisodeRun run)
+    {
+        var wasHeld = run.Conductor.LetGo();
+        if (wasHeld)
+            run.Conductor.Say("Nothing is cut off or held back any more.");
+        return Seen(wasHeld);
     }
 }

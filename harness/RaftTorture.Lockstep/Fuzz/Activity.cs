@@ -72,24 +72,28 @@ public sealed record Activity(string Name, string Start, string Description)
         },
         new("members", "remove", "A follower is removed.")
         {
-            Script = run => MemberActivities.Replace(run, run.Third, Commands.Remove), Command = Commands.Remove,
+            Script = run => MemberActivities.Remove(run, run.Third), Command = Commands.Remove,
         },
         new("members", "remove-leader", "The leader is removed.")
         {
-            Script = run => MemberActivities.Replace(run, run.Leader, Commands.Remove), Command = Commands.Remove,
+            Script = run => MemberActivities.Remove(run, run.Leader), Command = Commands.Remove,
         },
         new("members", "deposed", "A deposed leader takes back a removal that nobody else has.")
         {
-            Script = run => MemberActivities.Replace(run, run.Third, Commands.Remove), Command = Commands.Remove, HasConflict = true,
+            Script = MemberActivities.LoseRemoval, Command = Commands.Remove, HasConflict = true,
         },
-        new("members", "join", "A node joins with an empty disk.")
+        new("members", "join", "A node joins with an empty disk.") { Script = MemberActivities.Join, Command = Commands.Remove },
+        new("members", "promote", "A learner is promoted.") { Script = MemberActivities.Promote, Command = Commands.Remove },
+        new("members", "remove-fourth", "One of four nodes is removed.")
         {
-            Script = run => MemberActivities.Replace(run, run.Third, Commands.Add), Command = Commands.Remove,
+            Script = run => MemberActivities.Remove(run, run.Third), Command = Commands.Remove, MinNodes = 4,
         },
-        new("members", "promote", "A learner is promoted.")
+        new("members", "join-fourth", "A fourth node joins with an empty disk.")
         {
-            Script = run => MemberActivities.Replace(run, run.Third, Commands.Promote), Command = Commands.Remove,
+            Script = MemberActivities.Join, Command = Commands.Remove, MinNodes = 4,
         },
+        new(Walk.Name, "three", "Drawn moves on three nodes, each of which leaves something unfinished.") { Script = Walk.Run },
+        new(Walk.Name, "four", "The same on four nodes.") { Script = Walk.Run, MinNodes = 4 },
     ];
 
     public static IEnumerable<string> Names => All.Select(activity => activity.Name).Distinct();
@@ -99,6 +103,11 @@ public sealed record Activity(string Name, string Start, string Description)
 
     /// <summary>Whether a node has entries that must be replaced.</summary>
     public bool HasConflict { get; private init; }
+
+    /// <summary>Whether it has moves in the place of steps and accidents.</summary>
+    public bool IsWalk => Name == Walk.Name;
+
+    internal int MinNodes { get; private init; } = Episode.NodeCount;
 
     internal bool EndsWithRestart { get; private init; }
 

@@ -13,6 +13,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     private SeededRandom _random = random;
     private int _countings;
     private bool _isCounting;
+    private ImmutableArray<Accident> _moves = [];
 
     public Activity Activity => activity;
 
@@ -30,7 +31,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     /// <summary>Its episodes that were seen to hit, and those that have failed.</summary>
     public int Episodes { get; private set; }
 
-    /// <summary>Those of them that were drawn, with several accidents.</summary>
+    /// <summary>Those of them that were drawn: walks, or episodes with several accidents.</summary>
     public int Combinations { get; private set; }
 
     public int Failures { get; private set; }
@@ -86,14 +87,18 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
         SingleOf(episode)?.Failures += 1;
     }
 
-    /// <summary>Draws two or three accidents at different steps.</summary>
-    public Episode DrawCombination()
+    /// <summary>Draws a walk, or else two or three accidents at different steps.</summary>
+    /// <param name="maxNodes">How many nodes they may need.</param>
+    public Episode DrawCombination(int maxNodes)
     {
+        if (activity.IsWalk)
+            return Walk.Draw(activity, _moves, ref _random);
         var accidents = new List<AccidentAt>();
         var wanted = _random.Below(4) == 0 ? 3 : 2;
         foreach (var step in _random.Shuffle(Steps).TakeWhile(_ => accidents.Count < wanted))
         {
-            if (Accidents.Where(each => each.Accident.Steps.HasFlag(step.Kind)).ToList() is [_, ..] possible)
+            if (Accidents.Where(each => each.Accident.Steps.HasFlag(step.Kind) && each.Accident.MinNodes <= maxNodes).ToList()
+                is [_, ..] possible)
                 accidents.Add(new(_random.Pick(possible).Accident, step));
         }
 
@@ -118,7 +123,10 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     /// </summary>
     private void Learn(EpisodeOutcome undisturbed)
     {
-        Steps = [.. undisturbed.Steps.Select(each => each.Step)];
+        (Steps, _moves) = ([.. undisturbed.Steps.Select(each => each.Step)], undisturbed.Accidents);
+        if (activity.IsWalk)
+            return;
+        var bytes = undisturbed.Steps.ToDictionary(each => each.Step, each => each.Bytes);
         StepId[] first = [new(StepKind.Disk, 1), undisturbed.Steps.MaxBy(each => each.Bytes).Step];
         Accidents =
         [
@@ -127,7 +135,11 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
                    .Union(_random.Shuffle(Steps).OrderBy(step => step.Kind == StepKind.Message))
                    .Where(step => accident.Steps.HasFlag(step.Kind)).ToList()
                where steps.Count > 0
-               select new AccidentTally(accident, steps, step => earlier.Contains($"{new Episode(activity, [new(accident, step)])}")),
+               select new AccidentTally(accident, steps, step => earlier.Contains($"{new Episode(activity, [new(accident, step)])}"))
+               {
+                   // The starting states of one activity share most of their steps, but number their messages differently.
+                   SignOf = step => $"{activity.Name} {accident} {(step.Kind == StepKind.Message ? $"{bytes[step] / 8} bytes" : step)}",
+               },
         ];
     }
 }
@@ -144,6 +156,12 @@ internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predi
 
     public int Pairs => steps.Count;
 
+    /// <summary>How many of them earlier searches have tried.</summary>
+    public int Earlier { get; } = steps.FindAll(isDone).Count;
+
+    /// <summary>Equal for pairs in which the same probably happens.</summary>
+    public Func<StepId, string> SignOf { get; init; } = step => $"{step}";
+
     /// <summary>Where it was seen to hit.</summary>
     public HashSet<StepId> Tried { get; } = [];
 
@@ -154,10 +172,14 @@ internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predi
     /// <summary>The share of its steps that were given to trials.</summary>
     public double Progress => (double)_taken / steps.Count;
 
-    public AccidentAt Take()
+    /// <summary>After the first step, those come first that are like none which was taken before, in any activity.</summary>
+    /// <param name="signs">Of the pairs that were taken. It adds this one's.</param>
+    public AccidentAt Take(HashSet<string> signs)
     {
-        var step = _open[0];
-        _open.RemoveAt(0);
+        var index = _taken == 0 ? 0 : Math.Max(0, _open.FindIndex(step => !signs.Contains(SignOf(step))));
+        var step = _open[index];
+        _open.RemoveAt(index);
+        signs.Add(SignOf(step));
         _taken++;
         return new(accident, step);
     }

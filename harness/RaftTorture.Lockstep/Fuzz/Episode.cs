@@ -7,13 +7,29 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>An activity with its starting state, and accidents at steps of it. Its text is all that it takes to run it again.</summary>
 public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accidents)
 {
-    /// <summary>A plan with episodes has so many nodes.</summary>
+    /// <summary>A plan with episodes has at least so many nodes.</summary>
     public const int NodeCount = 3;
+
+    private const int MaxNodes = 5;
 
     public const string Example = "install-snapshot/behind: lost at message 2, power-cut at disk 3";
 
     /// <summary>Whether a node restarts in it.</summary>
     public bool HasRestart => Activity.EndsWithRestart || Accidents.Any(each => each.Accident.Restarts);
+
+    internal int MinNodes => Accidents.Select(each => each.Accident.MinNodes).Append(Activity.MinNodes).Max();
+
+    /// <summary>The commands of the operator that it uses.</summary>
+    internal IEnumerable<string> UsedCommands =>
+        Accidents.Select(each => each.Accident.Command).Prepend(Activity.Command).OfType<string>().Distinct();
+
+    /// <summary>The nodes of a plan, and a further one if its episodes need it.</summary>
+    public static ImmutableArray<string> NodesFor(Plan plan)
+    {
+        var needed = (plan.Episodes ?? []).Where(text => WhyInvalid(text) is null).Select(text => Parse(text).MinNodes).DefaultIfEmpty().Max();
+        var spare = Enumerable.Range(plan.Nodes.Length + 1, MaxNodes).Select(number => $"n{number}").Except(plan.Nodes);
+        return plan.Nodes.Length < NodeCount ? plan.Nodes : [.. plan.Nodes, .. spare.Take(needed - plan.Nodes.Length)];
+    }
 
     /// <exception cref="PlanException">The text is no episode.</exception>
     public static Episode Parse(string text)
@@ -21,14 +37,31 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
         var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
         var activity = Activity.All.FirstOrDefault(each => each.Id == parts[0])
             ?? throw Refusal($"unknown activity '{parts[0]}': choose from {string.Join(", ", Activity.All)}");
-        return new(activity, parts is [_, var accidents] ? [.. accidents.Split(',').Select(ParseAccident)] : []);
+        return new(activity, parts is [_, var accidents] ? [.. accidents.Split(',').Select(ParseItem)] : []);
+
+        AccidentAt ParseItem(string words) => activity.IsWalk ? ParseMove(words) : ParseAccident(words);
+
+        AccidentAt ParseMove(string words)
+        {
+            if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, var role, ['+', .. var digits]]
+                || !Walk.Roles.Contains(role) || !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var deliveries)
+                || deliveries > Walk.MaxDeliveries)
+            {
+                throw Refusal($"'{words.Trim()}' is not a move, a node ({string.Join(", ", Walk.Roles)}) and up to "
+                    + $"{Walk.MaxDeliveries} deliveries, as in 'isolate leader +3'");
+            }
+
+            var moves = Accident.All.Where(each => each.Steps.HasFlag(StepKind.Move)).ToList();
+            var move = moves.Find(each => each.Name == name) ?? throw Refusal($"unknown move '{name}': choose from {string.Join(", ", moves)}");
+            return new(move, new StepId(StepKind.Move, deliveries)) { Role = role };
+        }
 
         AccidentAt ParseAccident(string words)
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
                 throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'disk N' or 'end', as in '{Example}'");
             var accident = Accident.All.FirstOrDefault(each => each.Name == name)
-                ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", Accident.All)}");
+                ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", Accident.All.Where(e => e.Steps != StepKind.Move))}");
             return accident.Steps.HasFlag(step.Kind) ? new(accident, step) : throw Refusal($"{name} cannot happen at {step}");
         }
 
@@ -46,8 +79,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
             yield return "the list of activities or episodes is empty";
         if (plan.Rules is not null || plan.Trial is not null || plan is { Activities: not null, Episodes: not null })
             yield return "rules, activities and episodes cannot be tested together: name only one of them";
-        if (plan.Nodes.Length != NodeCount)
-            yield return $"episodes need {NodeCount} nodes, not {plan.Nodes.Length}";
+        if (plan.Nodes.Length is < NodeCount or > MaxNodes)
+            yield return $"episodes need {NodeCount} to {MaxNodes} nodes, not {plan.Nodes.Length}";
     }
 
     public override string ToString() => Accidents.IsEmpty ? Activity.Id : $"{Activity}: {string.Join(", ", Accidents)}";
@@ -60,7 +93,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
         _ => null,
     };
 
-    private static string? WhyInvalid(string text)
+    /// <summary>Null if the text is an episode.</summary>
+    internal static string? WhyInvalid(string text)
     {
         try
         {
@@ -77,7 +111,10 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
 /// <summary>An accident that happens just before a step.</summary>
 public sealed record AccidentAt(Accident Accident, StepId Step)
 {
-    public override string ToString() => $"{Accident} at {Step}";
+    /// <summary>For a move of a walk: one of <see cref="Walk.Roles"/>. Otherwise null.</summary>
+    public string? Role { get; init; }
+
+    public override string ToString() => Role is null ? $"{Accident} at {Step}" : $"{Accident} {Role} {Step}";
 }
 
 /// <summary>A step of an activity. Each kind is counted by itself, from 1, because disk calls vary less than messages.</summary>
@@ -89,6 +126,7 @@ public readonly record struct StepId(StepKind Kind, int Number)
     {
         StepKind.Message => $"message {Number}",
         StepKind.Disk => $"disk {Number}",
+        StepKind.Move => $"+{Number}",
         _ => "end",
     };
 }
@@ -104,4 +142,7 @@ public enum StepKind
 
     /// <summary>The moment in which the activity is complete.</summary>
     End = 4,
+
+    /// <summary>In a walk: after a move, so many bursts are delivered before the next.</summary>
+    Move = 8,
 }

@@ -20,6 +20,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public Conductor Conductor => c;
 
+    public Episode Episode => episode;
+
     public Activity Activity => episode.Activity;
 
     /// <summary>The roles at the start of the episode.</summary>
@@ -31,22 +33,30 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <inheritdoc cref="Leader"/>
     public Member Third => nodes[2];
 
+    /// <summary>Of four or five nodes, one that no script gives a role.</summary>
+    public Member Bystander => nodes[^1];
+
     /// <summary>The node whose messages and disk calls are the steps.</summary>
     public Member Node { get; private set; } = nodes[1];
 
     /// <summary>The one with which it has most to do.</summary>
     public Member Peer { get; private set; } = nodes[0];
 
+    /// <summary>The node that the activity has cut off; null for none.</summary>
+    public Member? Absent { get; set; }
+
     /// <summary>The nodes that are up and not cut off during the activity.</summary>
-    public Member[] Reachable { get; set; } = c.All;
+    public Member[] Reachable => Array.FindAll(c.All, node => node.IsPresent && node != Absent);
 
     public Member? CurrentLeader => Service.LeaderAmong(Reachable);
 
-    /// <summary>False while the members change. If the episode ends then, its cluster is of no further use.</summary>
-    public bool AllVote { get; set; } = true;
+    /// <summary>Whom an operator asks: a node that is cut off or deposed and does not know it, or else the leader.</summary>
+    public Member? Claimant => Node.ClaimsToLead ? Node : c.All.FirstOrDefault(node => node is { IsAway: true, Leads: true }) ?? CurrentLeader;
 
-    /// <summary>The node that is being removed; null if none is.</summary>
-    public Member? Leaving { get; set; }
+    public MemberChanges Members { get; } = new(c);
+
+    /// <summary>What accidents do when the activity has ended. It is then not cut short after the last of them.</summary>
+    public List<Action> Afterwards { get; } = [];
 
     /// <summary>What was about to be delivered, for an accident at a message.</summary>
     public Burst? Burst { get; private set; }
@@ -67,7 +77,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public List<(StepId Step, int Bytes)> Steps { get; } = [];
 
     /// <summary>Whether all accidents have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
-    private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed;
+    private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed && Afterwards.Count == 0;
 
     /// <summary>The conductor, and the nodes in their roles at the start.</summary>
     public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
@@ -81,6 +91,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public void Count(Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
     {
         (Node, Peer, _beginning, _countsMessages) = (node, peer, beginning, countsMessages);
+        var earlierCommand = c.Clients.LastCommand;
         HoldDisk(DiskHold.AllCalls);
         c.Watcher = this;
         try
@@ -96,11 +107,20 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         var isComplete = !IsOver && isDone();
         if (isComplete)
             Reach(StepId.End, 0, "That is complete");
-        NotBuiltException.Require(isComplete || IsDisturbed, $"{beginning}, but that is not seen to end");
+        var error = c.Clients.LastCommand == earlierCommand ? "" : Clients.ErrorOf(c.Clients.LastCommand);
+        NotBuiltException.Require(isComplete || IsDisturbed, $"{beginning}, but that is not seen to end{error}");
         if (_beginning is not null)
             c.Say($"{_beginning}.");
         if (HasDelayed)
             DeliverLate();
+        Afterwards.ForEach(action => action());
+    }
+
+    /// <summary>Makes a move of a walk.</summary>
+    public void Strike(AccidentAt move, Member node, Member peer, Burst? burst)
+    {
+        (Node, Peer, Burst) = (node, peer, burst);
+        Strike(move);
     }
 
     /// <summary>States what shows that the activity was the intended one. After an accident nothing is expected.</summary>
@@ -110,12 +130,13 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public void Restart(Member node)
     {
         HasRestartedNode |= node == Node;
-        c.Restart(node, AllVote ? [] : Reachable);
+        c.Restart(node, Members.IsOpen ? Reachable : []);
     }
 
-    /// <summary>Null if every accident was seen to hit.</summary>
+    /// <summary>Null if every accident was seen to hit. Of the moves of a walk, one is enough.</summary>
     public string? WhyMissed() =>
-        _due is [var due, ..] ? $"the activity had no {due.Step}"
+        Activity.IsWalk ? (episode.Accidents.IsEmpty || _struck.Exists(each => each.HasHit()) ? null : "no move was seen to hit")
+        : _due is [var due, ..] ? $"the activity had no {due.Step}"
         : _struck.Find(each => !each.HasHit()).Accident is { } missed ? $"{missed} was not seen to hit"
         : null;
 
@@ -158,16 +179,23 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private void Reach(StepId step, int bytes, string moment)
     {
         Steps.Add((step, bytes));
-        if (_due.Find(each => each.Step == step) is not { } due)
+        if (_due.FindAll(each => each.Step == step) is not [_, ..] due)
             return;
-        _due.Remove(due);
+        _due.RemoveAll(due.Contains);
         c.Say($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} ({step}).");
         (_beginning, _isStriking) = (null, true);
         HoldDisk(DiskHold.WaitingCalls);
-        _struck.Add((due, due.Accident.Strike(this)));
+        due.ForEach(Strike);
         if (step.Kind != StepKind.End)
             HoldDisk(IsOver ? DiskHold.WaitingCalls : DiskHold.AllCalls);
         _isStriking = false;
+    }
+
+    private void Strike(AccidentAt accident)
+    {
+        Members.Observe();
+        c.WasDisturbed = true;
+        _struck.Add((accident, accident.Accident.Strike(this)));
     }
 
     private void HoldDisk(DiskHold hold) => c.Step(() => c.Cluster.Nodes.HoldDisk(Node.Name, hold));

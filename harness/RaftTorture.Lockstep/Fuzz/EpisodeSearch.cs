@@ -6,8 +6,8 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>Decides which episodes the next trial gets, and collects what the trials show.</summary>
 /// <remarks>
 /// Each activity first runs undisturbed, to count its steps; accidents begin as soon as one is counted. Every accident is tried once in
-/// every activity, and after that the one that has had the smallest share of its steps. From then on some episodes are drawn, with several
-/// accidents.
+/// every activity, and after that the one that has had the smallest share of its steps. Some episodes are drawn: walks, and those with
+/// several accidents. The episodes of one trial need the same number of nodes.
 /// </remarks>
 internal sealed class EpisodeSearch
 {
@@ -19,12 +19,23 @@ internal sealed class EpisodeSearch
 
     private const int DrawnOneIn = 5;
 
+    /// <summary>While pairs are left, so many episodes come for each walk.</summary>
+    private const int EpisodesOfWalk = 15;
+
+    /// <summary>So many trials on more than three nodes may end before their first episode, while none has got that far.</summary>
+    private const int MaxFailedLargeTrials = 2;
+
     /// <summary>An episode near a failure probably fails too, which costs a cluster. It waits for this share of the others.</summary>
     private const double FailurePenalty = 0.05;
 
     private readonly List<Finding> _findings = [];
+    private readonly HashSet<string> _signs = [];
     private SeededRandom _random;
-    private int _chosen;
+    private int _chosen, _given, _walks;
+
+    /// <summary>Null once an episode on more than three nodes has ended.</summary>
+    private int? _failedLargeTrials = 0;
+
     private double _seconds, _shrinkingSeconds, _meetingSeconds;
 
     /// <param name="tried">The episodes that earlier searches have tried.</param>
@@ -46,6 +57,14 @@ internal sealed class EpisodeSearch
     /// <summary>Whether an earlier search has explained a failure already, so that it is not shrunk again.</summary>
     public Predicate<EpisodeFailure> IsKnown { get; init; } = _ => false;
 
+    /// <summary>Whether the cluster has all nodes from the start, so that any episodes can share a trial.</summary>
+    public bool HasFixedSize { get; init; }
+
+    /// <summary>Why nothing is tried that needs more than three nodes; null if it is.</summary>
+    public string? WhyNoBystander { get; set; }
+
+    private int MaxNodes => WhyNoBystander is null ? int.MaxValue : Episode.NodeCount;
+
     /// <param name="isEnding">Whether the search is over, so that all findings are shrunk at once, and not one beside it.</param>
     /// <returns>Null if nothing can be tested.</returns>
     public EpisodeBatch? Next(bool isEnding)
@@ -54,10 +73,16 @@ internal sealed class EpisodeSearch
         var mayShrink = _shrinkingSeconds <= MaxShareOfKnown * _seconds && !_findings.Exists(finding => finding.IsRunning);
         if (waiting is not null && (isEnding || waiting.Attempts == 0 || mayShrink))
             return new(waiting.BeginAttempt(), waiting);
-        var episodes = Tallies.Where(tally => tally.WantsCounting).Take(CountingsOfTrial).Select(tally => tally.BeginCounting()).ToList();
+        var uncounted = Tallies.Where(tally => tally.WantsCounting).OrderBy(tally => tally.Activity.MinNodes).ToList();
+        var nodes = HasFixedSize ? null : uncounted.FirstOrDefault()?.Activity.MinNodes;
+        var episodes = uncounted.Where(tally => tally.Activity.MinNodes == (nodes ?? tally.Activity.MinNodes)).Take(CountingsOfTrial)
+            .Select(tally => tally.BeginCounting()).ToList();
         var length = Tallies.Any(tally => tally.WantsCounting) ? 2 * CountingsOfTrial : EpisodesOfTrial;
-        while (episodes.Count < length && Choose() is { } episode)
+        while (episodes.Count < length && Choose(nodes) is { } episode)
+        {
             episodes.Add(episode);
+            nodes = HasFixedSize ? null : episodes[0].MinNodes;
+        }
 
         // A job without work would end for good, although steps are still being counted.
         if (episodes.Count == 0)
@@ -81,6 +106,7 @@ internal sealed class EpisodeSearch
         Episodes += failure?.Episodes.Length ?? outcomes.Count;
         if (batch.Shrinks is not { } finding)
         {
+            NoteSize(batch, outcomes, isCutShort || failure is not null);
             var passed = failure?.Episodes.Length - 1 ?? outcomes.Count;
             foreach (var outcome in outcomes.Take(passed))
                 TallyOf(outcome.Episode).Add(outcome);
@@ -97,6 +123,19 @@ internal sealed class EpisodeSearch
         else if (finding.EndAttempt(failure))
             return MergeOrKeep(finding);
         return failure is null ? null : Note(failure);
+    }
+
+    /// <summary>A system may not run on four nodes. Each further attempt would cost a cluster.</summary>
+    private void NoteSize(EpisodeBatch batch, IReadOnlyList<EpisodeOutcome> outcomes, bool isExcused)
+    {
+        if (HasFixedSize || batch.Episodes[0].MinNodes == Episode.NodeCount || isExcused)
+            return;
+        _failedLargeTrials = outcomes.Any(outcome => !outcome.Steps.IsEmpty || outcome.IsNeed) ? null : _failedLargeTrials + 1;
+        if (_failedLargeTrials < MaxFailedLargeTrials || _failedLargeTrials is null)
+            return;
+        WhyNoBystander ??= $"it does not work on {batch.Episodes[0].MinNodes} nodes{(outcomes is [var first, ..] ? $": {first.WhyNot}" : "")}";
+        foreach (var tally in Tallies.Where(tally => tally.Activity.MinNodes > Episode.NodeCount))
+            tally.Add(new EpisodeOutcome(new(tally.Activity, []), $"needs 4 nodes, but {WhyNoBystander}") { IsNeed = true });
     }
 
     private ActivityTally TallyOf(Episode episode) => Tallies.First(tally => tally.Activity == episode.Activity);
@@ -125,23 +164,39 @@ internal sealed class EpisodeSearch
         return null;
     }
 
-    private Episode? Choose()
+    /// <param name="nodes">How many it must need; null for any number.</param>
+    private Episode? Choose(int? nodes)
     {
-        var counted = Tallies.Where(tally => !tally.Steps.IsEmpty).ToList();
+        var counted = Tallies.Where(tally => !tally.Steps.IsEmpty && tally.Activity.MinNodes <= Math.Min(nodes ?? MaxNodes, MaxNodes)).ToList();
         var avoidsFailures = _meetingSeconds > MaxShareOfKnown * _seconds;
         var open =
             from tally in counted
             from single in tally.Accidents.Index()
-            where single.Item.HasOpenSteps
+            let needed = Math.Max(tally.Activity.MinNodes, single.Item.Accident.MinNodes)
+            where single.Item.HasOpenSteps && needed == (nodes ?? needed) && needed <= MaxNodes
             let failures = (4 * single.Item.Failures) + tally.Failures + FailuresOf(single.Item.Accident)
             orderby avoidsFailures ? failures : 0, single.Item.Progress + (FailurePenalty * failures), single.Index
             select (Tally: tally, Single: single.Item);
-        var next = open.FirstOrDefault();
-        if (next.Single is not null && (next.Single.Progress == 0 || avoidsFailures || ++_chosen % DrawnOneIn != 0))
-            return new(next.Tally.Activity, [next.Single.Take()]);
-        if (counted.Count == 0)
+        var (next, walks) = (open.FirstOrDefault(), counted.FindAll(tally => tally.Activity.IsWalk && Fits(tally)));
+        var others = counted.FindAll(tally => !tally.Activity.IsWalk && Fits(tally));
+        var unwalked = walks.Find(tally => tally.Combinations + tally.Failures == 0 && _walks < 2 * walks.Count + 2);
+        var hasPairsLeft = Tallies.Any(tally => tally.Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= MaxNodes));
+        var isWalkDue = hasPairsLeft ? _given >= EpisodesOfWalk * (_walks + 1) && !avoidsFailures : _random.Below(2) == 0;
+        _given++;
+        if (walks.Count > 0 && (unwalked is not null || isWalkDue || (others.Count == 0 && !hasPairsLeft)))
+        {
+            _walks++;
+            return (unwalked ?? _random.Pick(walks)).DrawCombination(MaxNodes);
+        }
+
+        if (next.Single is not null && (next.Single.Progress == 0 || avoidsFailures || others.Count == 0 || ++_chosen % DrawnOneIn != 0))
+            return new(next.Tally.Activity, [next.Single.Take(_signs)]);
+        if (others.Count == 0 || (next.Single is null && hasPairsLeft))
             return null;
-        return new[] { _random.Pick(counted), _random.Pick(counted) }.MinBy(each => each.Failures)!.DrawCombination();
+        var drawn = new[] { _random.Pick(others), _random.Pick(others) }.MinBy(each => each.Failures)!;
+        return drawn.DrawCombination(HasFixedSize ? MaxNodes : drawn.Activity.MinNodes);
+
+        bool Fits(ActivityTally tally) => tally.Activity.MinNodes == (nodes ?? tally.Activity.MinNodes);
 
         int FailuresOf(Accident accident) =>
             counted.SelectMany(each => each.Accidents).Sum(each => each.Accident == accident ? each.Failures : 0);

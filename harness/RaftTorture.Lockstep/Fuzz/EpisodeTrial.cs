@@ -26,6 +26,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
     protected override void Play()
     {
+        (Conductor.LetsGoWhenStuck, Conductor.WatchesApplied) = (true, true);
         var isUsable = true;
         foreach (var episode in _episodes.TakeWhile(_ => isUsable))
         {
@@ -49,10 +50,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     private (EpisodeOutcome Outcome, bool IsUsable) Play(Episode episode)
     {
         var c = Conductor;
-        var impossible = episode.Accidents.Select(each => each.Accident).FirstOrDefault(accident => !accident.IsPossible(c.Abilities));
-        var missing = impossible is null ? null : $"{impossible} needs restarts or a command under 'operator' that this system lacks";
-        if ((episode.Activity.WhyUntestable(c) ?? missing) is { } need)
+        if (WhyUntestable(episode) is { } need)
             return (new EpisodeOutcome(episode, need) { IsNeed = true }, true);
+        if (Attempt(() => LearnCommands(episode)) is { } unlearned)
+            return (new EpisodeOutcome(episode, unlearned.Message) { IsNeed = unlearned.IsNeed }, false);
 
         var leader = Outcomes is [.., { WhyNot: null }] && Service.LeaderAmong(c.All) is { } audited ? audited : c.Stabilize();
         c.EqualizeLogs(leader);
@@ -60,43 +61,100 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         c.BeginScenario();
         c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         var run = new EpisodeRun(c, episode, [leader, .. c.Others(leader)]);
-        var failed = Build(run);
-        if (!run.AllVote)
-            return (new EpisodeOutcome(episode, failed?.Message), false);
+        var failed = Attempt(() => Build(run));
+        string? gap = null;
+        if ((failed is not null && run.Members.IsOpen && !c.WasDisturbed ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
+            return (new EpisodeOutcome(episode, (failed ?? stuck).Message), false);
 
-        var gap = AuditAfter(run);
         var whyNot = failed?.Message ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"));
         return (new EpisodeOutcome(episode, whyNot)
         {
             IsNeed = failed is { IsNeed: true },
             Steps = [.. run.Steps],
-            Accidents = [.. Accident.All.Where(each => each.IsPossible(c.Abilities) && !(each.NeedsLeader && episode.Activity.IsElection))],
+            Accidents = [.. Accident.All.Where(each => each.IsPossible(c.Abilities) && each.Suits(episode.Activity))],
         }, true);
     }
 
-    private static NotBuiltException? Build(EpisodeRun run)
+    private string? WhyUntestable(Episode episode)
+    {
+        var c = Conductor;
+        var impossible = episode.Accidents.Select(each => each.Accident).FirstOrDefault(accident => !accident.IsPossible(c.Abilities));
+        var hasFailed = c.Habits.CommandNs.GetValueOrDefault(Commands.Remove, 0) is null;
+        return episode.Activity.WhyUntestable(c)
+            ?? (episode.MinNodes > Math.Min(c.All.Length, c.Abilities.Voters ?? int.MaxValue) ? $"needs {episode.MinNodes} voters"
+            : impossible is not null ? $"{impossible} needs restarts or a command under 'operator' that this system lacks"
+            : hasFailed && !episode.Accidents.IsEmpty && episode.UsedCommands.Contains(Commands.Remove)
+                ? "needs changes of members, which have failed without any accident"
+            : null);
+    }
+
+    /// <summary>
+    /// The audit demands only what has worked undisturbed. Episodes that are run again by themselves learn all before their first accident.
+    /// </summary>
+    private void LearnCommands(Episode episode)
+    {
+        var c = Conductor;
+        var isAlone = KeepsLogLines && _episodes.All(each => !each.Accidents.IsEmpty);
+        var used = (isAlone ? _episodes.Where(each => WhyUntestable(each) is null) : [episode]).SelectMany(each => each.UsedCommands);
+        if (episode.Activity.Name == "install-snapshot" && c.Abilities.CanSnapshot)
+            used = used.Append(Commands.Snapshot);
+        foreach (var command in used.Distinct().Where(command => c.Habits.CommandNs.GetValueOrDefault(command) is null))
+        {
+            if (command == Commands.Remove)
+                MemberChanges.Learn(c);
+            else if (!c.Habits.CommandNs.ContainsKey(command))
+                CommandMoves.Learn(c, command);
+            c.Stabilize();
+        }
+    }
+
+    private NotBuiltException? Attempt(Action moves)
     {
         try
         {
-            run.Activity.Script(run);
+            moves();
             return null;
         }
         catch (NotBuiltException failed)
         {
-            run.Conductor.Say(failed.IsNeed ? $"The activity {failed.Message}." : $"{failed.Message}.");
+            Conductor.Say(failed.IsNeed ? $"The activity {failed.Message}." : $"{failed.Message}.");
             return failed;
         }
     }
 
-    /// <summary>The first entries after an accident are links of the chains, so that it shows if a node skips them.</summary>
-    private static string? AuditAfter(EpisodeRun run)
+    private static void Build(EpisodeRun run)
     {
-        var c = run.Conductor;
+        foreach (var accident in run.Episode.Accidents.Select(each => each.Accident).Distinct())
+            accident.Prepare?.Invoke(run);
+        run.Activity.Script(run);
+    }
+
+    /// <summary>The first entries after an accident are links of the chains, so that it shows if a node skips them.</summary>
+    /// <returns>Null, or what could not be done.</returns>
+    /// <exception cref="NotBuiltException">The members could not be restored.</exception>
+    private string? AuditAfter(EpisodeRun run)
+    {
+        var c = Conductor;
         if (run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
+        if (run.Members.IsOpen)
+        {
+            if (c.LetGo())
+                c.Say("All traffic is delivered again.");
+            run.Members.Audit();
+            run.Members.Restore();
+        }
 
         // A digest may be one of the log, and miss a wrong state. So each activity is once followed by reads of all nodes.
         var gap = Audit.Run(c, isShort: true, trustsDigests: run.IsDisturbed);
+        foreach (var command in run.Episode.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
+            CommandMoves.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
+
+        // An election costs as much as a short episode, and what keeps the followers from one lasts until the end of the trial.
+        if (run.Members.HasAny || run.Activity.IsWalk || Begun == _episodes.Length)
+            Audit.RequireMajorityWithout(c, c.AwaitService(c.All), c.All);
+        if (run.Members.HasAny)
+            run.Members.RequireKept();
         foreach (var key in run.LargeKeys)
             c.Clients.Write(Service.LeaderAmong(c.All) ?? c.Stabilize(), key);
         return gap;

@@ -100,10 +100,14 @@ internal sealed class Finding
             }
         }
 
-        for (var index = Failure.Episodes[^1].Accidents.Length - 1; index >= 0 && Repeated.Failures > 0; index--)
+        // A walk has many moves, so a third of them goes at once while that works.
+        foreach (var size in new[] { Failure.Episodes[^1].Accidents.Length / 3, 1 }.Where(size => size > 0).Distinct())
         {
-            if (Failure.Episodes is [.. var earlier, var last] && index < last.Accidents.Length)
-                yield return [.. earlier, last with { Accidents = last.Accidents.RemoveAt(index) }];
+            for (var index = Failure.Episodes[^1].Accidents.Length - size; index >= 0 && Repeated.Failures > 0; index -= size)
+            {
+                if (Failure.Episodes is [.. var earlier, var last] && index + size <= last.Accidents.Length)
+                    yield return [.. earlier, last with { Accidents = last.Accidents.RemoveRange(index, size) }];
+            }
         }
 
         while (Repeated.Runs < Repeats && Failure.Episodes.Length <= FewEpisodes)

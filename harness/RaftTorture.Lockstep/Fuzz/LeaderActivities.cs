@@ -7,8 +7,8 @@ internal static class LeaderActivities
 {
     public static void Transfer(EpisodeRun run, bool isBehind)
     {
-        var (c, leader, successor, third) = run;
-        var key = c.Commit(leader, isBehind ? [third] : [successor, third]).Operation.Key;
+        var (c, leader, successor, _) = run;
+        var key = c.Commit(leader, isBehind ? c.Others(leader, successor) : c.Others(leader)).Operation.Key;
         if (isBehind)
             c.Lose([leader], [successor]);
         else
@@ -18,7 +18,7 @@ internal static class LeaderActivities
             c.Clients.Read(leader, key);
             c.Clients.Write(leader, key);
             c.Clients.Operate(leader, Commands.Transfer, successor);
-            c.Elapse(c.All, LongestTimeout, until);
+            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), until);
         });
     }
 
@@ -26,18 +26,19 @@ internal static class LeaderActivities
     public static void ElectWithHigherTerm(EpisodeRun run)
     {
         var (c, leader, ahead, behind) = run;
-        if (c.Habits.HasPreVotes)
+        var preVoters = c.Habits.HasPreVotes ? c.Others(leader, behind) : [];
+        foreach (var voter in preVoters)
         {
-            c.TimeOut(ahead); // It may refuse pre-votes for as long as it knows a leader.
-            c.Lose([ahead], c.All);
+            c.TimeOut(voter); // It may refuse pre-votes for as long as it knows a leader.
+            c.Lose([voter], c.All);
         }
 
-        c.Campaign(behind, c.Habits.HasPreVotes ? [ahead] : []);
+        c.Campaign(behind, preVoters);
         if (!c.Habits.HasPreVotes)
             c.TimeOut(behind);
         c.Lose([behind], c.All);
         c.Say($"{behind} becomes a candidate for term {behind.Term}, and its requests are lost.");
-        c.Commit(leader, [ahead]);
+        c.Commit(leader, c.Others(leader, behind));
         run.Observe(behind.Term > ahead.Term, $"{behind} did not keep a higher term than {ahead}");
         ElectWithout(run, leader, ahead, behind);
     }
@@ -46,8 +47,8 @@ internal static class LeaderActivities
     {
         var (c, old, successor, voter) = run;
         c.WriteAlone(old, 5);
-        c.Elect(successor, voter);
-        c.Commit(successor, [voter]);
+        c.Elect(successor, c.Others(old, successor));
+        c.Commit(successor, c.Others(old, successor));
         ElectWithout(run, successor, old, voter);
     }
 
@@ -55,15 +56,15 @@ internal static class LeaderActivities
     /// <param name="isReplicated">Whether the successor gets the first of them.</param>
     public static void Failover(EpisodeRun run, bool isReplicated)
     {
-        var (c, old, successor, voter) = run;
-        var key = c.Commit(old, [successor, voter]).Operation.Key;
+        var (c, old, successor, _) = run;
+        var key = c.Commit(old, c.Others(old)).Operation.Key;
         c.EqualizeLogs(old);
         List<Request> open = [c.Clients.Read(old, key), .. c.Write(old, 2)];
         if (isReplicated)
             c.Release(c.Waiting([old], [successor]));
         c.Say($"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
-        c.Elect(successor, voter);
-        key = c.Commit(successor, [voter]).Operation.Key;
+        c.Elect(successor, c.Others(old, successor));
+        key = c.Commit(successor, c.Others(old, successor)).Operation.Key;
         c.CatchUpClock(old, isPause: false);
         open.AddRange([c.Clients.Read(old, key), .. c.Write(old)]);
         c.Say($"{old} gets as much time as the others, then a read of {key} and another write.");
@@ -73,17 +74,17 @@ internal static class LeaderActivities
         bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term && !(old.Applied < leader.Applied);
     }
 
-    /// <summary>The two are a majority, so they must serve before the leader returns.</summary>
+    /// <summary>The others are a majority, so they must serve before the leader returns.</summary>
     private static void ElectWithout(EpisodeRun run, Member leader, Member node, Member peer)
     {
         var c = run.Conductor;
-        run.Reachable = [node, peer];
+        run.Absent = leader;
         c.Lose([leader], c.All);
         c.Lose(c.All, [leader]);
         var term = Math.Max(node.Term, peer.Term);
         run.Count(
-            node, peer, $"{leader} is cut off, and {node} and {peer} hold an election", () => run.CurrentLeader?.Term > term,
-            until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
-        c.Say($"{c.AwaitService(run.Reachable)} acknowledges a write.");
+            node, peer, $"{leader} is cut off, and {Member.Names(run.Reachable)} hold an election",
+            () => run.CurrentLeader?.Term > term, until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
+        c.Say($"{c.AwaitService(c.Others(leader))} acknowledges a write.");
     }
 }

@@ -10,7 +10,7 @@ internal static class LogActivities
     private const int ValueBytes = 200;
 
     /// <summary>More than most nodes keep after a snapshot, if they are set up for a test.</summary>
-    private const int SomeWrites = 60;
+    public const int SomeWrites = 60;
 
     /// <summary>A state of this size takes several messages or reads. Each key is written three times, so that the log is larger.</summary>
     private const int LargeKeys = 10, LargeValueBytes = 60_000, WritesOfLargeKey = 3;
@@ -18,10 +18,10 @@ internal static class LogActivities
     public static void CatchUp(EpisodeRun run, int count)
     {
         var c = run.Conductor;
-        var (leader, behind, third) = Separate(run);
-        c.Chains.Extend(leader, [third], count);
+        var (leader, behind) = Separate(run);
+        c.Chains.Extend(leader, c.Others(leader, behind), count);
         c.Lose([leader, behind], [leader, behind]);
-        c.Say($"{leader} commits {count} writes with {third}. What it sends to {behind} is lost.");
+        c.Say($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. What it sends to {behind} is lost.");
         var (isDone, move) = CatchingUp(c, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
     }
@@ -31,8 +31,8 @@ internal static class LogActivities
     {
         var c = run.Conductor;
         var count = LearnSnapshotEntries(run);
-        var (leader, behind, third) = Separate(run);
-        var lag = BuildLag(c, leader, behind, third, count, snapshots);
+        var (leader, behind) = Separate(run);
+        var lag = BuildLag(c, leader, behind, count, snapshots);
         var (isDone, move) = CatchingUp(c, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
 
@@ -42,22 +42,24 @@ internal static class LogActivities
         run.Observe(lag.IsSnapshot, $"{count} writes caused no snapshot");
     }
 
-    /// <summary>Both other nodes compact their logs, so that a new leader must send a snapshot too.</summary>
+    /// <summary>All other nodes compact their logs, so that a new leader must send a snapshot too.</summary>
     public static void InstallLargeSnapshot(EpisodeRun run)
     {
-        var (c, leader, behind, third) = run;
+        var (c, leader, behind, _) = run;
+        var rest = c.Others(leader, behind);
         Need(c.Clients.ValueBytes(LargeValueBytes) == LargeValueBytes, $"values of {LargeValueBytes:N0} bytes");
         var count = LearnSnapshotEntries(run);
         while (run.LargeKeys.Count < LargeKeys)
         {
-            run.LargeKeys.Add(c.CommitMany(leader, [third], WritesOfLargeKey, LargeValueBytes));
+            run.LargeKeys.Add(c.CommitMany(leader, rest, WritesOfLargeKey, LargeValueBytes));
             c.Lose([leader], [behind]);
         }
 
-        c.Say($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {third}.");
-        BuildLag(c, leader, behind, third, count, snapshots: 1);
-        TryCompact(c, third, [leader]);
-        var lag = Lag.Begin(c, leader, [third], behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
+        c.Say($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {Member.Names(rest)}.");
+        BuildLag(c, leader, behind, count, snapshots: 1);
+        foreach (var node in rest)
+            TryCompact(c, node, c.Others(node, behind));
+        var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
         var (isDone, move) = CatchingUp(c, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
         run.Observe(lag.IsSnapshot, $"{count} writes caused no snapshot");
@@ -77,15 +79,17 @@ internal static class LogActivities
         }
 
         var (before, command) = (node.Snapshot, (Request?)null);
-        run.Count(node, node == leader ? second : leader, $"{node} takes a snapshot", () => HasSnapshot(node, command, before), until =>
+        run.Count(node, node == leader ? second : leader, $"{node} takes a snapshot", IsDone, until =>
         {
             command = c.Clients.Operate(node, Commands.Snapshot, node);
-            c.Elapse(c.All, LongestTimeout, until);
+            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Snapshot), until);
         }, countsMessages: false);
-        if (run.HasRestartedNode)
+        if (run.HasRestartedNode || node.IsLeaving)
             return;
         c.Elapse(c.All, LongestTimeout, () => !command!.IsOpen);
         run.Restart(node);
+
+        bool IsDone() => CommandMoves.HasSnapshot(node, command, before);
     }
 
     /// <summary>Asks a node for a snapshot, or else gives it the time to take one by itself.</summary>
@@ -94,73 +98,88 @@ internal static class LogActivities
     {
         var before = node.Snapshot;
         var command = c.Abilities.CanSnapshot ? c.Clients.Operate(node, Commands.Snapshot, node) : null;
-        c.Elapse([node, .. peers], LongestTimeout, () => command is { IsOpen: false, IsOk: false } || HasSnapshot(node, command, before));
+        c.Elapse(
+            [node, .. peers], c.Habits.ElectionsFor(Commands.Snapshot),
+            () => command is { IsOpen: false, IsOk: false } || CommandMoves.HasSnapshot(node, command, before));
         c.Say(command is { IsOk: true } ? $"{node} takes a snapshot." : $"{node} gets the time to take a snapshot.");
         return command is not { IsOk: false };
     }
 
-    private static bool HasSnapshot(Member node, Request? command, long? before)
-    {
-        node.IsReportOld |= command is { IsOk: true } && node.LastReport.Snapshot <= before;
-        return command is { IsOk: true } && !(node.Snapshot <= before);
-    }
-
     /// <summary>Chooses the node that falls behind. If the activity wants a conflict, that is the leader, and it is deposed.</summary>
-    private static (Member Leader, Member Behind, Member Third) Separate(EpisodeRun run)
+    private static (Member Leader, Member Behind) Separate(EpisodeRun run)
     {
-        var (c, leader, second, third) = run;
+        var (c, leader, second, _) = run;
         if (!run.Activity.HasConflict)
-            return (leader, second, third);
+            return (leader, second);
         c.WriteAlone(leader, 5);
-        c.Elect(second, third);
-        return (second, leader, third);
+        c.Elect(second, c.Others(leader, second));
+        return (second, leader);
     }
 
     /// <summary>Links of the chains follow the snapshot, so that it shows if the first entry after it is skipped.</summary>
-    private static Lag BuildLag(Conductor c, Member leader, Member behind, Member third, int count, int snapshots)
+    private static Lag BuildLag(Conductor c, Member leader, Member behind, int count, int snapshots)
     {
+        var rest = c.Others(leader, behind);
         for (var taken = 0; taken < snapshots; taken++)
         {
-            c.Chains.Extend(leader, [third], count, ValueBytes);
-            c.Say($"{leader} commits {count} writes with {third}.");
-            TryCompact(c, leader, [third]);
+            c.Chains.Extend(leader, rest, count, ValueBytes);
+            c.Say($"{leader} commits {count} writes with {Member.Names(rest)}.");
+            TryCompact(c, leader, rest);
         }
 
-        c.Chains.Extend(leader, [third], Chains.Count);
-        var lag = Lag.Begin(c, leader, [third], behind, count * snapshots, ValueBytes);
+        c.Chains.Extend(leader, rest, Chains.Count);
+        var lag = Lag.Begin(c, leader, rest, behind, count * snapshots, ValueBytes);
         c.Say($"{leader} commits {Chains.Count} more writes. All that it has sent to {behind} is lost.");
         return lag;
     }
 
-    /// <summary>Without an applied index, a node has caught up when the leader commits a write with it alone.</summary>
+    /// <summary>Without an applied index, a node has caught up when the leader commits a write with a majority that needs it.</summary>
     private static (Func<bool> IsDone, Action<Func<bool>> Move) CatchingUp(Conductor c, Member leader, Member behind)
     {
-        const double elections = 10;
         var (applied, write) = (leader.Applied, (Request?)null);
         if (c.Habits.IsAppliedComparable)
         {
             var peersAfter = c.Habits.ApplyNs > 0 ? 0 : LongestTimeout;
-            return (() => leader.Leads && behind.Applied >= applied,
-                until => c.Drive(leader, c.Others(leader), until, elections, peersAfter));
+            return (() => leader.Leads && behind.Applied >= applied, until => Drive(c.Others(leader), until, peersAfter));
         }
 
-        return (() => write is { IsOk: true }, WriteWithItAlone);
+        return (() => write is { IsOk: true }, WriteWithIt);
 
-        void WriteWithItAlone(Func<bool> until)
+        void WriteWithIt(Func<bool> until)
         {
             write = c.Clients.Write(leader, Clients.UnreadKey);
-            c.Drive(leader, [behind], until, elections);
+            Drive([behind, .. c.Others(leader, behind).Take((c.Others().Length / 2) - 1)], until, LongestTimeout);
+        }
+
+        // A large snapshot may come in small messages, one for each heartbeat. It goes on while more arrives than heartbeats.
+        void Drive(Member[] peers, Func<bool> until, double peersAfter)
+        {
+            const int elections = 10, maxRounds = 30;
+            var (startNs, wasDisturbed) = (leader.TickedNs, c.WasDisturbed);
+            for (var round = 0; round < maxRounds; round++)
+            {
+                var received = behind.CountFrom(leader);
+                if (c.Drive(leader, peers, until, elections, round == 0 ? peersAfter : 0))
+                {
+                    var ns = round > 0 && c.WasDisturbed == wasDisturbed ? leader.TickedNs - startNs : 0;
+                    c.Habits = c.Habits with { CatchUpNs = Math.Max(c.Habits.CatchUpNs, ns) };
+                    return;
+                }
+
+                if (received() < Clients.LargeBytes / 2 * elections * c.Habits.ElectionNs / c.Habits.HeartbeatNs)
+                    return;
+            }
         }
     }
 
     /// <summary>Tries more and more writes until a node catches up by a snapshot, once for a sweep.</summary>
     private static int LearnSnapshotEntries(EpisodeRun run)
     {
-        var (c, leader, second, third) = run;
+        var (c, leader, second, _) = run;
         int[] guesses = c.Abilities.CanSnapshot ? [SomeWrites, Lag.FewWrites, Lag.ManyWrites] : [Lag.FewWrites, Lag.ManyWrites];
         foreach (var count in guesses.TakeWhile(_ => c.Habits.SnapshotEntries is null))
         {
-            var lag = BuildLag(c, leader, second, third, count, snapshots: 1);
+            var lag = BuildLag(c, leader, second, count, snapshots: 1);
             var (isDone, move) = CatchingUp(c, leader, second);
             move(isDone);
             Require(isDone(), $"{second} did not catch up on {count} writes");

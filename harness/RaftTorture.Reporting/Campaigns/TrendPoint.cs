@@ -26,6 +26,10 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CampaignFinding>? Merged { get; init; }
 
+    /// <summary>Of a validation: the <see cref="TriedPairs"/> that the next one leaves out; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Tried { get; init; }
+
     /// <summary>Identifies a validation that was interrupted; otherwise null. If that resumes, it replaces the line.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Interrupted { get; init; }
@@ -40,6 +44,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
                 .Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
             NextSeed = outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
             Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome.Plan))],
+            Tried = TriedPairs.After(outcome),
             Passed = outcome.Answer?.Passed.Select(id => new CampaignFinding(outcome.Systems[0].Name, id)).ToList(),
             Merged = outcome.Answer?.Findings
                 .SelectMany(bug => bug.Seen.Skip(1).Select(seen => new CampaignFinding(bug.SystemName, seen.Signature))).ToList(),

@@ -61,6 +61,14 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "lost-members",
             "A restart, a snapshot or a truncation has lost a change of members, or rolled it back.",
             "A node uses the latest configuration in its log or its snapshot (§6, §7)."),
+        StuckCommand = new(
+            "stuck-command",
+            "A change of members, a transfer or a snapshot that was disturbed keeps later ones from working.",
+            "A healthy cluster completes changes of members, transfers and snapshots (§6, §7; thesis §3.10)."),
+        AppliedFalls = new(
+            "applied-falls",
+            "A running node has gone back in its log, for example to an old snapshot.",
+            "The applied index increases monotonically (figure 2)."),
         WrongLargeValue = new(
             "wrong-large-value", "A large value is acknowledged, and is not read back.", "A read returns the last write (§8)."),
         UnexpectedState = new(

@@ -37,6 +37,8 @@ public sealed record EpisodeCause(string Id, string Sentence, string Error, stri
         Symptoms.NoLeader => Mistake.NoElection,
         Symptoms.NoService => Mistake.StuckLeader,
         Symptoms.Members => Mistake.LostMembers,
+        Symptoms.StuckCommand => Mistake.StuckCommand,
+        Symptoms.AppliedFalls => Mistake.AppliedFalls,
         RuleOutcome.Elections => episode is { HasRestart: true } ? Mistake.ForgottenVote : Mistake.SecondVote,
         _ when Symptoms.WrongPart(trial) is null => Mistake.UnexpectedState,
         _ => trial.Violations().FirstOrDefault() switch

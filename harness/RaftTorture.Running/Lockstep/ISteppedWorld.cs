@@ -49,6 +49,12 @@ internal interface IClusterOperator
     /// <inheritdoc cref="LockstepAbilities.AddsBeforeStart"/>
     bool AddsBeforeStart { get; }
 
+    /// <inheritdoc cref="LockstepAbilities.IsOrderGuessed"/>
+    bool IsOrderGuessed { get; }
+
+    /// <inheritdoc cref="LockstepAbilities.JoinsByItself"/>
+    bool JoinsByItself { get; }
+
     /// <param name="command">One of <see cref="Commands"/>.</param>
     /// <returns>Null if the node has reported success, or else its reply.</returns>
     Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken);

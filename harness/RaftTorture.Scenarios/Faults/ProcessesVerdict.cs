@@ -9,6 +9,11 @@ public static class ProcessesVerdict
 {
     public const string Name = "processes";
 
+    private const string KilledByOthers = "another program or user on this machine ended it";
+
+    private const string CleanExit =
+        "that is no crash, but nobody starts it again: if it expects a supervisor, let its command be a loop that does";
+
     /// <param name="exits">Nodes that exited without a fault of the harness.</param>
     /// <param name="startNs">The start of the run on the machine's monotonic clock.</param>
     public static Verdict Of(IReadOnlyList<NodeExit> exits, long startNs = 0)
@@ -17,7 +22,7 @@ public static class ProcessesVerdict
             return new Verdict(Name, Validity.Valid, "no node ended by itself");
         var crashes = exits.Where(exit => !exit.IsFromOutside).ToList();
         if (crashes.Count == 0)
-            return new Verdict(Name, Validity.Unknown, $"{Sentence(exits)}; another program or user on this machine ended it");
+            return new Verdict(Name, Validity.Unknown, $"{Sentence(exits)}; {(exits[0].Code == 0 ? CleanExit : KilledByOthers)}");
         var dated = crashes.FindAll(exit => exit.ClockNs > 0);
         NodeFailure[] failures = [.. crashes.Select(exit => ToFailure(exit, startNs))];
         return new Verdict(Name, Validity.Invalid, Sentence(crashes))
@@ -67,7 +72,9 @@ public sealed record NodeExit(string Node, int Code, string Sentence)
     /// <summary>Whether it exited at every start, before it was ready. Nobody else causes a clean exit then.</summary>
     public bool IsAtStart { get; init; }
 
-    /// <summary>Whether the kernel's out-of-memory killer or a user probably ended it. Such an exit is no evidence against the node.</summary>
+    /// <summary>
+    /// Whether it exited cleanly, or the kernel's out-of-memory killer or a user probably ended it. That is no evidence against the node.
+    /// </summary>
     public bool IsFromOutside => CodesFromOutside.Contains(Code) && !(IsAtStart && Code == 0);
 
     /// <summary>Whether the exit code is that of a process that the terminal has ended.</summary>

@@ -23,6 +23,9 @@ public static class StatusVerdict
     /// <summary>The names of the checks in a target file.</summary>
     public const string OneLeader = "one-leader", RisingTerms = "rising-terms", SameLog = "same-log";
 
+    /// <summary>Only episodes check it, because only there the status of every step is known.</summary>
+    public const string RisingApplied = "rising-applied";
+
     private const string LagRemedy = "if a status may report its role or its term late, set 'status-checks: {one-leader: false}'";
 
     /// <returns>Null if no leader was proven, or if both checks are off.</returns>

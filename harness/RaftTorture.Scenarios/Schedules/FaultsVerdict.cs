@@ -48,7 +48,12 @@ public static class FaultsVerdict
         if (unseen is not null)
             return Unknown($"{unseen.F} ({unseen.Description}) was not confirmed: {unseen.Evidence}");
         if (ends.FirstOrDefault(end => !receipts.Any(end.IsSeenIn)) is { } missing)
-            return Unknown(missing.WhyUnseen);
+        {
+            var tried = receipts.LastOrDefault(receipt => !receipt.IsHeal && receipt.Cause is { } cause && missing.Causes.Contains(cause));
+            return Unknown(
+                tried is null || missing.Step is null ? missing.WhyUnseen : $"{missing.Step} never took effect: {tried.Evidence}");
+        }
+
         if (asked.Where(kind => !receipts.Any(receipt => receipt.Kind == kind)).Select(kind => kind.Word()).ToArray() is [_, ..] absent)
             return Unknown($"no {string.Join(", no ", absent)} was applied, although the plan asks for it: increase the time limit, or shorten the nemesis interval");
         if (asked.Select(kind => WhyNotConfirmed(kind, receipts) ?? WhyNotHealed(kind, receipts)).OfType<string>().FirstOrDefault() is { } problem)
@@ -137,14 +142,20 @@ public sealed record RequiredReceipt(ImmutableArray<string> Causes, string WhyUn
             [trigger.Text], $"the trigger '{trigger.Text}' never fired with a confirmed fault: increase the time limit, or cause its condition")),
         .. ScenarioStep.Of(plan).Index().Where(step => step.Item is ScenarioStep.Inject).Select(step => new RequiredReceipt(
             [ScenarioStep.CauseOf(step.Index)],
-            $"{ScenarioStep.CauseOf(step.Index)} ({step.Item.Text}) never took effect: it was refused, no node was free for it, "
-            + "or it would have damaged the data of a majority")),
+            $"{ScenarioStep.CauseOf(step.Index)} ({step.Item.Text}) never took effect: no node was free for it, "
+            + "or it would have damaged the data of a majority")
+        {
+            Step = $"{ScenarioStep.CauseOf(step.Index)} ({step.Item.Text})",
+        }),
         .. NemesisCatalog.CustomFamilies(plan).Select(family => new RequiredReceipt(
             [], $"no {family.Name} was confirmed, although the plan asks for it: increase the time limit") { F = family.Name }),
     ];
 
     /// <summary>The name of a fault whose confirmed receipt is enough, whatever its cause; null for none.</summary>
     public string? F { get; init; }
+
+    /// <summary>The step of a scenario that it stands for; null for any other requirement.</summary>
+    internal string? Step { get; init; }
 
     public bool IsSeenIn(Receipt receipt) =>
         receipt.Confirmed && (receipt.F == F || (receipt.Cause is { } cause && Causes.Contains(cause)));

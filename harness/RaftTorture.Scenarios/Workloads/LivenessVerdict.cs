@@ -49,7 +49,8 @@ public static class LivenessVerdict
             ([], _, _) => $"clients of {string.Join(", ", silentNodes)} completed no operation",
             _ => $"{string.Join(", ", behindNodes)} did not catch up",
         };
-        var killed = exits.Where(exit => exit.IsFromOutside).Select(exit => exit.Node).Distinct().ToList();
+        var killed = exits.Where(exit => exit.IsFromOutside && exit.Code != 0).Select(exit => exit.Node).Distinct().ToList();
+        var left = exits.Where(exit => exit.IsFromOutside && exit.Code == 0).Select(exit => exit.Node).Distinct().ToList();
         return (complaint, isHealed) switch
         {
             (null, _) when writes == Validity.Unknown => new Verdict(
@@ -58,6 +59,7 @@ public static class LivenessVerdict
                 "no write is known to have succeeded after the last heal: few were tried, or the results are unreadable"),
             (null, _) => new Verdict(Name, Validity.Valid, "every node caught up, and every key could be read, once the faults were healed"),
             _ when killed.Count > 0 => new Verdict(Name, Validity.Unknown, $"{complaint}, but another program or user ended {string.Join(", ", killed)}"),
+            _ when left.Count > 0 => new Verdict(Name, Validity.Unknown, $"{complaint}, but {string.Join(", ", left)} exited with code 0"),
             (_, true) => Stuck(complaint, limitSeconds),
             (_, false) => new Verdict(Name, Validity.Unknown, $"{complaint}, but not every heal was confirmed"),
         };

@@ -52,6 +52,9 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
 {
     private const string Expected = "expected";
 
+    /// <summary>Matches no answer.</summary>
+    public static readonly Condition Never = new([0], null, null, null);
+
     /// <summary>Whether <c>{expected}</c> stands for an absent key, which JSON has as null, as an empty text or not at all.</summary>
     private bool ExpectsAbsent { get; init; }
 

@@ -136,6 +136,89 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     }
 }
 
+/// <summary>Asks the client program of a node about the node itself, one question at a time.</summary>
+/// <param name="command">The program and its arguments.</param>
+/// <param name="node">The node's name.</param>
+/// <param name="errors">Receives what the program writes to its standard error.</param>
+/// <param name="patience">How long a caller waits for the answer; by default a second.</param>
+internal sealed class RoleQuery(ImmutableArray<string> command, string node, ClientErrorOutput errors, TimeSpan? patience = null) : IDisposable
+{
+    private readonly ClientProgram _client = new(command, errors);
+    private readonly SemaphoreSlim _turn = new(1);
+    private Task<string?> _question = Task.FromResult<string?>(null);
+
+    /// <summary>
+    /// After this time the program is started again. It may need seconds to start, so a caller that gives up does not end it.
+    /// </summary>
+    public TimeSpan ProgramTimeout { get; init; } = ReadyForm.UsualPatience;
+
+    public DescriptionMonitor? Monitor { get; init; }
+
+    /// <summary>Whether the voters in a leader's answer are as the target file needs them; null if it needs none.</summary>
+    public Predicate<string?>? HasVoters { get; init; }
+
+    /// <summary>How long a caller waits for the answer.</summary>
+    public TimeSpan Limit { get; } = patience ?? TimeSpan.FromSeconds(1);
+
+    /// <summary>Whether the last caller has waited that long in vain.</summary>
+    public bool HasTimedOut { get; private set; }
+
+    /// <summary>Why the last answer was no role.</summary>
+    public string? WhyNone { get; private set; }
+
+    /// <returns>Null if there is no valid answer in time.</returns>
+    public async Task<NodeStatus?> AskAsync(CancellationToken cancellation)
+    {
+        if (await AskAsync(ClientProgramProtocol.Role, cancellation) is not { } answer)
+            return null;
+        var status = ClientProgramProtocol.Status(node, answer, Monitor);
+        WhyNone = status is null ? $"the client program answered '{answer}' to {ClientProgramProtocol.Role}" : null;
+        if (status is { IsLeader: true } && HasVoters is not null)
+            Monitor?.RecordUntilRead($"'voters=' of {ClientProgramProtocol.Role}", node, HasVoters(status.VotersText), () => answer);
+        return status;
+    }
+
+    /// <returns>Null if there is no answer in time.</returns>
+    public async Task<string?> AskAsync(string request, CancellationToken cancellation)
+    {
+        await _turn.WaitAsync(cancellation);
+        try
+        {
+            using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            soon.CancelAfter(Limit);
+            await _question.WaitAsync(soon.Token); // The answer for an earlier caller is outdated.
+            _question = AskProgramAsync(request);
+            var answer = await _question.WaitAsync(soon.Token);
+            HasTimedOut = false;
+            return answer;
+        }
+        catch (OperationCanceledException)
+        {
+            HasTimedOut |= !cancellation.IsCancellationRequested;
+            return null;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose()
+    {
+        _client.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        _turn.Dispose();
+    }
+
+    private async Task<string?> AskProgramAsync(string request)
+    {
+        using var limit = new CancellationTokenSource(ProgramTimeout);
+        var (answer, why, _) = await _client.AskAsync(request, limit.Token);
+        if (answer is null)
+            WhyNone = why;
+        return answer;
+    }
+}
+
 /// <summary>Shows what client programs write to their standard error. Each text is shown once, because a program that fails is started again and again.</summary>
 internal sealed class ClientErrorOutput
 {
@@ -169,12 +252,13 @@ internal sealed class ClientErrorOutput
 /// <c>W key value</c> by <c>OK</c>, and <c>C key expected value</c> by <c>OK</c> or <c>MISS value</c>. <c>NIL</c> stands for an absent value.
 /// <c>T</c> has a transaction as <see cref="TransactionJson"/>, which <c>OK</c> repeats with what was read. Every request can also be answered by
 /// <c>FAIL why</c> if it certainly did not happen, or <c>INFO why</c> if the outcome is unknown. <c>L</c> asks for the role of the node, and is answered by
-/// <c>LEADER</c> or <c>FOLLOWER</c>, with the term and the applied index if they are known.
+/// <c>LEADER</c> or <c>FOLLOWER</c>, with the term and the applied index if they are known, and then any of <c>snapshot=</c>,
+/// <c>voters=</c> and <c>learners=</c>. <c>DIGEST</c> is answered by <c>OK applied hash</c>, and <c>CLOCK</c> by <c>OK time</c>.
 /// <see cref="OperationSyntax"/> has the requests of the other workloads. An answer may begin with <c>@node</c>, the node that gave it.
 /// </summary>
 internal static class ClientProgramProtocol
 {
-    public const string Role = "L";
+    public const string Role = "L", Digest = "DIGEST", Clock = "CLOCK";
 
     private const string Nothing = "NIL";
 
@@ -201,11 +285,16 @@ internal static class ClientProgramProtocol
         if (words is not ["LEADER" or "FOLLOWER", ..])
             return null;
         var isLeader = words[0] == "LEADER";
+        var named = words.Select(word => word.Split('=', 2)).Where(pair => pair.Length == 2).ToLookup(pair => pair[0], pair => pair[1]);
+        words = [.. words.TakeWhile(word => word.Split('=') is not ["snapshot" or "voters" or "learners", _, ..])];
         var (term, _) = Number(1, $"the term of {Role}");
         var (applied, whyNoApplied) = Number(2, $"the applied index of {Role}");
         return new NodeStatus(node, Math.Max(0, term ?? 0), isLeader, applied ?? 1, applied ?? long.MaxValue)
         {
             WhyNoApplied = whyNoApplied,
+            SnapshotIndex = ReportedNumber.Parse(named["snapshot"].FirstOrDefault()),
+            VotersText = named["voters"].FirstOrDefault(),
+            LearnersText = named["learners"].FirstOrDefault(),
         };
 
         (long? Value, string? WhyNone) Number(int index, string field)
@@ -214,6 +303,9 @@ internal static class ClientProgramProtocol
             return (number, monitor?.Record(field, node, number is not null, isLeader && index < words.Length, () => line));
         }
     }
+
+    /// <summary>What follows <c>OK</c> in an answer; null for any other answer.</summary>
+    public static string? ResultOf(string? line) => WordsOf(line ?? "") is ["OK", .. var rest] ? string.Concat(rest).Trim() : null;
 
     /// <summary>Parses an answer. An invalid answer leaves the outcome unknown.</summary>
     /// <param name="syntax">Null for the operations of registers and transactions.</param>

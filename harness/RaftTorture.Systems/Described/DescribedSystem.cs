@@ -58,6 +58,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             Checks = plan => TargetOf(plan).Checks,
             NeedsImages = needsImages,
             Expected = target.Expected,
+            WhyIncomplete = target.WhyIncomplete,
+            CanBeLearned = target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write),
             Files = plan => FilesOf(TargetOf(plan)).Prepend(source.File),
             Installation = plan => (plan.Traits().IsStepped ? needsImages : target.Image is not null && plan.Traits().HasContainers)
                 ? null
@@ -123,7 +125,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public bool MayInferLeader => !TellsStatus && Hooks is null;
 
-    public bool TellsClock => target.Clock is not null;
+    public bool TellsClock => target.Clock is not null || target.ClientTellsClock;
 
     public int? Voters => target.Voters;
 
@@ -133,13 +135,15 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public bool HasLocalReads =>
         target.LocalRead is not null && target.WorkloadOperations.All(each => each.Syntax.Workload != target.Run.Workload);
 
-    public bool HasDigests => target.Digest is not null;
+    public bool HasDigests => target.Digest is not null || target.ClientTellsDigest;
 
     public bool HasOperator => true;
 
     public ImmutableArray<string> DataFiles => target.DataFiles;
 
-    public MembershipBehavior Members { get; } = new(IsForGood: !target.RemovedMembersRun, TimeSpan.FromSeconds(10));
+    public MembershipBehavior Members { get; } = OperatorCommands.BehaviorOf(target);
+
+    public TimeSpan MaxEffectDelay => TimeSpan.FromSeconds(10);
 
     public bool AnswersWhenReady => target.Ready.Path is not null;
 
@@ -254,27 +258,22 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             ? $"its client program took longer than the limit of {role.Limit.TotalSeconds} s to answer {ClientProgramProtocol.Role}"
         : null;
 
-    /// <summary>The status of a node, with the answer that has it. Null if it does not answer in time, or the file does not say how to ask.</summary>
+    /// <summary>The status of a node, and its members. Null if it does not answer in time, or the file does not say how to ask.</summary>
     /// <param name="isAtRest">Whether the node's clocks stand still. No request then outlives the call.</param>
-    public async Task<(NodeStatus Status, ReportedMembers? Members, LeaderForm Form, HttpOutcome.Answered Answer)?> AskStatusAsync(
+    public async Task<(NodeStatus Status, ReportedMembers? Members)?> AskStatusAsync(
         NodeEndpoint endpoint, CancellationToken cancellation, bool isAtRest = false)
     {
-        if (target.Leader is not { } leader)
-            return null;
-        var words = WordsOf(endpoint);
-        var request = leader.Request.RequestTo(endpoint.ReachOf(leader.Request.Port), words);
-        var asking = isAtRest ? _questions.SendAsync(request, cancellation) : _statusPages.AskAsync(endpoint.Node, request, cancellation);
-        if (await asking is not { } answer)
-            return null;
-        _statusAnswers[endpoint.Node] = answer;
-        var status = ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words));
-        var (voters, learners) = (leader.Voters?.From(answer), leader.Learners?.From(answer));
-        var members = _memberLists.Read(endpoint.Node, status.IsLeader, status.Term, voters, learners, _all ?? [endpoint]);
-        return (status, members, leader, answer);
+        var status = target.ClientTellsLeader ? await QueryOf(endpoint).AskAsync(cancellation)
+            : target.Leader is { } leader ? await AskPageAsync(endpoint, leader, isAtRest, cancellation)
+            : null;
+        return status is null ? null : (status, _memberLists.Read(
+            endpoint.Node, status.IsLeader, status.Term, status.VotersText, status.LearnersText, _all ?? [endpoint]));
     }
 
     public async Task<DateTimeOffset?> ReadClockAsync(NodeEndpoint endpoint, CancellationToken cancellation)
     {
+        if (target.ClientTellsClock)
+            return await AskProgramAsync(endpoint, ClientProgramProtocol.Clock, ClockReadingForm.Parse, cancellation);
         if (target.Clock is not { } clock
             || await _questions.GetAsync(endpoint, clock.Port, clock.Path.Fill(WordsOf(endpoint)), cancellation) is not { } answer)
         {
@@ -288,6 +287,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public async Task<StateDigest?> ReadDigestAsync(NodeEndpoint endpoint, CancellationToken cancellation)
     {
+        if (target.ClientTellsDigest)
+            return await AskProgramAsync(endpoint, ClientProgramProtocol.Digest, ParseDigest, cancellation);
         if (target.Digest is not { } digest
             || await _longQuestions.GetAsync(endpoint, digest.Port, digest.Path.Fill(WordsOf(endpoint)), cancellation) is not { } answer)
         {
@@ -299,6 +300,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         _monitor.RecordUntilRead("'applied' of 'digest'", endpoint.Node, applied is not null, answer.Quote);
         _monitor.RecordUntilRead("'value' of 'digest'", endpoint.Node, value is not null, answer.Quote);
         return applied is null || value is null ? null : new StateDigest(endpoint.Node, applied, value);
+
+        StateDigest? ParseDigest(string text) => text.Split(' ', 2) is [var index, var hash] && DigestText.Normalize(hash) is { } normal
+            ? new StateDigest(endpoint.Node, index, normal)
+            : null;
     }
 
     public IClient OpenLocalClient(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
@@ -306,7 +311,12 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public INodeApi ApiOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) => new DescribedNodeApi(this, endpoint);
 
-    public IAdminApi AdminOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) => new CommandAdminApi(target, endpoint, all);
+    public IAdminApi AdminOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
+        new CommandAdminApi(target, endpoint, all, _clientErrorOutput);
+
+    public Task<DescriptionProposal> ProposeDescriptionAsync(
+        ICluster cluster, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) =>
+        new DescriptionExperiment(target, cluster, all).RunAsync(cancellation);
 
     public async Task<CommittedLog?> ReadLogAsync(NodeEndpoint endpoint, CancellationToken cancellation) => target.Log is { } log
         ? log.Read(endpoint.Node, await _longQuestions.GetAsync(endpoint, log.Port, log.Path.Fill(WordsOf(endpoint)), cancellation))
@@ -349,12 +359,33 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         SharedDirectory = context.RunDirectory is { } run ? Path.Combine(run, "shared") : null,
         Saved = context.Saved,
         Requests = context.Requests,
+        Replacements = context.Replacements,
     };
 
     private async Task<NodeStatus?> ObserveAsync(NodeEndpoint endpoint, bool isAtRest, CancellationToken cancellation) =>
         Hooks?.ObserveAsync is { } observeAsync ? await observeAsync(endpoint, _all ?? [endpoint], cancellation)
-        : target.ClientTellsLeader ? await _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint)).AskAsync(cancellation)
         : _loggedLeader?.StatusOf(endpoint.Node) ?? (await AskStatusAsync(endpoint, cancellation, isAtRest))?.Status;
+
+    private async Task<NodeStatus?> AskPageAsync(NodeEndpoint endpoint, LeaderForm leader, bool isAtRest, CancellationToken cancellation)
+    {
+        var words = WordsOf(endpoint);
+        var request = leader.Request.RequestTo(endpoint.ReachOf(leader.Request.Port), words);
+        var asking = isAtRest ? _questions.SendAsync(request, cancellation) : _statusPages.AskAsync(endpoint.Node, request, cancellation);
+        if (await asking is not { } answer)
+            return null;
+        _statusAnswers[endpoint.Node] = answer;
+        return ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words));
+    }
+
+    /// <param name="parse">Gets what follows <c>OK</c>, and returns null if that is not valid.</param>
+    private async Task<T?> AskProgramAsync<T>(NodeEndpoint endpoint, string request, Func<string, T?> parse, CancellationToken cancellation)
+    {
+        if (await QueryOf(endpoint).AskAsync(request, cancellation) is not { } answer)
+            return default;
+        var result = ClientProgramProtocol.ResultOf(answer) is { } text ? parse(text) : default;
+        _monitor.RecordUntilRead($"the result of {request}", endpoint.Node, result is not null, () => answer);
+        return result;
+    }
 
     /// <summary>Reads the fields of a status, and records which of them the answer has.</summary>
     private NodeStatus ReadStatus(NodeEndpoint endpoint, LeaderForm leader, HttpOutcome.Answered answer, bool isLeader)
@@ -372,6 +403,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         {
             SnapshotIndex = ReportedNumber.Parse(leader.Snapshot?.From(answer)),
             WhyNoApplied = whyNoApplied,
+            VotersText = leader.Voters?.From(answer),
+            LearnersText = leader.Learners?.From(answer),
         };
 
         string? Record(string name, Extraction? place, bool isRead) =>
@@ -453,12 +486,15 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// <summary>The path of a program is relative to the directory of the harness, wherever the node starts.</summary>
     private static string Located(string program) => program.Contains('/') && File.Exists(program) ? Path.GetFullPath(program) : program;
 
+    private RoleQuery QueryOf(NodeEndpoint endpoint) => _roles.GetOrAdd(endpoint.Node, _ => RoleQueryOf(endpoint));
+
     private RoleQuery RoleQueryOf(NodeEndpoint endpoint) =>
         new([.. NodeWords.Fill(target.Client, target, endpoint, _all ?? [endpoint], ("process", "status"))],
             endpoint.Node, _clientErrorOutput)
         {
             ProgramTimeout = ReadyPatience,
             Monitor = _monitor,
+            HasVoters = Takes(FaultKind.Membership) ? text => MemberListReader.NamesNodes(text ?? "", _all ?? [], needsAll: true) : null,
         };
 
     private IReadOnlyDictionary<string, string> WordsOf(NodeEndpoint endpoint) => NodeWords.Of(target, endpoint, _all ?? [endpoint]);
@@ -478,76 +514,4 @@ internal static class CasKeySupportExtensions
     /// <summary>Whether the operation is a compare-and-set that some systems do not have: one that expects an absent key.</summary>
     public static bool Excludes(this CasKeySupport keys, Operation operation) =>
         keys == CasKeySupport.Existing && operation is { F: Functions.Cas, Value: Value.Items { Content: [Value.Nil, _] } };
-}
-
-/// <summary>Asks the client program of a node for its role, one question at a time.</summary>
-/// <param name="command">The program and its arguments.</param>
-/// <param name="node">The node's name.</param>
-/// <param name="errors">Receives what the program writes to its standard error.</param>
-/// <param name="patience">How long a caller waits for the answer; by default a second.</param>
-internal sealed class RoleQuery(ImmutableArray<string> command, string node, ClientErrorOutput errors, TimeSpan? patience = null) : IDisposable
-{
-    private readonly ClientProgram _client = new(command, errors);
-    private readonly SemaphoreSlim _turn = new(1);
-    private Task<string?> _question = Task.FromResult<string?>(null);
-
-    /// <summary>
-    /// After this time the program is started again. It may need seconds to start, so a caller that gives up does not end it.
-    /// </summary>
-    public TimeSpan ProgramTimeout { get; init; } = ReadyForm.UsualPatience;
-
-    public DescriptionMonitor? Monitor { get; init; }
-
-    /// <summary>How long a caller waits for the answer.</summary>
-    public TimeSpan Limit { get; } = patience ?? TimeSpan.FromSeconds(1);
-
-    /// <summary>Whether the last caller has waited that long in vain.</summary>
-    public bool HasTimedOut { get; private set; }
-
-    /// <summary>Why the last answer was no role.</summary>
-    public string? WhyNone { get; private set; }
-
-    /// <returns>Null if there is no valid answer in time.</returns>
-    public async Task<NodeStatus?> AskAsync(CancellationToken cancellation)
-    {
-        await _turn.WaitAsync(cancellation);
-        try
-        {
-            using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            soon.CancelAfter(Limit);
-            await _question.WaitAsync(soon.Token); // The answer for an earlier caller is outdated.
-            _question = AskProgramAsync();
-            var answer = await _question.WaitAsync(soon.Token);
-            HasTimedOut = false;
-            if (answer is null)
-                return null;
-            var status = ClientProgramProtocol.Status(node, answer, Monitor);
-            WhyNone = status is null ? $"the client program answered '{answer}' to {ClientProgramProtocol.Role}" : null;
-            return status;
-        }
-        catch (OperationCanceledException)
-        {
-            HasTimedOut |= !cancellation.IsCancellationRequested;
-            return null;
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
-
-    public void Dispose()
-    {
-        _client.DisposeAsync().AsTask().GetAwaiter().GetResult();
-        _turn.Dispose();
-    }
-
-    private async Task<string?> AskProgramAsync()
-    {
-        using var limit = new CancellationTokenSource(ProgramTimeout);
-        var (answer, why, _) = await _client.AskAsync(ClientProgramProtocol.Role, limit.Token);
-        if (answer is null)
-            WhyNone = why;
-        return answer;
-    }
 }

@@ -127,6 +127,8 @@ internal static class RedirectResolver
     /// <returns>Null if there is no such node.</returns>
     public static NodeEndpoint? NodeOf(string? named, IReadOnlyList<NodeEndpoint> all)
     {
+        if (int.TryParse(named, out var id) && id > NodeWords.IdStep && id < 100 * NodeWords.IdStep)
+            named = $"{id % NodeWords.IdStep}";
         var place = named is null ? null : HostOf(named);
         return all.Index().FirstOrDefault(endpoint => IsMeant(endpoint.Item, $"{endpoint.Index + 1}")).Item;
 

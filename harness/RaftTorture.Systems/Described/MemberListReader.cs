@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace RaftTorture.Systems.Described;
 
@@ -11,7 +12,7 @@ internal sealed record ReportedMembers(string[] Voters, string[] Learners);
 /// It has state because one list alone is ambiguous. <c>[1, 2]</c> may count from 0 or from 1, and a node that does not list itself may
 /// have been removed or may list only its peers. So it must see every status, from the start of the cluster on.
 /// </remarks>
-internal sealed class MemberListReader
+internal sealed partial class MemberListReader
 {
     private static readonly char[] Separators = [',', ' ', '\t', '\r', '\n'];
 
@@ -29,7 +30,7 @@ internal sealed class MemberListReader
     /// <summary>Whether a text names a node at all. With <paramref name="needsAll"/>, each of its entries must.</summary>
     public static bool NamesNodes(string text, IReadOnlyList<NodeEndpoint> all, bool needsAll)
     {
-        var entries = Split(text);
+        string[][] entries = [.. Split(text).Select(entry => entry.Texts)];
         return entries.Length > 0 && Enumerable.Range(0, 2).Any(first =>
             needsAll ? Resolve(entries, first, all) is not null : entries.Any(entry => Resolve([entry], first, all) is not null));
     }
@@ -42,7 +43,9 @@ internal sealed class MemberListReader
     {
         lock (_gate)
         {
-            var listed = ReadNames(Split(voters), Split(learners), all);
+            var byVote = Split(voters).ToLookup(entry => entry.IsLearner, entry => entry.Texts);
+            string[][] learning = learners is null ? [.. byVote[true]] : [.. Split(learners).Select(entry => entry.Texts)];
+            var listed = ReadNames([.. byVote[false]], learning, all);
             var members = listed is null ? null : AddSelf(listed, node, isLeader);
             if (isLeader && term >= _ofLeader.Term)
                 _ofLeader = (term, members);
@@ -89,7 +92,7 @@ internal sealed class MemberListReader
         return nodes.Length == entries.Length ? nodes : null;
 
         string? NodeOf(string[] entry) => NumberIn(entry) is { } number
-            ? all.ElementAtOrDefault(number - firstNumber)?.Node
+            ? all.ElementAtOrDefault((number < 100 * NodeWords.IdStep ? number % NodeWords.IdStep : -1) - firstNumber)?.Node
             : entry.Select(text => RedirectResolver.NodeOf(text, all)?.Node).OfType<string>().Distinct().ToArray() is [var only] ? only
             : null;
     }
@@ -97,23 +100,66 @@ internal sealed class MemberListReader
     private static int? NumberIn(string[] entry) =>
         entry is [var text] && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    /// <summary>Splits a JSON list, or a text with commas or spaces. Each entry is the texts that may name its node.</summary>
-    private static string[][] Split(string? text)
+    /// <summary>Splits a JSON list or map, or a text with commas or spaces. Each entry has the texts that may name its node.</summary>
+    private static (string[] Texts, bool IsLearner)[] Split(string? text)
     {
         try
         {
-            return [.. (JsonSerializer.Deserialize<JsonElement[]>(text ?? "[]") ?? []).Select(TextsOf)];
+            return JsonSerializer.Deserialize<JsonElement>(text ?? "[]") switch
+            {
+                { ValueKind: JsonValueKind.Array } list => [.. list.EnumerateArray().Select(entry => (TextsOf(entry), IsLearner(entry)))],
+                { ValueKind: JsonValueKind.Object } map =>
+                    [.. map.EnumerateObject().Select(entry => (TextsOf(entry), IsLearner(entry.Value)))],
+                { ValueKind: JsonValueKind.Null } => [],
+                _ => Words(),
+            };
         }
         catch (JsonException)
         {
-            var words = text!.Trim().Trim('[', ']', '{', '}').Split(Separators, StringSplitOptions.RemoveEmptyEntries);
-            return [.. words.Select(word => (string[])[word.Trim('\'', '"')])];
+            return Words();
         }
+
+        (string[], bool)[] Words() =>
+        [
+            .. text!.Trim().Trim('[', ']', '{', '}').Split(Separators, StringSplitOptions.RemoveEmptyEntries)
+                .Select(word => ((string[])[word.Trim('\'', '"')], false)),
+        ];
     }
 
-    /// <summary>An object names a node by a name or an address. Its numbers are ignored: they may be terms or indexes.</summary>
-    private static string[] TextsOf(JsonElement entry) =>
-        entry.ValueKind == JsonValueKind.Object ? [.. StringsIn(entry).Where(text => NumberIn([text]) is null)] : [$"{entry}"];
+    /// <summary>An object names a node by a name or an address, or else by its id. Other numbers may be terms or indexes.</summary>
+    private static string[] TextsOf(JsonElement entry) => entry.ValueKind != JsonValueKind.Object ? [$"{entry}"]
+        : NamesIn(entry) is [_, ..] names ? names
+        : [.. entry.EnumerateObject().Where(field => IdField().IsMatch(field.Name)).Select(field => $"{field.Value}").Take(1)];
+
+    /// <summary>The key of a map is a name, an address or an id. An address in its value says more than an id.</summary>
+    private static string[] TextsOf(JsonProperty entry) =>
+        NumberIn([entry.Name]) is null ? [entry.Name, .. NamesIn(entry.Value)]
+        : NamesIn(entry.Value) is [_, ..] names ? names
+        : [entry.Name];
+
+    /// <summary>The texts that may be a name or an address.</summary>
+    private static string[] NamesIn(JsonElement entry) =>
+        [.. StringsIn(entry).Where(text => NumberIn([text]) is null && !StateWord().IsMatch(text))];
+
+    private static bool IsLearner(JsonElement entry) => StringsIn(entry).Any(LearnerWord().IsMatch)
+        || (entry.ValueKind == JsonValueKind.Object && entry.EnumerateObject().Any(field => field.Value.ValueKind switch
+        {
+            JsonValueKind.True => LearnerWord().IsMatch(field.Name),
+            JsonValueKind.False => VoterWord().IsMatch(field.Name),
+            _ => false,
+        }));
+
+    [GeneratedRegex("^(node|server|member|peer)?[_-]?id$", RegexOptions.IgnoreCase)]
+    private static partial Regex IdField();
+
+    [GeneratedRegex("^(is)?[_-]?(learner|non[_-]?vot(er|ing))$", RegexOptions.IgnoreCase)]
+    private static partial Regex LearnerWord();
+
+    [GeneratedRegex("^(is)?[_-]?vot(er|ing)$", RegexOptions.IgnoreCase)]
+    private static partial Regex VoterWord();
+
+    [GeneratedRegex("^(leader|follower|candidate|learner|(non[_-]?)?vot(er|ing)|online|offline|up|down|alive|)$", RegexOptions.IgnoreCase)]
+    private static partial Regex StateWord();
 
     private static IEnumerable<string> StringsIn(JsonElement value) => value.ValueKind switch
     {

@@ -6,6 +6,9 @@ namespace RaftTorture.Systems.Described;
 /// <summary>The values of <c>{placeholders}</c> in target files.</summary>
 internal static class NodeWords
 {
+    /// <summary>Each replacement of a node adds this to its <c>{id}</c>, so that the rest of the id is still its number.</summary>
+    public const int IdStep = 100;
+
     private const string Peer = "peer";
 
     /// <summary>The values for a node, including <c>{peers}</c> and <c>{others}</c>.</summary>
@@ -54,6 +57,7 @@ internal static class NodeWords
             ["member"] = member,
             ["member.ip"] = own["ip"],
             ["member.number"] = own["number"],
+            ["member.id"] = own["id"],
             ["member.index"] = own["index"],
             ["member.peer"] = Written(endpoint, target, site, all),
         };
@@ -76,6 +80,7 @@ internal static class NodeWords
             ["node"] = endpoint.Node,
             ["number"] = $"{index + 1}",
             ["index"] = $"{index}",
+            ["id"] = $"{index + 1 + (IdStep * target.Run.Replacements.GetValueOrDefault(endpoint.Node))}",
             ["ip"] = $"{endpoint.Address}",
             ["data"] = endpoint.DataDirectory,
             ["here"] = target.Here,
@@ -96,6 +101,9 @@ internal sealed record RunWords
 
     /// <summary>What the commands after the start have yielded so far, by name.</summary>
     public ConcurrentDictionary<string, string> Saved { get; init; } = new();
+
+    /// <inheritdoc cref="SystemContext.Replacements"/>
+    public ConcurrentDictionary<string, int> Replacements { get; init; } = new();
 
     /// <summary>The last <c>{request}</c> of each process. Its clients of all nodes count together.</summary>
     public ConcurrentDictionary<ProcessId, long> Requests { get; init; } = new();

@@ -28,11 +28,15 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     /// <summary>Probable mistakes in what was parsed so far, one line each.</summary>
     public List<string> Warnings { get; } = [];
 
+    /// <summary>The missing fields that <c>target check</c> can find by experiment, one line each.</summary>
+    public List<string> Missing { get; } = [];
+
     /// <summary>Parses the operations that the file defines.</summary>
     /// <exception cref="PlanException">An operation is invalid.</exception>
     public ImmutableSortedDictionary<string, OperationForm> All(YamlFieldReader fields) => Known
         .Where(each => fields.Has(each.F) && !(each.F == Functions.Cas && fields.Has("client") && fields.Fields(each.F)!.Names.SequenceEqual(["keys"])) && !TargetYaml.IsOfClient(fields, each.F))
-        .ToImmutableSortedDictionary(each => each.F, each => Operation(each.F, fields.Fields(each.F)!, each.Words));
+        .ToImmutableSortedDictionary(each => each.F, each => Operation(
+            each.F, fields.Fields(each.F)!, each.Words, canBeLearned: each.F is Functions.Read or Functions.Write));
 
     /// <summary>
     /// Parses <c>workloads</c>: for HTTP a mapping from each workload to its requests; for a client program a list of workloads, or a
@@ -108,8 +112,9 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
             "port", "path", "request", "headers", "body", "when", "term", "applied", "snapshot", "voters", "learners", "log-line", "until");
         if (fields.Has("log-line") || fields.Has("until"))
             return null;
-        var when = fields.Fields("when")
-            ?? throw fields.Refusal("leader needs a 'when': what the answer of a leader is like; or a 'log-line'");
+        var when = fields.Fields("when");
+        if (when is null)
+            Missing.Add(fields.Refusal("leader needs a 'when': what the answer of a leader is like; or a 'log-line'").Message);
         if (fields.Has("path") && (fields.Has("request") || fields.Has("body")))
             throw fields.Refusal("path", "is for a GET without a body: write only 'request', such as POST /status");
         var (method, path) = fields.Has("request")
@@ -117,8 +122,10 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
             : (HttpMethod.Get, words.Template(fields, "path") ?? throw fields.Refusal("leader needs a 'path', or a 'request'"));
         var request = new OperationForm(
             method, Port(fields), path, words.Templates(fields.Fields("headers")), words.Template(fields, "body"), Answers: []);
-        words.Template(when, "is");
-        return new LeaderForm(request, When(when.Only(OfCondition)), Where(fields, "term"), Where(fields, "applied"))
+        if (when is not null)
+            words.Template(when, "is");
+        var condition = when is null ? Condition.Never : When(when.Only(OfCondition));
+        return new LeaderForm(request, condition, Where(fields, "term"), Where(fields, "applied"))
         {
             Snapshot = Where(fields, "snapshot"),
             Voters = Where(fields, "voters"),
@@ -148,7 +155,7 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
 
     /// <param name="own">The placeholders of the operation.</param>
     /// <param name="syntax">Null for the operations of registers and transactions.</param>
-    private OperationForm Operation(string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null)
+    private OperationForm Operation(string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null, bool canBeLearned = false)
     {
         string[] ofCas = f == Functions.Cas ? ["keys"] : [];
         fields.Only(["request", "port", "headers", "body", "answers", "answered-by", .. ofCas]);
@@ -156,7 +163,11 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         var (method, path) = RequestLine(fields, own);
         var answers = fields.List("answers").Select(answer => fields.FieldsOf(answer, "an answer")).ToList();
         if (answers.Count == 0)
-            throw fields.Refusal("there are no 'answers': nothing would ever be ok");
+        {
+            var refusal = fields.Refusal("there are no 'answers': nothing would ever be ok");
+            Missing.Add(canBeLearned ? refusal.Message : throw refusal);
+        }
+
         var form = new OperationForm(
             method,
             Port(fields),
@@ -193,7 +204,7 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
                 Warnings.Add(answers[index].Refusal($"this rule takes errors for an absent key: {AbsentRemedy}").Message);
         }
 
-        if (form.Answers.All(rule => rule.Then is not (Meaning.Ok or Meaning.Absent)))
+        if (!form.Answers.IsEmpty && form.Answers.All(rule => rule.Then is not (Meaning.Ok or Meaning.Absent)))
             Warnings.Add(fields.Refusal("answers", $"has no rule with 'then: ok', so no {f} can succeed").Message);
 
         static bool IsError(ImmutableArray<int> statuses) => statuses.IsEmpty || statuses.Any(status => status >= 500);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running;
 using RaftTorture.Scenarios.Faults;
+using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
 
@@ -18,15 +19,34 @@ internal static class OperatorCommands
     /// <summary>No command, but what a removed member does: <c>ends</c>, or <c>runs</c>.</summary>
     private const string Removed = "removed";
 
+    /// <summary>The only field of a command that is a line for the client program.</summary>
+    private const string Client = "client";
+
     private static readonly string[] Names = [Transfer, Snapshot, Add, MemberChange.Promote, MemberChange.Remove, Join];
 
     /// <summary>The placeholders for the member that a request is about.</summary>
-    private static readonly string[] MemberWords = ["member", "member.ip", "member.number", "member.index", "member.peer"];
+    private static readonly string[] MemberWords = ["member", "member.ip", "member.number", "member.id", "member.index", "member.peer"];
 
     /// <exception cref="Scenarios.Plans.PlanException">There is no such request, or an unknown placeholder.</exception>
     public static ImmutableSortedDictionary<string, ImmutableArray<Argument>> Read(YamlFieldReader? fields, TemplateParser words) =>
-        fields?.Only([.. Names, Removed]).Names.Where(Names.Contains).ToImmutableSortedDictionary(name => name, name => words.Arguments(fields, name, name is Snapshot or Join ? [] : MemberWords))
+        fields?.Only([.. Names, Removed]).Names.Where(Names.Contains).ToImmutableSortedDictionary(name => name, name => Parse(fields, name, words))
         ?? ImmutableSortedDictionary<string, ImmutableArray<Argument>>.Empty;
+
+    /// <summary>The names of the commands that are lines for the client program.</summary>
+    public static ImmutableArray<string> ForClient(YamlFieldReader? fields) =>
+        [.. Names.Where(name => name != Join && fields?.Find(name) is YamlMappingNode)];
+
+    /// <summary>A file says only what a removed member does, and whether there is an <c>add</c>. The rest shows when it is tried.</summary>
+    public static MembershipBehavior BehaviorOf(TargetFile target)
+    {
+        var hasAdd = target.Operator.ContainsKey(Add);
+        return new(IsForGood: !target.RemovedMembersRun, TimeSpan.FromSeconds(10))
+        {
+            AddsBeforeStart = hasAdd && !target.RemovedMembersRun,
+            IsGuessed = true,
+            JoinsByItself = !hasAdd,
+        };
+    }
 
     /// <summary>Whether a removed member runs on and can be added again with its data.</summary>
     public static bool RemovedMembersRun(YamlFieldReader? fields) => fields?.Choice(Removed, "ends", "runs") == "runs";
@@ -34,11 +54,16 @@ internal static class OperatorCommands
     /// <summary>What the file must also say, so that the effect of its commands can be seen; null if nothing is missing.</summary>
     public static string? WhyIncomplete(TargetFile target) => target.Operator switch
     {
+        _ when target.ClientCommands is [var line, ..] && target.Client.IsEmpty => $"{line} is a line for a 'client', but there is none",
+        var commands when commands.ContainsKey(Add) && !commands.ContainsKey(MemberChange.Remove) =>
+            $"needs both '{Add}' and '{MemberChange.Remove}': a member must leave before it can return",
+        var commands when commands.ContainsKey(MemberChange.Remove) && !commands.ContainsKey(Add) && !commands.ContainsKey(Join)
+            && target.Join.IsEmpty =>
+            $"needs both '{Add}' and '{MemberChange.Remove}', or the '{Join}' by which a node asks itself: a member that left must return",
+        _ when target.ClientTellsLeader => null, // Only its answers show what it reports.
         var commands when commands.ContainsKey(Transfer) && target.Leader?.Term is null => "transfer needs the 'term' of 'leader': a later one shows the effect",
         var commands when commands.ContainsKey(Snapshot) && target.Leader is not { Snapshot: not null, Applied: not null } =>
             "snapshot needs 'snapshot' and 'applied' of 'leader': they show the effect",
-        var commands when commands.ContainsKey(Add) != commands.ContainsKey(MemberChange.Remove) =>
-            $"needs both '{Add}' and '{MemberChange.Remove}': a member that left must return",
         var commands when commands.ContainsKey(MemberChange.Remove) && target.Leader is not { Voters: not null, Applied: not null } =>
             $"{MemberChange.Remove} needs 'voters' and 'applied' of 'leader': they show the effect",
         _ => null,
@@ -53,33 +78,58 @@ internal static class OperatorCommands
         _ => false,
     };
 
-    /// <summary>Runs a command of the user to its end.</summary>
-    /// <returns>Null if it exited with 0, or else the reason, with the last line that it wrote.</returns>
-    public static async Task<string?> WhyFailedAsync(ImmutableArray<string> command, TimeSpan patience, CancellationToken cancellation) =>
-        (await ExternalProgram.TryRunAsync(command, patience, cancellation)).WhyFailed;
+    private static ImmutableArray<Argument> Parse(YamlFieldReader fields, string name, TemplateParser words)
+    {
+        var more = name is Snapshot or Join ? [] : MemberWords;
+        if (!ForClient(fields).Contains(name))
+            return words.Arguments(fields, name, more);
+        var line = fields.Fields(name)!.Only(Client);
+        return [new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)];
+    }
 }
 
 /// <summary>Asks a node by the commands of its target file.</summary>
-internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) : IAdminApi
+/// <param name="errors">Receives what the client program writes to its standard error.</param>
+internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, ClientErrorOutput errors)
+    : IAdminApi
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <remarks>Commands need a successor, so one is chosen if none is given.</remarks>
-    public Task<AdminReply> TransferAsync(string? to, CancellationToken cancellation) =>
-        AskAsync(OperatorCommands.Transfer, to ?? all[(all.Index().First(each => each.Item.Node == endpoint.Node).Index + 1) % all.Count].Node, cancellation);
+    public bool NeedsSuccessor => true;
 
-    public async Task<AdminReply> ChangeMembersAsync(string change, string node, CancellationToken cancellation)
-    {
-        var name = change == MemberChange.AddLearner ? OperatorCommands.Add : change;
-        return target.Operator.ContainsKey(name) ? await AskAsync(name, node, cancellation) : new AdminReply.Refused("the target file has no command for it");
-    }
+    public Task<AdminReply> TransferAsync(string? to, CancellationToken cancellation) => to is null
+        ? Task.FromResult<AdminReply>(new AdminReply.Refused("no follower answers"))
+        : AskAsync(OperatorCommands.Transfer, to, cancellation);
+
+    public Task<AdminReply> ChangeMembersAsync(string change, string node, CancellationToken cancellation) =>
+        AskAsync(change == MemberChange.AddLearner ? OperatorCommands.Add : change, node, cancellation);
 
     public Task<AdminReply> SnapshotAsync(CancellationToken cancellation) => AskAsync(OperatorCommands.Snapshot, endpoint.Node, cancellation);
 
+    public void RenewId() => target.Run.Replacements.AddOrUpdate(endpoint.Node, 1, (_, count) => count + 1);
+
     private async Task<AdminReply> AskAsync(string name, string member, CancellationToken cancellation)
     {
-        string[] command = [.. NodeWords.FillFor(member, target.Operator[name], target, endpoint, all)];
-        return await OperatorCommands.WhyFailedAsync([.. command], Patience, cancellation) is { } why ? new AdminReply.Unknown(why) : new AdminReply.Ok();
+        if (!target.Operator.TryGetValue(name, out var arguments))
+            return new AdminReply.Refused($"'operator' has no '{name}'");
+        string[] command = [.. NodeWords.FillFor(member, arguments, target, endpoint, all)];
+        var why = target.ClientCommands.Contains(name)
+            ? await WhyRefusedAsync(command[0], cancellation)
+            : (await ExternalProgram.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
+        return why is null ? new AdminReply.Ok() : new AdminReply.Unknown($"'{name}' of 'operator': {why}");
+    }
+
+    /// <summary>Each command gets a program of its own, because it may wait for a commit.</summary>
+    /// <returns>Null if the program answers <c>OK</c>.</returns>
+    private async Task<string?> WhyRefusedAsync(string line, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(Timeout);
+        ImmutableArray<string> command = [.. NodeWords.Fill(target.Client, target, endpoint, all, ("process", "operator"))];
+        await using var program = new ClientProgram(command, errors);
+        var (answer, why, _) = await program.AskAsync(line, limit.Token);
+        cancellation.ThrowIfCancellationRequested();
+        return answer is null ? why : ClientProgramProtocol.ResultOf(answer) is null ? $"the client program answered '{answer}'" : null;
     }
 }
 
@@ -90,9 +140,9 @@ internal sealed class DescribedNodeApi(DescribedSystem system, NodeEndpoint endp
 
     public async Task<NodeStatusDto?> StatusAsync(CancellationToken cancellation)
     {
-        if (await system.AskStatusAsync(endpoint, cancellation) is not var (status, members, form, answer))
+        if (await system.AskStatusAsync(endpoint, cancellation) is not var (status, members))
             return null;
-        var snapshot = Math.Max(0, ReportedNumber.Parse(form.Snapshot?.From(answer)) ?? 0);
+        var snapshot = Math.Max(0, status.SnapshotIndex ?? 0);
         return new NodeStatusDto(endpoint.Node, status.Term, status.IsLeader ? "leader" : "follower", status.CommitIndex, status.AppliedIndex, null, 0)
         {
             Voters = members?.Voters ?? [],

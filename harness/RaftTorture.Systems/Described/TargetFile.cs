@@ -116,6 +116,15 @@ internal sealed record TargetFile
     /// <summary>Whether the client program says who leads, instead of <see cref="Leader"/>.</summary>
     public bool ClientTellsLeader { get; init; }
 
+    /// <summary>Whether the client program reports that, instead of <see cref="Digest"/>.</summary>
+    public bool ClientTellsDigest { get; init; }
+
+    /// <summary>Whether the client program reports that, instead of <see cref="Clock"/>.</summary>
+    public bool ClientTellsClock { get; init; }
+
+    /// <summary>The first missing field that <c>target check</c> can find by experiment, with its line; null if none is missing.</summary>
+    public string? WhyIncomplete { get; init; }
+
     /// <summary>Whether the client program has transactions over several keys.</summary>
     public bool ClientHasTransactions { get; init; }
 
@@ -124,6 +133,9 @@ internal sealed record TargetFile
 
     /// <summary>Commands for requests to an operator, by the names in <see cref="OperatorCommands"/>.</summary>
     public ImmutableSortedDictionary<string, ImmutableArray<Argument>> Operator { get; init; } = ImmutableSortedDictionary<string, ImmutableArray<Argument>>.Empty;
+
+    /// <summary>The names of those that are no program, but a line for the client program.</summary>
+    public ImmutableArray<string> ClientCommands { get; init; } = [];
 
     /// <inheritdoc cref="OperatorCommands.RemovedMembersRun"/>
     public bool RemovedMembersRun { get; init; }

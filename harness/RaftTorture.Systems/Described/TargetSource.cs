@@ -13,13 +13,16 @@ namespace RaftTorture.Systems.Described;
 /// <param name="Version">A version, the path of a program, or null for the default.</param>
 internal sealed partial record TargetSource(string File, string? Version)
 {
+    /// <summary>Whether the file may lack what <c>target check</c> can find by experiment.</summary>
+    public bool MayBeIncomplete { get; init; }
+
     /// <param name="plan">Sets the options of the file; null for their defaults.</param>
     /// <param name="inCode">See <see cref="TargetYaml.Parse"/>.</param>
     /// <exception cref="PlanException">The file cannot be read, or is invalid. The message has the line and the problem.</exception>
     public TargetFile Read(Plan? plan = null, TargetFile? inCode = null)
     {
         var yaml = ReadText();
-        var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File, inCode);
+        var target = TargetYaml.Parse(OptionPlaceholder.Fill(Fill(yaml), plan), File, inCode, MayBeIncomplete);
         return Version is null || Place().IsMatch(yaml) ? target : WithProgram(target, Version);
     }
 

@@ -26,13 +26,15 @@ internal static class TargetYaml
     /// <param name="yaml">The content of the file.</param>
     /// <param name="path">The path of the file.</param>
     /// <param name="inCode">What C# code has described, whose ports, command and operations the file may then leave out; else null.</param>
+    /// <param name="mayBeIncomplete">Whether it may lack what <c>target check</c> can find by experiment.</param>
     /// <exception cref="PlanException">The file is invalid. The message has the line and the problem.</exception>
-    public static TargetFile Parse(string yaml, string path, TargetFile? inCode = null)
+    public static TargetFile Parse(string yaml, string path, TargetFile? inCode = null, bool mayBeIncomplete = false)
     {
         var stream = YamlFile.Load(yaml, path);
-        return stream.Documents is [var document, ..]
+        var target = stream.Documents is [var document, ..]
             ? TargetOf(new YamlFieldReader(path, "a target file", document.RootNode).Only(Known), path, document.RootNode, inCode)
             : throw new PlanException($"{path} is empty: `raft-torture target new` writes one to begin with");
+        return target.WhyIncomplete is { } why && !mayBeIncomplete ? throw new PlanException(why) : target;
     }
 
     private static TargetFile TargetOf(YamlFieldReader fields, string path, YamlNode root, TargetFile? inCode)
@@ -78,15 +80,18 @@ internal static class TargetYaml
             Faults = FaultCommands.Parse(fields.Fields("faults"), words),
             Checkers = CheckersOf(fields.Fields("checkers"), words),
             Operator = OperatorCommands.Read(fields.Fields("operator"), words),
+            ClientCommands = OperatorCommands.ForClient(fields.Fields("operator")),
             RemovedMembersRun = OperatorCommands.RemovedMembersRun(fields.Fields("operator")),
             Ready = forms.Ready(fields.Fields("ready")),
             Leader = IsOfClient(fields, "leader") ? null : forms.Leader(fields.Fields("leader")),
             LeaderLines = IsOfClient(fields, "leader") ? null : LeaderLinesOf(fields.Fields("leader")),
             ClientTellsLeader = IsOfClient(fields, "leader"),
             ClientHasTransactions = IsOfClient(fields, Functions.Txn),
-            Clock = forms.Clock(fields.Fields("clock")),
+            ClientTellsClock = IsOfClient(fields, "clock"),
+            ClientTellsDigest = IsOfClient(fields, "digest"),
+            Clock = IsOfClient(fields, "clock") ? null : forms.Clock(fields.Fields("clock")),
             Voters = fields.Number("voters") is < 1 ? throw fields.Refusal("voters", "must be at least 1") : fields.Number("voters"),
-            Digest = forms.Digest(fields.Fields("digest")),
+            Digest = IsOfClient(fields, "digest") ? null : forms.Digest(fields.Fields("digest")),
             LocalRead = forms.LocalRead(fields.Fields("local-read")),
             CasKeys = CasKeysOf(fields),
             Log = forms.Log(fields.Fields("log")),
@@ -104,7 +109,13 @@ internal static class TargetYaml
             Demand(fields, target);
         ValidateReferences(fields, target, path, root);
         words.DemandFilled(path, root);
-        return target with { Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct()] };
+        if (forms.Missing is [var missing, ..] && !(fields.Has(Functions.Read) && fields.Has(Functions.Write)))
+            throw new PlanException(missing);
+        return target with
+        {
+            Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct()],
+            WhyIncomplete = forms.Missing is [var first, ..] ? $"{first}. `raft-torture target check` finds that by experiment" : null,
+        };
     }
 
     private static ImmutableSortedDictionary<string, string> ReasonsOf(YamlFieldReader? fields) =>
@@ -185,7 +196,7 @@ internal static class TargetYaml
     {
         var patterns = fields.Fields("log-patterns")?.Only("fail", "ignore", "defaults");
         var bounds = fields.Fields("resources")?.Only([.. Resource.All.Select(resource => resource.Key)]);
-        string[] names = [StatusVerdict.OneLeader, StatusVerdict.RisingTerms, StatusVerdict.SameLog];
+        string[] names = [StatusVerdict.OneLeader, StatusVerdict.RisingTerms, StatusVerdict.RisingApplied, StatusVerdict.SameLog];
         var status = fields.Fields("status-checks")?.Only(names);
         var isDurable = fields.Boolean("durable") ?? true;
         return new NodeChecks

@@ -77,3 +77,34 @@ internal sealed class AdminRequestRetry
     private string WithReplies(string evidence) =>
         string.Join("; ", _replies.Select(reply => reply.Times == 1 ? reply.Words : $"{reply.Words} ({reply.Times} times)").Prepend(evidence));
 }
+
+/// <summary>Learns how long the effect of an accepted request takes, because no other fault starts while one is awaited.</summary>
+/// <param name="usual">The shortest wait.</param>
+/// <param name="max">The wait for the first requests, while nothing is known.</param>
+internal sealed class EffectDelay(TimeSpan usual, TimeSpan max)
+{
+    private const int MaxLongWaits = 2;
+
+    private readonly Lock _gate = new();
+    private TimeSpan? _longest;
+    private int _misses;
+
+    /// <summary>Polls until the effect shows, or the time is up.</summary>
+    /// <returns>The effect; null if it did not show.</returns>
+    public async Task<T?> AwaitAsync<T>(Func<Task<T?>> seekAsync, CancellationToken cancellation) where T : class
+    {
+        var (start, limit) = (Stopwatch.GetTimestamp(), 2 * _longest ?? (_misses < MaxLongWaits ? max : usual));
+        T? effect;
+        while ((effect = await seekAsync()) is null && Stopwatch.GetElapsedTime(start) is var waited && (waited < limit || waited < usual))
+            await Task.Delay(TimeSpan.FromMilliseconds(10) + (waited / 20), cancellation);
+        lock (_gate)
+        {
+            if (effect is null)
+                _misses++;
+            else if (!(Stopwatch.GetElapsedTime(start) < _longest))
+                _longest = Stopwatch.GetElapsedTime(start);
+        }
+
+        return effect;
+    }
+}

@@ -79,7 +79,7 @@ internal sealed class ClusterActivityDriver(InjectorContext context)
         ClusterActivity.Load => ServeAsync(struck),
         ClusterActivity.Start => StartAllAsync(),
         ClusterActivity.Election => ElectAsync(struck),
-        ClusterActivity.Snapshot => Takes(FaultKind.Snapshot) ? SnapshotInjector.TakeAsync(nodes, struck) : ServeAsync(struck),
+        ClusterActivity.Snapshot => Takes(FaultKind.Snapshot) ? context.Snapshots.TakeAsync(nodes, struck) : ServeAsync(struck),
         ClusterActivity.Membership => ChangeMembersAsync(nodes, struck),
         ClusterActivity.Restart => RestartAsync(nodes[0], struck),
         _ => throw new UnreachableException($"{step}"),

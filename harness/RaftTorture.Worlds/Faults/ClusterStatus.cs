@@ -17,6 +17,10 @@ internal sealed class ClusterStatus(IReadOnlyList<NodeStatusDto> answers)
 
     public long HighestCommit => answers.Select(answer => answer.Commit).DefaultIfEmpty().Max();
 
+    /// <summary>The follower that answers and has applied most; null if there is none.</summary>
+    public string? Successor => answers.Where(answer => answer.Role != "leader" && Leader?.Learners.Contains(answer.Id) is not true)
+        .MaxBy(answer => answer.Applied)?.Id;
+
     public NodeStatusDto? Of(string node) => answers.FirstOrDefault(answer => answer.Id == node);
 
     /// <summary>The voters whose lists of members show a change. Null if the leader's does not, or if they are no majority.</summary>

@@ -34,7 +34,7 @@ internal static class CommonInjectors
 
     public static IInjector Transfer(InjectorContext context)
     {
-        var transfers = new TransferInjector(context.AnyNodes);
+        var transfers = new TransferInjector(context.AnyNodes, context.MaxEffectDelay);
         return new Family(FaultKind.Transfer, (fault, cancellation) => fault switch
         {
             Fault.Transfer transfer => transfers.TransferAsync(transfer, cancellation),
@@ -44,7 +44,7 @@ internal static class CommonInjectors
 
     public static IInjector Snapshot(InjectorContext context) => new Family(FaultKind.Snapshot, (fault, cancellation) => fault switch
     {
-        Fault.TakeSnapshot snapshot => SnapshotInjector.TakeAsync(context.Named(snapshot.Nodes), cancellation),
+        Fault.TakeSnapshot snapshot => context.Snapshots.TakeAsync(context.Named(snapshot.Nodes), cancellation),
         _ => throw new UnreachableException($"{fault}"),
     });
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Kv.Api;
+using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Systems;
@@ -13,11 +14,24 @@ namespace RaftTorture.Worlds.Faults;
 /// <param name="rules">How the system handles membership changes.</param>
 internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> nodes, MembershipBehavior rules)
 {
+    /// <summary>A leader that still lists itself so long after it was asked for its own removal is taken to refuse that.</summary>
+    private static readonly TimeSpan OwnRemovalTime = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
+
     /// <summary>The nodes whose removal was asked for while the leader listed them, with the highest commit index before that.</summary>
     private readonly ConcurrentDictionary<string, long> _askedToRemove = new(StringComparer.Ordinal);
 
     /// <inheritdoc cref="MembershipBehavior.IsForGood"/>
     public bool IsRemovalForGood => rules.IsForGood;
+
+    /// <inheritdoc cref="MembershipBehavior.AddsBeforeStart"/>
+    public bool AddsBeforeStart { get; private set; } = rules.AddsBeforeStart;
+
+    /// <summary>Whether that order is known to work, or is the only one.</summary>
+    public bool KnowsOrder { get; private set; } = !rules.IsGuessed || rules.JoinsByItself;
+
+    public void LearnOrder(bool addsBeforeStart) => (AddsBeforeStart, KnowsOrder) = (addsBeforeStart, true);
 
     /// <summary>Removes a member. Confirmed if a majority of the remaining members no longer lists it and still commits entries.</summary>
     /// <remarks>It is never confirmed for a node that is missing although nobody has asked for that: the lists may be misread.</remarks>
@@ -25,6 +39,7 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
     {
         var before = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
         long? commitAtRemoval = null;
+        var (askedItself, handovers) = (new Stopwatch(), 0);
         return await AdminRequestRetry.RunAsync(TryAsync, cancellation, rules.Patience);
 
         async Task<FaultEffect?> TryAsync(AdminRequestRetry retry)
@@ -37,6 +52,15 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
             if (commitAtRemoval is { } commit)
                 return WhenRemoved(node.Id, seen, commit, retry);
             _askedToRemove[node.Id] = before.HighestCommit;
+            if (leader.Id == node.Id && rules.IsGuessed && askedItself.Elapsed > OwnRemovalTime)
+            {
+                await DeposeAsync(node, handovers++ == 0 ? seen.Successor : null, retry, cancellation);
+                askedItself.Restart();
+                return null;
+            }
+
+            if (leader.Id == node.Id)
+                askedItself.Start();
             await AskAsync(leader.Id, MemberChange.Remove, node.Id, retry, cancellation);
             return null;
         }
@@ -76,6 +100,31 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
         }
     }
 
+    /// <summary>Asks a leader to hand over, or else pauses it until another node leads.</summary>
+    private async Task DeposeAsync(INode leader, string? successor, AdminRequestRetry retry, CancellationToken cancellation)
+    {
+        var reply = successor is null ? null : await leader.Admin.TransferAsync(successor, cancellation);
+        if (reply is not null)
+            retry.Record(leader.Id, "transfer", reply);
+        if (reply is AdminReply.Ok || !leader.IsRunning)
+            return;
+        retry.Record($"{leader.Id} was paused, so that another node leads");
+        await leader.SendAsync(Signal.Stop, cancellation);
+        try
+        {
+            var (others, start) = (nodes.Values.Where(node => node != leader).ToList(), Stopwatch.GetTimestamp());
+            while ((await ClusterStatus.TakeAsync(others, cancellation)).Leader is null
+                && Stopwatch.GetElapsedTime(start) < rules.Patience / 2)
+            {
+                await Task.Delay(PollInterval, cancellation);
+            }
+        }
+        finally
+        {
+            await leader.SendAsync(Signal.Continue, CancellationToken.None);
+        }
+    }
+
     /// <param name="commitAtRemoval">The leader's commit index when it was first seen not to list the node.</param>
     private FaultEffect? WhenRemoved(string node, ClusterStatus seen, long commitAtRemoval, AdminRequestRetry retry)
     {
@@ -101,7 +150,7 @@ internal sealed class MembershipInjector(IReadOnlyDictionary<string, INode> node
         retry.ReportProgress((leader.Id, leader.Term, leader.Learners.Contains(node), leader.Voters.Contains(node), seen.Of(node)?.Applied));
         if (leader.Learners.Contains(node))
             await AskAsync(leader.Id, MemberChange.Promote, node, retry, cancellation);
-        else if (!leader.Voters.Contains(node))
+        else if (!leader.Voters.Contains(node) && !rules.JoinsByItself)
             await AskAsync(leader.Id, MemberChange.AddLearner, node, retry, cancellation);
         return null;
     }

@@ -33,11 +33,9 @@ internal sealed class Replacement(
         if (!await node.KillAsync(cancellation))
             return new FaultEffect(false, $"{node.Id} (pid {node.Process?.Pid}) is still running after SIGKILL");
         await diskOf(node.Endpoint).WipeAsync(cancellation);
-        if (membership.IsRemovalForGood && await membership.AddAsync(node, cancellation) is { Confirmed: false } refused)
-            return refused with { Evidence = $"{left.Evidence}; its disk was emptied; {refused.Evidence}" };
-        await starter.StartAsync(node, new StartHow(Joins: true), cancellation);
-        var grown = await membership.GrowAsync(node, cancellation);
-        return grown with { Evidence = $"replaced: {left.Evidence}; its disk was emptied; {grown.Evidence}" };
+        node.Admin.RenewId();
+        var back = await JoinAsync(node, cancellation);
+        return back with { Evidence = $"{(back.Confirmed ? "replaced: " : "")}{left.Evidence}; its disk was emptied; {back.Evidence}" };
     }
 
     /// <summary>Whether a node works without a replacement: it is a voter, and soon applies everything that was committed at the time of the call.</summary>
@@ -53,6 +51,34 @@ internal sealed class Replacement(
         }
 
         return new FaultEffect(false, $"{node.Id} has not caught up with {target}");
+    }
+
+    /// <summary>Starts an empty node and adds it, in the order that the system needs. While that is a guess, the other is tried too.</summary>
+    private async Task<FaultEffect> JoinAsync(IWorldNode node, CancellationToken cancellation)
+    {
+        var added = membership.AddsBeforeStart ? await membership.AddAsync(node, cancellation) : null;
+        if (added is { Confirmed: true })
+            membership.LearnOrder(addsBeforeStart: true);
+        else if (added is not null && membership.KnowsOrder)
+            return added;
+        try
+        {
+            await starter.StartAsync(node, new StartHow(Joins: true), cancellation);
+        }
+        catch (ClusterException failed) when (!membership.KnowsOrder)
+        {
+            await node.KillAsync(cancellation);
+            await diskOf(node.Endpoint).WipeAsync(cancellation);
+            if ((added ?? await membership.AddAsync(node, cancellation)) is { Confirmed: false } refused)
+                return refused with { Evidence = $"{refused.Evidence}; without that, {failed.Message}" };
+            membership.LearnOrder(addsBeforeStart: true);
+            await starter.StartAsync(node, new StartHow(Joins: true), cancellation);
+        }
+
+        var grown = await membership.GrowAsync(node, cancellation);
+        if (grown.Confirmed && !membership.KnowsOrder)
+            membership.LearnOrder(addsBeforeStart: false);
+        return grown;
     }
 
     private Task<ClusterStatus> StatusAsync(CancellationToken cancellation) => ClusterStatus.TakeAsync(nodes.Values, cancellation);

@@ -6,22 +6,24 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Makes nodes write a snapshot. The receipt is that the latest snapshot of each node covers more of the log than before.</summary>
-internal static class SnapshotInjector
+/// <param name="maxDelay">See <see cref="IOperatedSystem.MaxEffectDelay"/>.</param>
+internal sealed class SnapshotInjector(TimeSpan maxDelay = default)
 {
+    private readonly EffectDelay _delay = new(TimeSpan.FromSeconds(2), maxDelay);
+
     /// <summary>
     /// Confirmed if at least one node had new entries, and every such node wrote a snapshot. A node without new entries has nothing to write.
     /// </summary>
-    public static async Task<FaultEffect> TakeAsync(IEnumerable<INode> nodes, CancellationToken cancellation)
+    public async Task<FaultEffect> TakeAsync(IEnumerable<INode> nodes, CancellationToken cancellation)
     {
         var seen = await Task.WhenAll(nodes.Select(node => TakeAsync(node, cancellation)));
         var evidence = string.Join("; ", seen.Select(each => each.Evidence));
         return new FaultEffect(seen.All(each => each.HasAdvanced ?? true) && seen.Any(each => each.HasAdvanced is true), evidence);
     }
 
-    private static async Task<SnapshotResult> TakeAsync(INode node, CancellationToken cancellation)
+    private async Task<SnapshotResult> TakeAsync(INode node, CancellationToken cancellation)
     {
         SnapshotStatus? before = null;
-        var isGranted = false;
         var effect = await AdminRequestRetry.RunAsync(TryAsync, cancellation);
         return before switch
         {
@@ -37,8 +39,14 @@ internal static class SnapshotInjector
                 before = await node.Api.ReachAsync(cancellation) ?? before;
             if (before is not { } then || !HasNewEntries(then))
                 return null;
-            isGranted = isGranted || await AskAsync(node, request, cancellation);
-            return await node.Api.ReachAsync(cancellation) is { } now && now.Snapshot > then.Snapshot ? Advanced(node.Id, then, now, request) : null;
+            if (!await AskAsync(node, request, cancellation))
+                return await SeekAsync();
+            return await _delay.AwaitAsync(SeekAsync, cancellation)
+                ?? new FaultEffect(false, $"not confirmed within {request.ElapsedMs:0} ms: the snapshot stays at {then.Snapshot}");
+
+            async Task<FaultEffect?> SeekAsync() => await node.Api.ReachAsync(cancellation) is { } now && now.Snapshot > then.Snapshot
+                ? Advanced(node.Id, then, now, request)
+                : null;
         }
     }
 

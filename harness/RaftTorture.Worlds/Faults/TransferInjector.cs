@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
@@ -7,17 +6,18 @@ using RaftTorture.Worlds.Nodes;
 namespace RaftTorture.Worlds.Faults;
 
 /// <summary>Requests a leadership transfer. The receipt is another leader in a later term, after the old leader has confirmed the transfer.</summary>
-internal sealed class TransferInjector(IReadOnlyDictionary<string, INode> nodes)
+/// <param name="maxDelay">See <see cref="Systems.IOperatedSystem.MaxEffectDelay"/>.</param>
+internal sealed class TransferInjector(IReadOnlyDictionary<string, INode> nodes, TimeSpan maxDelay = default)
 {
-    private static readonly TimeSpan SuccessionPatience = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+    private readonly EffectDelay _delay = new(TimeSpan.FromSeconds(1), maxDelay);
 
     public Task<FaultEffect> TransferAsync(Fault.Transfer transfer, CancellationToken cancellation) =>
         AdminRequestRetry.RunAsync(retry => TryAsync(transfer.To, retry, cancellation), cancellation);
 
     private async Task<FaultEffect?> TryAsync(string? to, AdminRequestRetry retry, CancellationToken cancellation)
     {
-        if ((await ClusterStatus.TakeAsync(nodes.Values, cancellation)).Leader is not { } old)
+        var seen = await ClusterStatus.TakeAsync(nodes.Values, cancellation);
+        if (seen.Leader is not { } old)
         {
             retry.Record("there is no leader");
             return null;
@@ -26,7 +26,8 @@ internal sealed class TransferInjector(IReadOnlyDictionary<string, INode> nodes)
         retry.ReportProgress(old.Id); // Without the term. Otherwise a leader that is re-elected after each attempt would count as progress for ever.
         if (old.Id == to)
             return new FaultEffect(false, $"{to} leads term {old.Term} already");
-        var reply = await nodes[old.Id].Admin.TransferAsync(to, cancellation);
+        var admin = nodes[old.Id].Admin;
+        var reply = await admin.TransferAsync(to ?? (admin.NeedsSuccessor ? seen.Successor : null), cancellation);
         retry.Record(old.Id, "transfer", reply);
         return reply is AdminReply.Ok ? await SeekSuccessorAsync(old, to, retry, cancellation) : null;
     }
@@ -34,16 +35,12 @@ internal sealed class TransferInjector(IReadOnlyDictionary<string, INode> nodes)
     /// <summary>Another election may happen in between. If a successor was named, it must be the new leader.</summary>
     private async Task<FaultEffect?> SeekSuccessorAsync(NodeStatusDto old, string? to, AdminRequestRetry retry, CancellationToken cancellation)
     {
-        var since = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(since) < SuccessionPatience)
-        {
-            var leader = (await ClusterStatus.TakeAsync(nodes.Values, cancellation)).Leader;
-            if (leader is not null && leader.Term > old.Term && leader.Id == (to ?? leader.Id) && leader.Id != old.Id)
-                return new FaultEffect(true, $"{old.Id} led term {old.Term}; {retry.ElapsedMs:0} ms later {leader.Id} leads term {leader.Term}");
-            await Task.Delay(PollInterval, cancellation);
-        }
-
+        if (await _delay.AwaitAsync(SeekAsync, cancellation) is { } next)
+            return new FaultEffect(true, $"{old.Id} led term {old.Term}; {retry.ElapsedMs:0} ms later {next.Id} leads term {next.Term}");
         retry.Record(to is null ? "no other leader was observed" : $"{to} did not become leader");
         return null;
+
+        async Task<NodeStatusDto?> SeekAsync() => (await ClusterStatus.TakeAsync(nodes.Values, cancellation)).Leader is { } leader
+            && leader.Term > old.Term && leader.Id == (to ?? leader.Id) && leader.Id != old.Id ? leader : null;
     }
 }

@@ -11,7 +11,11 @@ namespace RaftTorture.Worlds.Lockstep;
 internal sealed class ClusterOperator(
     Func<string, IWorldNode> nodeOf, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipBehavior members) : IClusterOperator
 {
-    public bool AddsBeforeStart => members.IsForGood;
+    public bool AddsBeforeStart => members.AddsBeforeStart;
+
+    public bool IsOrderGuessed => members is { IsGuessed: true, JoinsByItself: false };
+
+    public bool JoinsByItself => members.JoinsByItself;
 
     public async Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken)
     {
@@ -44,6 +48,7 @@ internal sealed class ClusterOperator(
         if (!await nodeOf(node).KillAsync(cancellationToken))
             throw new ClusterException($"{node} is still running after SIGKILL");
         await diskOf(nodeOf(node).Endpoint).WipeAsync(cancellationToken);
+        nodeOf(node).Admin.RenewId();
     }
 
     public Task JoinAsync(string node, CancellationToken cancellationToken) =>

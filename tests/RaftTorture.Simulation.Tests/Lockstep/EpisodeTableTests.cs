@@ -14,12 +14,13 @@ internal sealed class EpisodeTableTests
 {
     private static readonly MemorySystem Operated = Correct.Single(system => system.Name == "pre-votes") with { HasOperator = true };
 
-    private static IEnumerable<TestCaseData> EachHabit => Correct.Select(system => new TestCaseData(system.Name));
+    private static IEnumerable<TestCaseData> EachHabit => CorrectForEpisodes.Select(system => new TestCaseData(system.Name));
 
-    private static IEnumerable<TestCaseData> EachAccident => Accident.All.Select(accident => new TestCaseData(accident.Name));
+    private static IEnumerable<TestCaseData> EachAccident =>
+        Accident.All.Where(accident => accident.Steps != StepKind.Move).Select(accident => new TestCaseData(accident.Name));
 
     [TestCaseSource(nameof(EachHabit))]
-    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 50);
+    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: int.Parse(Environment.GetEnvironmentVariable("EP") ?? "70"));
 
     [TestCaseSource(nameof(EachHabit)), Nightly]
     public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
@@ -27,7 +28,7 @@ internal sealed class EpisodeTableTests
     [TestCaseSource(nameof(EachAccident))]
     public void An_accident_hits_and_has_a_sentence_in_the_story(string accident)
     {
-        var step = accident is "slow-disk" or "all-power-cut" ? "disk 1" : "message 1";
+        var step = accident is "slow-disk" or "all-power-cut" or "requests" ? "disk 1" : "message 1";
 
         var (verdict, trial, story) = Play(Operated, $"install-snapshot/behind: {accident} at {step}");
 
@@ -70,7 +71,7 @@ internal sealed class EpisodeTableTests
     [TestCase("M05", "members/deposed", Symptoms.Members)]
     [TestCase("R11", "install-snapshot/behind", Symptoms.State)]
     [TestCase("D02", "take-snapshot/follower", "processes")]
-    [TestCase("Q06", "failover/unsent", Symptoms.State)]
+    [TestCase("Q06", "failover/replicated", Symptoms.State)]
     public void The_search_finds_a_mutant_and_the_finding_is_shrunk_and_repeats(string mutant, string episode, string symptom)
     {
         var finding = Search(Operated.With(mutant), Operated, Activity.Any, episodes: 200).Findings.First(each => each.IsDone);
@@ -85,6 +86,81 @@ internal sealed class EpisodeTableTests
         var search = Search(Operated with { ForgetsJoinedMembers = true }, Operated, "members", episodes: 200);
 
         Assert.That(search.Findings.Select(finding => finding.Failure.Symptom), Does.Contain(Symptoms.Members));
+    }
+
+    [TestCase(Commands.Transfer, "transfer/equal: power-cut at message 1")]
+    [TestCase(Commands.Snapshot, "take-snapshot/follower: power-cut at end")]
+    [TestCase(Commands.Add, "members/remove: power-cut at message 1")]
+    [TestCase(Commands.Promote, "members/remove: power-cut at message 1")]
+    public void A_command_that_never_works_after_an_accident_is_a_finding(string command, string episode)
+    {
+        var (verdict, _, _) = Play(Operated with { RefusesAfterPowerCut = command }, episode, Operated);
+
+        Assert.That((verdict.Validity, Symptoms.Find(verdict)), Is.EqualTo((Validity.Invalid, Symptoms.StuckCommand)), verdict.Summary);
+        Assert.That(verdict.Summary, Does.Contain("(refused)").And.Contain("before the accidents"));
+    }
+
+    [Test]
+    public void A_command_that_has_not_worked_twice_undisturbed_is_not_demanded()
+    {
+        var (verdict, trial, _) = Play(Operated with { SnapshotPauseMs = 60_000 }, "catch-up/behind: snapshot at message 1", Operated);
+
+        Assert.That(trial.Conductor.Habits.CommandNs[Commands.Snapshot], Is.Null);
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown), verdict.Summary);
+    }
+
+    [Test]
+    public void Followers_that_cannot_elect_a_leader_are_found_although_all_nodes_together_serve()
+    {
+        var (verdict, _, _) = Play(Operated with { SkipsElectionsAfterPowerCut = true }, "catch-up/behind: power-cut at end", Operated);
+
+        Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.NoLeader));
+        Assert.That(verdict.Summary, Does.Contain("which are a majority of the voters"));
+    }
+
+    [Test]
+    public void A_committed_removal_that_the_next_leader_undoes_is_found()
+    {
+        var (verdict, _, _) = Play(Operated with { UndoesRemovals = true }, "members/remove-fourth", Operated);
+
+        Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.Members), verdict.Summary);
+    }
+
+    [Test]
+    public void An_applied_index_that_goes_back_is_found_unless_it_is_the_length_of_the_log()
+    {
+        var system = Plain with { FallsBackAsCandidate = true };
+        var lengths = Plain with { ReportsLogLength = true, HasDigests = false };
+
+        Assert.That(Symptoms.Find(Play(system, "catch-up/behind: timeouts at message 1", Plain).Verdict), Is.EqualTo(Symptoms.AppliedFalls));
+        Assert.That(lengths.Measure().AppliedOnlyRises, Is.False);
+        Assert.That(Play(lengths, "catch-up/deposed").Verdict.Validity, Is.EqualTo(Validity.Valid));
+    }
+
+    [Test]
+    public void A_walk_is_run_from_its_text_and_a_failing_one_is_shrunk()
+    {
+        var search = Search(Operated with { SkipsElectionsAfterPowerCut = true }, Operated, "walk/three", episodes: 60);
+
+        var finding = search.Findings.First(each => each.IsDone);
+        var shrunk = finding.Failure.Episodes.Single();
+        Assert.That(finding.Sightings[0].Accidents, Has.Length.GreaterThan(5));
+        Assert.That($"{shrunk}", Does.Match(@"^walk/three: (all-)?power-cut \w+ \+\d+$"));
+        Assert.That($"{Episode.Parse($"{shrunk}")}", Is.EqualTo($"{shrunk}"));
+    }
+
+    [TestCase("install-snapshot/deposed: lost at message 1")]
+    [TestCase("election/higher-term: power-cut at message 1")]
+    [TestCase("failover/unsent: requests at disk 1")]
+    [TestCase("members/remove-leader: peer-cut-off at message 1")]
+    public void An_episode_passes_on_five_nodes(string episode)
+    {
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [episode], Nodes = ["n1", "n2", "n3", "n4", "n5"] };
+        var cluster = new MemoryCluster(Operated, 5, seed: 2);
+
+        var verdict = cluster.Run(new EpisodeTrial(plan, cluster, Operated.Measure()));
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
 
     [Test]
@@ -134,14 +210,14 @@ internal sealed class EpisodeTableTests
 
         Search(Operated, Operated, "catch-up/behind", episodes: 60, given);
 
-        var firsts = given.Where(episode => !episode.Accidents.IsEmpty).Take(Accident.All.Length);
+        var firsts = given.Where(episode => !episode.Accidents.IsEmpty).Where(episode => episode.MinNodes == 3).Take(15);
         Assert.That(firsts.Select(episode => episode.Accidents.Single().Accident), Is.Unique);
         Assert.That(given, Has.Some.Matches<Episode>(episode => episode.Accidents.Length > 1));
     }
 
     private static void AssertSound(string habit, int episodes)
     {
-        var system = Correct.Single(each => each.Name == habit) with { HasOperator = true };
+        var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
 
         var search = Search(system, system, Activity.Any, episodes);
 
@@ -157,7 +233,8 @@ internal sealed class EpisodeTableTests
         MemorySystem system, Habits habits, ImmutableArray<Episode> episodes, ulong seed)
     {
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [.. episodes.Select(episode => $"{episode}")] };
-        var cluster = new MemoryCluster(system, Episode.NodeCount, seed);
+        plan = plan with { Nodes = Episode.NodesFor(plan) };
+        var cluster = new MemoryCluster(system, plan.Nodes.Length, seed);
         var trial = new EpisodeTrial(plan, cluster, habits);
         return (cluster.Run(trial), trial, cluster.Story);
     }

@@ -26,6 +26,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     private (Request Request, bool WasLeader)? _slow;
     private string? _crash;
     private int _step;
+    private long? _snapshotMs;
 
     public MemoryCluster(MemorySystem system, int nodes, ulong seed)
     {
@@ -52,6 +53,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             CanSnapshot = _system.HasOperator,
             CanTransfer = _system.HasOperator,
             CanChangeMembers = _system.HasOperator,
+            AddsBeforeStart = _system.AddsOnlyRunningNodes,
+            IsOrderGuessed = _system.AddsOnlyRunningNodes,
         };
 
     /// <summary>Each step counts as a millisecond.</summary>
@@ -131,7 +134,21 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public Request Operate(string node, Operation command)
     {
         var request = new Request(node, command);
-        Step(() => _nodes[node].Ask(request));
+        var isRefused = (command.F == _system.RefusesAfterPowerCut && _nodes.Values.Any(each => each.HasLostPower)) || command.F switch
+        {
+            Commands.Remove => _system.RefusesOwnRemoval && command.Key == node,
+            Commands.Add => _system.AddsOnlyRunningNodes && !_nodes[command.Key].IsUp,
+            Commands.Snapshot => _nodes[node].NowMs < _snapshotMs + _system.SnapshotPauseMs && _system.SnapshotPauseMs > 0,
+            _ => false,
+        };
+        if (command.F == Commands.Snapshot && !isRefused)
+            _snapshotMs = _nodes[node].NowMs;
+        if (isRefused)
+            Complete(request, new Completion.Unknown("refused"));
+        else if (command.F is Commands.Snapshot or Commands.Transfer && _system.CommandDelayMs > 0)
+            _nodes[node].Accept(request);
+        else
+            Step(() => _nodes[node].Ask(request));
         return request;
     }
 

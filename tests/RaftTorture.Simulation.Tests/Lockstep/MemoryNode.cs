@@ -19,12 +19,13 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private readonly Dictionary<long, (Request Request, long SinceMs)> _asked = [];
     private readonly List<(Request Request, Completion Completion)> _unapplied = [];
+    private readonly List<(Request Command, long DueMs)> _accepted = [];
     private readonly Queue<Batch> _inbox = new();
     private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries;
-    private bool _holdsFlushes, _isHanging, _isDying, _joins;
+    private bool _holdsFlushes, _isHanging, _isDying, _joins, _listsAll;
     private NodeId? _lastKnownLeader;
     private string[] _forgotten = [];
     private Exception? _crash;
@@ -45,17 +46,22 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public RoleReport Report => new(
         system.ReportsLastKnownLeader ? _lastKnownLeader == id : Leads,
         system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
-        !system.ReportsApplied ? null : system.ApplyEveryMs > 0 ? _applied : Replica.AppliedIndex.Value,
+        !system.ReportsApplied ? null
+        : system.ReportsLogLength ? Replica.LastIndex.Value
+        : system.ApplyEveryMs > 0 ? _applied
+        : Replica.AppliedIndex.Value - (system.FallsBackAsCandidate && Replica.Role == Role.Candidate ? 1 : 0),
         Snapshot: Replica.SnapshotIndex.Value);
 
     /// <summary>False between a wipe and the next start.</summary>
     public bool IsUp { get; private set; }
 
+    public bool HasLostPower { get; private set; }
+
     public string? HeldDiskCall => _isHanging ? "fsync" : null;
 
     public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty ? null : new(
         Replica.AppliedIndex.Value,
-        [.. Replica.Configuration.Voters.Select(voter => $"{voter}").Except(_forgotten)],
+        [.. (_listsAll ? members : Replica.Configuration.Voters).Select(voter => $"{voter}").Except(_forgotten)],
         [.. Replica.Configuration.Members.Where(member => !member.IsVoter).Select(member => $"{member.Id}")]);
 
     public void Start()
@@ -83,6 +89,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         HoldFlushes(false);
         _isDying = false;
         _inbox.Clear();
+        _accepted.Clear();
+        HasLostPower |= cutsPower;
         _storage.Dispose();
         if (cutsPower)
             _disk.PowerCut();
@@ -131,6 +139,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         isRefused |= system.IgnoresSnapshotWithinLog && message is Message.InstallSnapshot sent && sent.Snapshot.Index <= Replica.LastIndex;
         if (system.RestoresOldSnapshots && message is Message.InstallSnapshot old && old.Snapshot.Index < Replica.AppliedIndex)
             _lostEntries = Replica.AppliedIndex.Value - old.Snapshot.Index.Value;
+        isRefused |= system.SkipsElectionsAfterPowerCut && HasLostPower && message is Message.RequestVote or Message.VoteReply;
         if (!isRefused)
             Handle(new Batch([new Received(message, sender)], []));
     }
@@ -155,6 +164,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         Handle(new Batch([], [asked]));
 
         ClientRequest Write(KvCommand command) => new ClientRequest.Write(number, new LogCommand.Once(command));
+    }
+
+    public void Accept(Request command)
+    {
+        _accepted.Add((new Request(command.Node, command.Operation), NowMs + system.CommandDelayMs));
+        cluster.Complete(command, new Completion.Ok(Value.Absent));
     }
 
     public void TakeSnapshot() => Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
@@ -199,7 +214,11 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             cluster.Complete(asked.Request, completion);
     }
 
-    void IOutbox.RoleChanged(Role role, Term term, NodeId? leader) => _lastKnownLeader = leader ?? _lastKnownLeader;
+    void IOutbox.RoleChanged(Role role, Term term, NodeId? leader)
+    {
+        _lastKnownLeader = leader ?? _lastKnownLeader;
+        _listsAll = system.UndoesRemovals && role == Role.Leader && Replica?.Configuration.Members.Length < members.Length;
+    }
 
     void IOutbox.Configured(Configuration configuration)
     {
@@ -211,6 +230,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private void FireTimers(long beforeMs)
     {
+        foreach (var due in _accepted.FindAll(each => each.DueMs <= NowMs).Where(_accepted.Remove))
+            Ask(due.Command);
         if (IsDue(system.TermGaugeMs))
             _term = Replica.Term.Value;
         if (IsDue(system.ApplyEveryMs))

@@ -32,6 +32,16 @@ internal sealed record MemorySystem(string Name)
         new("timeouts of many seconds") { Slowdown = 30 },
     ];
 
+    /// <summary>Correct Rafts whose habits only the operator, or the audit of an episode, meets.</summary>
+    public static readonly ImmutableArray<MemorySystem> CorrectForEpisodes =
+    [
+        .. Correct,
+        new("a leader that does not remove itself") { RefusesOwnRemoval = true },
+        new("a node must run before it is added") { AddsOnlyRunningNodes = true },
+        new("commands that happen seconds later") { CommandDelayMs = 3000 },
+        new("the length of the log as the applied index") { ReportsLogLength = true, HasDigests = false },
+    ];
+
     private static readonly ConcurrentDictionary<MemorySystem, Habits> Measured = new();
 
     public int BatchEntries { get; init; } = 100;
@@ -105,6 +115,19 @@ internal sealed record MemorySystem(string Name)
 
     public int? MaxValueBytes { get; init; }
 
+    public bool RefusesOwnRemoval { get; init; }
+
+    /// <summary>The description suggests the other order.</summary>
+    public bool AddsOnlyRunningNodes { get; init; }
+
+    /// <summary>A snapshot or a transfer is accepted at once, and happens so much later; 0 for at once.</summary>
+    public int CommandDelayMs { get; init; }
+
+    /// <summary>After a snapshot, all nodes refuse another for so long.</summary>
+    public int SnapshotPauseMs { get; init; }
+
+    public bool ReportsLogLength { get; init; }
+
     public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
 
     /// <summary>A bug that the replica's hooks cannot express: a node takes such replies of an earlier term for current ones.</summary>
@@ -124,6 +147,18 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>Another one: a node that starts from a snapshot lists only the members that founded the cluster.</summary>
     public bool ForgetsJoinedMembers { get; init; }
+
+    /// <summary>Another one: once any node has lost power, all refuse this one of <see cref="Commands"/> for ever.</summary>
+    public string? RefusesAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a node that has lost power takes no part in elections.</summary>
+    public bool SkipsElectionsAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a candidate reports an applied index that is one too low.</summary>
+    public bool FallsBackAsCandidate { get; init; }
+
+    /// <summary>Another one: a leader that is elected while a node is removed lists that node again.</summary>
+    public bool UndoesRemovals { get; init; }
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 

@@ -1,0 +1,86 @@
+using static RaftTorture.Lockstep.Habits;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Asks a healthy cluster for a transfer or a snapshot: to learn whether that works, and later to demand that it does.</summary>
+internal static class CommandMoves
+{
+    /// <summary>A node may accept a command, and carry it out so much later.</summary>
+    public const long MaxDelayNs = 10_000 * MsNs;
+
+    /// <summary>Tries a command until it has worked twice, because a system may grant it only now and then.</summary>
+    public static void Learn(Conductor c, string command)
+    {
+        const int maxAttempts = 4;
+        var times = new List<long>();
+        for (var attempt = 0; attempt < maxAttempts && times.Count < 2 && attempt - times.Count < 3; attempt++)
+        {
+            var (leader, ns) = (c.Stabilize(), 0L);
+            var node = c.Others(leader)[attempt % 2];
+            if (TryOnce(c, command, leader, node, Math.Max(MaxDelayNs, (long)(LongestTimeout * c.Habits.ElectionNs)), Tick))
+                times.Add(ns);
+
+            void Tick(Func<bool> until)
+            {
+                ns += c.Habits.TickNs;
+                c.Elapse(c.All, (double)c.Habits.TickNs / c.Habits.ElectionNs, until);
+            }
+        }
+
+        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(command, times.Count < 2 ? null : times.Max()) };
+    }
+
+    /// <summary>Repeats a command that has worked undisturbed until it works again. Nothing is demanded of any other.</summary>
+    /// <param name="node">The node that is to take a snapshot; or the successor that is tried first, and then every second time.</param>
+    /// <exception cref="FindingException">It never does.</exception>
+    public static void Require(Conductor c, string command, Member node)
+    {
+        if (c.Habits.CommandNs.GetValueOrDefault(command) is null)
+            return;
+        var limitNs = (long)(c.Habits.ElectionsFor(command) * c.Habits.ElectionNs);
+        var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = Math.Max(2 * MaxDelayNs, 6 * limitNs) };
+        for (var attempt = 0; ; attempt++)
+        {
+            var leader = c.AwaitService(c.All);
+            var others = c.Others(leader);
+            var target = command == Commands.Snapshot || (node != leader && attempt % 2 == 0) ? node : others[attempt / 2 % others.Length];
+            if (TryOnce(c, command, leader, target, limitNs, until => deadline.Tick(c.All, Failure, until)))
+                break;
+
+            string Failure() => $"'{command}' worked before the accidents, and has had no effect at "
+                + $"{(command == Commands.Snapshot ? node : leader)} in {attempt + 1} attempts{Clients.ErrorOf(c.Clients.LastCommand)}";
+        }
+
+        if (command == Commands.Transfer)
+            c.Say($"The leader hands over, and {c.AwaitService(c.All)} acknowledges a write.");
+    }
+
+    /// <summary>Whether a node has the snapshot for which a command has asked.</summary>
+    /// <param name="before">The index of its snapshot before that.</param>
+    public static bool HasSnapshot(Member node, Request? command, long? before)
+    {
+        node.IsReportOld |= command is { IsOk: true } && node.LastReport.Snapshot <= before;
+        return command is { IsOk: true } && !(node.Snapshot <= before);
+    }
+
+    /// <param name="tick">Lets a tick pass for all nodes, and ends early if its argument says so.</param>
+    private static bool TryOnce(Conductor c, string command, Member leader, Member node, long limitNs, Action<Func<bool>> tick)
+    {
+        c.Awaited = $"the effect of '{command}'";
+
+        // A snapshot needs new entries, and a follower may apply one only when it gets the next.
+        for (var write = 0; write < 2 && command == Commands.Snapshot; write++)
+            c.WriteUntilOk(leader, c.Others(leader), LongestTimeout);
+        c.Flow(c.All);
+        var (before, startNs) = (node.Snapshot, node.TickedNs);
+        var request = c.Clients.Operate(command == Commands.Snapshot ? node : leader, command, node);
+        while (!c.Flow(c.All, IsDone) && node.TickedNs - startNs < (request is { IsOpen: false, IsOk: false } ? c.Habits.ElectionNs : limitNs))
+            tick(IsDone);
+        var isDone = IsDone();
+        c.Flow(c.All);
+        c.Clients.Abandon(request);
+        return isDone;
+
+        bool IsDone() => command == Commands.Snapshot ? HasSnapshot(node, request, before) : node.Leads;
+    }
+}

@@ -1,0 +1,449 @@
+using static RaftTorture.Lockstep.Habits;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>The operator of an episode, who replaces members. Each replacement can stop at any stage, and two can overlap.</summary>
+/// <remarks>
+/// A reply proves nothing. A change is committed when a leader has listed it, and has then acknowledged a write in the same term. Only then
+/// does a removed node lose its disk.
+/// </remarks>
+internal sealed class MemberChanges(Conductor c)
+{
+    /// <summary>A leader may refuse a change for a while, as etcd does for 5 s after it has lost contact to a member.</summary>
+    private const long MaxChangeNs = 20_000 * MsNs;
+
+    private readonly List<Replacement> _all = [];
+
+    /// <summary>The time that has passed while the operator waited.</summary>
+    private long _nowNs;
+
+    private long _lastLeaderNs;
+
+    /// <summary>Whether a member is on its way out, or back in. If an episode ends then, its cluster is of no further use.</summary>
+    public bool IsOpen => Open.Any();
+
+    public bool HasAny => _all.Count > 0;
+
+    /// <summary>Those that are not complete, the furthest first, because most systems make one change at a time.</summary>
+    private IEnumerable<Replacement> Open => _all.Where(each => each.Stage != Stage.Done).OrderByDescending(each => each.Stage);
+
+    /// <summary>An operator shuts down a removed node, whose elections would disturb the others (thesis, section 4.2.3).</summary>
+    private Member[] Talkers =>
+        [.. c.Others([.. Open.Where(each => each is { Stage: Stage.Removing, IsShown: true, Node.Leads: false }).Select(e => e.Node)])];
+
+    private long LimitNs => Math.Max(MaxChangeNs, 20 * c.Habits.ElectionNs);
+
+    /// <summary>Replaces a follower twice in a cluster that nothing has disturbed, to learn whether and how that works.</summary>
+    /// <exception cref="NotBuiltException">It does not.</exception>
+    public static void Learn(Conductor c)
+    {
+        var (changes, node) = (new MemberChanges(c), c.Others(c.Stabilize())[^1]);
+        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(Commands.Remove, null) };
+        for (var round = 0; round < 2; round++)
+        {
+            var replacement = changes.Begin(node)!;
+            if (round == 0)
+                changes.LearnListing(replacement);
+            changes.Reach(replacement, Stage.Done);
+            c.Stabilize();
+        }
+
+        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(Commands.Remove, changes._nowNs / 2) };
+    }
+
+    /// <summary>Notes that a node is to be replaced. Nothing is asked for yet.</summary>
+    /// <returns>Null if it is being replaced already, or if too many others are.</returns>
+    /// <exception cref="NotBuiltException">The members cannot be read.</exception>
+    public Replacement? Begin(Member node)
+    {
+        // Of five, two empty nodes and one that has missed their removal would be a majority without the data.
+        if (Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 ? 2 : 1))
+            return null;
+        if (!HasAny && !c.WasDisturbed && Service.LeaderAmong(c.All) is { } leader)
+        {
+            var members = c.Cluster.AskMembers(leader.Name);
+            NotBuiltException.Need(members is not null, "'voters' under 'leader' in the target file, with an entry for each node");
+            NotBuiltException.Require(c.All.All(each => members!.Has(each.Name)), $"{leader} lists only the {members}");
+        }
+
+        node.IsLeaving = true;
+        c.Cluster.AllowExit(node.Name);
+        _all.RemoveAll(each => each.Node == node);
+        _all.Add(new Replacement(node));
+        return _all[^1];
+    }
+
+    /// <summary>Asks a node once for the next change of a replacement.</summary>
+    public Request Ask(Replacement replacement, Member asked)
+    {
+        c.Clients.Abandon(replacement.Request is { } last ? [last] : []);
+        (replacement.AskedNs, replacement.Attempts) = (_nowNs, replacement.Attempts + 1);
+        return replacement.Request = c.Clients.Operate(asked, replacement.Command, replacement.Node);
+    }
+
+    /// <summary>Takes the next step of the furthest replacement: shuts a node down, starts it, or asks once.</summary>
+    /// <returns>Whether it has asked for anything.</returns>
+    public bool TryContinue(Member? node = null)
+    {
+        if (Open.FirstOrDefault(each => each.Node == (node ?? each.Node)) is not { } next)
+            return false;
+        while (next.Stage != Stage.Done && TryAdvance(next))
+            Observe();
+        if (next.Stage == Stage.Done || Service.LeaderAmong(c.All) is not { } leader || !NeedsRequest(next))
+            return false;
+        Ask(next, leader);
+        c.Say($"Meanwhile {leader} is asked to {next.Field} {next.Node}.");
+        return true;
+    }
+
+    /// <summary>Asks for the present change of a replacement again and again, and lets time pass. It goes on to no further stage.</summary>
+    public void Pursue(Replacement replacement, Func<bool> until)
+    {
+        c.Awaited = $"'{replacement.Field}' of {replacement.Node}";
+        for (var endNs = _nowNs + LimitNs; _nowNs < endNs && !until(); _nowNs += c.Habits.TickNs)
+        {
+            Observe();
+            AskIfDue(replacement);
+            c.Elapse(c.All, (double)c.Habits.TickNs / c.Habits.ElectionNs, until);
+        }
+    }
+
+    /// <summary>Whether a node lists the present change. Where followers list nobody, the leader's list stands in for theirs.</summary>
+    public bool IsKnownTo(Replacement replacement, Member node)
+    {
+        if (c.Cluster.AskMembers(node.Name) is { } list)
+            return replacement.IsShownBy(list);
+        return replacement is { Request.IsOpen: false, IsShown: true };
+    }
+
+    /// <summary>Reads the leader's list. Called before each accident too, which may hide what the leader has known.</summary>
+    public void Observe()
+    {
+        if (IsOpen && Service.LeaderAmong(Talkers) is { } leader && c.Cluster.AskMembers(leader.Name) is { } list)
+        {
+            _lastLeaderNs = _nowNs;
+            foreach (var each in Open)
+            {
+                each.IsShown = each.IsShownBy(list);
+                if (each is { Stage: Stage.Removing, IsShown: true, Attempts: > 0, Evidence: null } && c.Habits.ListsCommittedRemovals)
+                    each.Evidence = $"{leader} has committed the removal of {each.Node}";
+            }
+        }
+
+        // The removal may have been lost with its leader, and the node be needed for an election.
+        foreach (var each in Open.Where(_ => _nowNs - _lastLeaderNs > 2 * LongestTimeout * c.Habits.ElectionNs))
+            each.IsShown = false;
+    }
+
+    /// <summary>Time passes for the members until a write has succeeded.</summary>
+    /// <returns>The node that acknowledged it.</returns>
+    /// <exception cref="FindingException">None does.</exception>
+    public Member AwaitService()
+    {
+        c.Awaited = "the members to serve";
+        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+        while (!write.IsOkAt(Talkers))
+        {
+            Observe();
+
+            // A voter that was added before its start may be needed.
+            foreach (var each in Open.Where(each => each is { Stage: Stage.Empty, IsShown: true }).ToList())
+                Start(each);
+            Tick(deadline, () => $"no write succeeded at {Member.Names(Talkers)}, which are all members that are up");
+        }
+
+        return write.Node;
+    }
+
+    /// <summary>
+    /// With the members as they are, and without asking for anything: what was committed must have stayed, and every majority must serve.
+    /// </summary>
+    /// <exception cref="FindingException">One of these is not so.</exception>
+    public void Audit()
+    {
+        RequireKept();
+        foreach (var each in Open.Where(each => each.Stage == Stage.Removing).ToList())
+            TryAdvance(each);
+        var leader = Service.LeaderAmong(Talkers) ?? AwaitService();
+        if (c.Cluster.AskMembers(leader.Name) is not { } list)
+            return;
+        Member[] voters = [.. list.Voters.Select(c.Named)];
+        if (!voters.Contains(leader) || voters.Any(voter => voter.IsWiped || (voter.IsLeaving && c.Cluster.AskRole(voter.Name) is null)))
+            return;
+        c.Say($"{leader} lists the {list}. Each majority of the voters is asked for a write.");
+        leader = Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
+        leader = Lockstep.Audit.RequireMajorityWithout(c, leader, voters, IsOutdated);
+        Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
+        RequireKept();
+
+        // A system may complete a change by itself, long after the request.
+        bool IsOutdated() => Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) && voters.Any(voter =>
+            (voter.Leads || voter.IsLeaving) && c.Cluster.AskMembers(voter.Name) is var own
+            && (own is null ? c.Cluster.AskRole(voter.Name) is null : voter.Leads && !own.Voters.SequenceEqual(list.Voters)));
+    }
+
+    /// <summary>A leader that has acknowledged a write must list each change that is known to be committed.</summary>
+    /// <returns>That leader.</returns>
+    /// <exception cref="FindingException">It does not, although its status has had time.</exception>
+    public Member RequireKept()
+    {
+        for (var attempt = 0; ; attempt++)
+        {
+            var leader = AwaitService();
+            if (c.Cluster.AskMembers(leader.Name) is not { } list || _all.Find(each => each.IsContradictedBy(list)) is not { } lost)
+                return leader;
+            if (attempt > 2 * LongestTimeout)
+            {
+                var message = $"{lost.Evidence}, but {leader} lists the {list}, and acknowledges writes";
+                throw new FindingException(RuleOutcome.Replicas, message) { Symptom = Symptoms.Members };
+            }
+
+            c.Elapse(Talkers, elections: 1);
+        }
+    }
+
+    /// <summary>Completes all replacements. Once on the way, when the cluster is smallest, it is audited.</summary>
+    /// <inheritdoc cref="Reach"/>
+    public void Restore()
+    {
+        foreach (var each in Open.ToList())
+        {
+            if (each.Stage == Stage.Removing)
+            {
+                Reach(each, Stage.Empty);
+                Audit();
+            }
+
+            Reach(each, Stage.Done);
+        }
+    }
+
+    /// <summary>Asks and waits until a replacement has reached a stage. Others go on meanwhile if they were begun before.</summary>
+    /// <exception cref="FindingException">A change never works, although it has before the accidents.</exception>
+    /// <exception cref="NotBuiltException">A change never works, and may never have.</exception>
+    public void Reach(Replacement replacement, Stage stage)
+    {
+        while (replacement.Stage < stage)
+        {
+            var isBlamed = c.WasDisturbed && c.Habits.CommandNs.GetValueOrDefault(Commands.Remove) is not null
+                && !(c.Abilities.JoinsByItself && replacement.Stage != Stage.Removing);
+            var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = 2 * LimitNs };
+            var startNs = _nowNs;
+            for (var tick = 1; !TryAdvance(replacement); tick++)
+            {
+                c.Awaited = $"'{replacement.Field}' of {replacement.Node}";
+                if (_nowNs - startNs > LimitNs && replacement.Stage == Stage.Empty && IsOrderUnknown)
+                {
+                    Start(replacement);
+                    break;
+                }
+
+                NotBuiltException.Require(isBlamed || _nowNs - startNs <= LimitNs, Failure(replacement));
+                AskIfDue(replacement);
+                if (tick % c.Habits.Ticks(LongestTimeout) == 0)
+                    Unblock(replacement);
+                Tick(deadline, () => $"{Failure(replacement)}, although that worked before the accidents");
+                c.Flow(Talkers);
+            }
+        }
+    }
+
+    private bool IsOrderUnknown => c.Abilities.IsOrderGuessed && c.Habits.AddsBeforeStart is null;
+
+    private static string Failure(Replacement replacement) =>
+        replacement.IsBehind ? $"the new member {replacement.Node} did not catch up"
+        : $"'{replacement.Field}' of {replacement.Node} had no effect{Clients.ErrorOf(replacement.Request)}";
+
+    private void Tick(Deadline deadline, Func<string> whatFailed)
+    {
+        var before = deadline.TickedNs;
+        deadline.Tick(Talkers, whatFailed);
+        _nowNs += deadline.TickedNs - before;
+    }
+
+    /// <summary>
+    /// A change may wait for a write of the leader's term, or for another change that was left half-way. A lost one is a finding.
+    /// </summary>
+    private void Unblock(Replacement waiting)
+    {
+        if (waiting is { Stage: Stage.Removing, Evidence: not null })
+            RequireKept();
+        else if (Service.LeaderAmong(Talkers) is { } leader)
+            c.WriteUntilOk(leader, [.. Talkers.Except([leader])], elections: 1);
+        foreach (var other in Open.Where(each => each != waiting && each is { Attempts: > 0 }).ToList())
+        {
+            if (!TryAdvance(other))
+                AskIfDue(other);
+        }
+    }
+
+    /// <summary>Goes on to the next stage if the present change is committed.</summary>
+    private bool TryAdvance(Replacement replacement)
+    {
+        var node = replacement.Node;
+        if (replacement.Stage == Stage.Empty && !(c.Habits.AddsBeforeStart ?? c.Abilities.AddsBeforeStart) && !replacement.IsAddedFirst)
+            return Service.LeaderAmong(Talkers) is not null && Start(replacement);
+        Observe();
+        if (!replacement.IsShown || replacement.IsBehind || Service.LeaderAmong(Talkers) is not { } leader || !IsCommitted(leader))
+            return false;
+        NotBuiltException.Require(
+            replacement is { Stage: not Stage.Removing } or { Attempts: > 0 }, $"{node} is not listed, although nobody removed it");
+        var list = c.Cluster.AskMembers(leader.Name)!;
+        c.Say($"{leader} lists the {list}, and acknowledges a write.");
+        replacement.Evidence = $"{leader} has acknowledged a write while it listed the {list}";
+        Lockstep.Audit.CompareMembers(c, [.. Talkers.Where(each => each.IsPresent && !each.IsLeaving)]);
+        if (replacement.Stage == Stage.Removing)
+        {
+            c.Wipe(node);
+            replacement.Enter(Stage.Empty);
+            return true;
+        }
+
+        if (IsOrderUnknown)
+            c.Habits = c.Habits with { AddsBeforeStart = replacement.Stage == Stage.Empty };
+        if (replacement.Stage == Stage.Empty)
+            return Start(replacement);
+        replacement.Applied = c.Habits.IsAppliedComparable ? leader.Applied : null;
+        replacement.Enter(list.Voters.Contains(node.Name) ? Stage.Done : Stage.Promoting);
+        return true;
+
+        bool IsCommitted(Member by)
+        {
+            var term = by.Term;
+            return !(by == node && replacement.Stage == Stage.Removing) && c.WriteUntilOk(by, [.. Talkers.Except([by])], elections: 1)
+                && by.Leads && by.Term == term && c.Cluster.AskMembers(by.Name) is { } after && replacement.IsShownBy(after);
+        }
+    }
+
+    /// <returns>False if it must be added first after all.</returns>
+    private bool Start(Replacement replacement)
+    {
+        if (c.Join(replacement.Node) is not { } failure)
+        {
+            replacement.Enter(Stage.Adding);
+            return true;
+        }
+
+        NotBuiltException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
+        c.Wipe(replacement.Node);
+        replacement.IsAddedFirst = true;
+        return false;
+    }
+
+    private bool NeedsRequest(Replacement replacement) => replacement is { IsShown: false, IsBehind: false }
+        && replacement is not { Stage: Stage.Removing, Evidence: not null }
+        && !(c.Abilities.JoinsByItself && replacement.Command == Commands.Add);
+
+    /// <summary>Asks more and more rarely. A leader that is to leave and stays for long must give way first.</summary>
+    private void AskIfDue(Replacement replacement)
+    {
+        var elections = replacement.Request is { IsOpen: true } ? LongestTimeout : Math.Min(0.5 * replacement.Attempts, LongestTimeout);
+        if (_nowNs - replacement.AskedNs < elections * c.Habits.ElectionNs || Service.LeaderAmong(Talkers) is not { } leader)
+            return;
+        if (leader == replacement.Node && replacement.Stage == Stage.Removing && (replacement.IsShown || replacement.Attempts % 3 == 2))
+            Depose(replacement);
+        else if (NeedsRequest(replacement))
+            Ask(replacement, leader);
+    }
+
+    /// <summary>Asks the leader to hand over, or else cuts it off until another node leads.</summary>
+    private void Depose(Replacement replacement)
+    {
+        var (leader, rest) = (replacement.Node, Array.FindAll(Talkers, node => node != replacement.Node));
+        (replacement.AskedNs, replacement.Attempts) = (_nowNs, replacement.Attempts + 1);
+        if (c.Habits.CommandNs.GetValueOrDefault(Commands.Transfer, 0) is not null && c.Abilities.CanTransfer && replacement.Attempts <= 3
+            && rest.FirstOrDefault(node => node is { IsPresent: true, IsLeaving: false }) is { } successor)
+        {
+            c.Say($"{leader} still leads, and is asked to hand over to {successor}.");
+            c.Clients.Operate(leader, Commands.Transfer, successor);
+            c.Elapse(Talkers, c.Habits.ElectionsFor(Commands.Transfer), () => successor.Leads);
+            return;
+        }
+
+        c.Say($"{leader} still leads, and is cut off until another node does.");
+        c.Elapse(rest, 4 * LongestTimeout, () => Service.LeaderAmong(rest) is not null);
+    }
+
+    /// <summary>
+    /// The list shows commits if the applied index has risen when the removal first shows in it, and rises no further afterwards.
+    /// </summary>
+    private void LearnListing(Replacement replacement)
+    {
+        var leader = c.Stabilize();
+        var (before, shownAt) = (leader.Applied, (long?)null);
+        Pursue(replacement, () =>
+            (shownAt = c.Cluster.AskMembers(leader.Name) is { } list && replacement.IsShownBy(list) ? list.Applied : null) is not null);
+        c.Elapse(c.Others(replacement.Node), elections: 1);
+        var isAtCommit = c.Habits.AppliedOnlyRises && leader.Leads && shownAt > before && shownAt == leader.Applied;
+        c.Habits = c.Habits with { ListsCommittedRemovals = isAtCommit };
+        NotBuiltException.Require(shownAt is not null || !leader.Leads, Failure(replacement));
+    }
+}
+
+/// <summary>How far the replacement of a member is.</summary>
+internal enum Stage
+{
+    Removing,
+
+    /// <summary>It is down, with an empty disk. Some systems add it now.</summary>
+    Empty,
+
+    /// <summary>It runs again.</summary>
+    Adding,
+    Promoting,
+    Done,
+}
+
+/// <summary>A member that is removed, loses its disk, joins again, and is promoted.</summary>
+internal sealed class Replacement(Member node)
+{
+    public Member Node => node;
+
+    public Stage Stage { get; private set; }
+
+    /// <summary>The last request for the change of this stage; null before the first.</summary>
+    public Request? Request { get; set; }
+
+    public int Attempts { get; set; }
+
+    public long AskedNs { get; set; }
+
+    /// <summary>Whether the last list of a leader had the change of this stage.</summary>
+    public bool IsShown { get; set; }
+
+    /// <summary>How the last change was seen to be committed; null if none was.</summary>
+    public string? Evidence { get; set; }
+
+    /// <summary>Whether it has failed to start before it was added.</summary>
+    public bool IsAddedFirst { get; set; }
+
+    /// <summary>What it must have applied before it is promoted; null for nothing.</summary>
+    public long? Applied { get; set; }
+
+    public bool IsBehind => Stage == Stage.Promoting && node.Applied < Applied;
+
+    public string Command => Stage == Stage.Removing ? Commands.Remove : Stage == Stage.Promoting ? Commands.Promote : Commands.Add;
+
+    /// <summary>The name of the command in a target file.</summary>
+    public string Field => Command == Commands.Add ? "add" : Command;
+
+    public void Enter(Stage stage)
+    {
+        // An addition goes on across the start of the node.
+        if (stage != Stage.Adding)
+            (Request, Attempts, IsShown) = (null, 0, false);
+        Stage = stage;
+    }
+
+    public bool IsShownBy(MemberList list) =>
+        Stage == Stage.Removing ? !list.Has(node.Name) : Stage >= Stage.Promoting ? list.Voters.Contains(node.Name) : list.Has(node.Name);
+
+    /// <summary>Whether a list lacks its last committed change, although no later one can have undone that.</summary>
+    public bool IsContradictedBy(MemberList list) => Evidence is not null && Stage switch
+    {
+        Stage.Removing => list.Has(node.Name),
+        Stage.Empty => Attempts == 0 && list.Has(node.Name),
+        Stage.Adding => false,
+        _ => !list.Has(node.Name),
+    };
+}

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>An episode without a script: each move begins something, a few bursts are delivered, and the next falls into its middle.</summary>
+/// <remarks>Its moves are accidents, so a walk is written, shrunk and audited like any episode.</remarks>
+internal static class Walk
+{
+    public const string Name = "walk";
+
+    public const int MaxDeliveries = 99;
+
+    private const string Leader = "leader", Same = "same";
+
+    /// <summary>The leader of the moment, the others in their order, and the node of the move before.</summary>
+    public static readonly ImmutableArray<string> Roles = [Leader, "second", "third", "fourth", Same];
+
+    /// <summary>Without these, most walks would end in a cluster that only waits.</summary>
+    private static readonly string[] Essential = ["isolate", "heal", "writes", "rejoin"];
+
+    /// <summary>Draws a walk from about half of the moves, so that each of them comes often (swarm testing, Groce et al. 2012).</summary>
+    public static Episode Draw(Activity activity, IReadOnlyList<Accident> possible, ref SeededRandom random)
+    {
+        var bag = new List<Accident>();
+        foreach (var move in possible)
+        {
+            if (Essential.Contains(move.Name) || random.Below(2) == 0)
+                bag.Add(move);
+        }
+
+        List<string> roles = [Leader, Same, Same, .. Roles.Take(activity.MinNodes)];
+        var moves = new AccidentAt[6 + random.Below(10)];
+        for (var n = 0; n < moves.Length; n++)
+        {
+            var deliveries = random.Below(4) == 0 ? 20 + random.Below(20) : random.Below(7);
+            moves[n] = new(random.Pick(bag), new StepId(StepKind.Move, deliveries)) { Role = random.Pick(roles) };
+        }
+
+        return new(activity, [.. moves]);
+    }
+
+    public static void Run(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        c.Chains.Extend(run.Leader, c.Others(run.Leader), Chains.Count);
+        run.Steps.Add((StepId.End, 0));
+        foreach (var move in run.Episode.Accidents)
+        {
+            var leader = run.CurrentLeader ?? c.Others().MaxBy(node => node.Term)!;
+            Member[] nodes = [leader, .. c.Others(leader)];
+            var node = move.Role == Same && !run.Node.IsWiped ? run.Node : nodes[Roles.IndexOf(move.Role!) % nodes.Length];
+            var burst = move.Accident.NeedsBurst ? FindBurst(c, node, leader) : null;
+            if (burst is not null || !move.Accident.NeedsBurst)
+                run.Strike(move, node, node == leader ? nodes[1] : leader, burst);
+            Deliver(c, move.Step.Number, new SeededRandom(move.Step.Number).Fork(move.Accident.Name));
+        }
+    }
+
+    /// <summary>The largest burst from or to a node. If there is none, the leader gets a write.</summary>
+    private static Burst? FindBurst(Conductor c, Member node, Member leader)
+    {
+        if (Largest() is null)
+            c.Write(leader);
+        return Largest();
+
+        Burst? Largest() => c.Waiting([node], c.All).Concat(c.Waiting(c.All, [node])).Where(e => e.Bytes > 0).MaxBy(burst => burst.Bytes);
+    }
+
+    /// <summary>Delivers bursts, link by link in a drawn order. Time passes for all nodes when nothing is left to deliver.</summary>
+    private static void Deliver(Conductor c, int count, SeededRandom random)
+    {
+        const int maxEmptyBursts = 200;
+        for (var (ticks, empty) = (0, 0); count > 0 && ticks < c.Habits.Ticks(2 * Habits.LongestTimeout) && empty < maxEmptyBursts;)
+        {
+            if (c.Waiting(c.All, c.All).DistinctBy(burst => (burst.Connection, burst.From)).ToList() is [_, ..] oldest)
+            {
+                var burst = random.Pick(oldest);
+                (count, empty) = burst.Bytes > 0 ? (count - 1, empty) : (count, empty + 1);
+                c.Release([burst]);
+                continue;
+            }
+
+            ticks++;
+            foreach (var node in random.Shuffle(c.All))
+                c.Tick(node);
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using RaftTorture.Systems.Http;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>Something in an answer, with the location by which a target file would name it.</summary>
+internal sealed partial record AnswerField(string Location, string Value)
+{
+    private const int MaxFields = 2000, MaxLineLength = 80;
+
+    private const string ValueGroup = @"(?<value>[^\s;""]+)";
+
+    /// <summary>Each part of a JSON answer; or else the whole of a short line, and each name with a value, as in <c>term: 3</c>.</summary>
+    public static List<AnswerField> AllIn(HttpOutcome.Answered answer)
+    {
+        try
+        {
+            using var document = JsonDocument.Parse(answer.Body);
+            return [.. PartsOf(document.RootElement, "").Take(MaxFields)];
+        }
+        catch (Exception notJson) when (notJson is JsonException or InvalidOperationException)
+        {
+            var line = answer.Body.Trim();
+            return
+            [
+                .. line.Length is > 0 and <= MaxLineLength && !line.Contains('\n') ? [new(Extraction.Body, line)] : Array.Empty<AnswerField>(),
+                .. NamedValue().Matches(answer.Body).Take(MaxFields).Select(pair => new AnswerField(
+                    $@"\b{Regex.Escape(pair.Groups["name"].Value)}\s*[:= ]\s*""?{ValueGroup}", pair.Groups["value"].Value)),
+            ];
+        }
+    }
+
+    /// <summary>Reads a location as a target file would.</summary>
+    public static Extraction Parse(string location, bool isBase64 = false) => location switch
+    {
+        Extraction.Body => new(null, null, isBase64),
+        "" or ['/', ..] => new(JsonPointer.Parse(location), null, isBase64),
+        _ when location.Split(' ') is ["header", var name] => new(null, null, isBase64) { Header = name },
+        _ => new(null, new Regex(location, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)), isBase64),
+    };
+
+    /// <summary>A pattern for the answers that have this value at a location that is no JSON pointer.</summary>
+    public static string PatternFor(string location, string value) => location == Extraction.Body
+        ? $@"^\s*{Regex.Escape(value)}\s*$"
+        : location.Replace(ValueGroup, $@"{Regex.Escape(value)}(?![\w.])", StringComparison.Ordinal);
+
+    private static IEnumerable<AnswerField> PartsOf(JsonElement element, string pointer)
+    {
+        var own = element.ValueKind switch
+        {
+            JsonValueKind.True or JsonValueKind.False => element.GetRawText(),
+            _ => element.ToString(),
+        };
+        var inner = element.ValueKind switch
+        {
+            JsonValueKind.Object => element.EnumerateObject()
+                .SelectMany(field => PartsOf(field.Value, $"{pointer}/{field.Name.Replace("~", "~0").Replace("/", "~1")}")),
+            JsonValueKind.Array => element.EnumerateArray().SelectMany((item, index) => PartsOf(item, $"{pointer}/{index}")),
+            _ => [],
+        };
+        return element.ValueKind == JsonValueKind.Null ? [] : inner.Prepend(new(pointer, own));
+    }
+
+    [GeneratedRegex(@"(?<![\w.-])(?=(?<name>[A-Za-z_][\w.-]*(\{[^}\n]*\})?)[ \t]*[:= ][ \t]*""?" + ValueGroup + ")")]
+    private static partial Regex NamedValue();
+}
+
+/// <summary>A <see cref="Condition"/> as it would stand in a target file. Null properties are left out.</summary>
+internal sealed record ProposedCondition(int? Status = null, string? Json = null, string? Is = null, string? Matches = null)
+{
+    public Condition ToCondition() => new(
+        Status is { } status ? [status] : [], Json is null ? null : JsonPointer.Parse(Json), Is,
+        Matches is null ? null : new Regex(Matches, RegexOptions.CultureInvariant, TimeSpan.FromSeconds(1)));
+}

@@ -1,0 +1,222 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using RaftTorture.Systems.Http;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>Finds the rules of a read or a write from answers whose effects are known.</summary>
+/// <remarks>
+/// Answers that differ only in keys, values and numbers are one kind. Each kind gets the first condition, in the order of preference, that
+/// no answer with another meaning meets. A kind whose meaning is in doubt gets no rule, and so stays unknown.
+/// </remarks>
+internal static partial class AnswerInference
+{
+    /// <summary>Stands for what varies among the answers of one kind.</summary>
+    private const char Gap = '\0';
+
+    private const int MaxPatternLength = 60;
+
+    /// <summary>Whether an answer has a value, as it is or in Base64.</summary>
+    public static bool Contains(HttpOutcome.Answered answer, string value) =>
+        answer.Body.Contains(value, StringComparison.Ordinal) || answer.Body.Contains(Base64(value), StringComparison.Ordinal);
+
+    /// <summary>The meaning of each answer. <see cref="Meaning.Info"/> if the experiment does not show it.</summary>
+    /// <param name="exchanges">Only reads, or only writes.</param>
+    public static List<(Exchange Exchange, Meaning Meaning)> Classify(IReadOnlyList<Exchange> exchanges, IReadOnlyList<NodeEndpoint> all)
+    {
+        var servers = exchanges.Where(IsServed).Select(each => each.Node).ToHashSet();
+        var forwards = exchanges.Where(each => each.Moment == Moment.Calm && each.IsWrite).All(each => each.HadEffect);
+        return
+        [
+            .. from kind in exchanges.GroupBy(each => (each.Answer.Status, Shape: ShapeOf(each), HasValue: IsServed(each) && !each.IsWrite))
+               let meaning = kind.First().IsWrite ? MeaningOfWrites([.. kind]) : MeaningOfReads([.. kind])
+               from each in kind
+               select (each, meaning),
+        ];
+
+        Meaning MeaningOfReads(Exchange[] kind) =>
+            IsServed(kind[0]) ? Meaning.Ok
+            : FindRedirect(kind, all) is not null && !kind.Any(each => each.Value is null && IsBesideServedRead(each)) ? Meaning.Redirect
+            : kind.Any(each => each.Value is null && IsBesideServedRead(each)) ? Meaning.Absent
+            : Meaning.Info;
+
+        // A node may serve in one term and refuse in the next.
+        bool IsBesideServedRead(Exchange absent) =>
+            servers.Contains(absent.Node) && exchanges.TakeWhile(each => !ReferenceEquals(each, absent)).LastOrDefault() is { } before
+            && before.Node == absent.Node && IsServed(before);
+
+        // A follower that forwards writes may give the same error after it has sent one.
+        Meaning MeaningOfWrites(Exchange[] kind) =>
+            kind.Any(each => each is { HadEffect: true, Moment: Moment.Calm, Answer.Status: < 300 }) ? Meaning.Ok
+            : kind.Any(each => each.HadEffect) ? Meaning.Info
+            : FindRedirect(kind, all) is not null ? Meaning.Redirect
+            : kind.Any(each => each.Moment == Moment.Calm) && !kind.Any(each => each.Moment == Moment.NoMajority) ? Meaning.Fail
+            : !forwards && kind.All(each => each.Moment == Moment.Leaderless) && LeaderWord().IsMatch(kind[0].Answer.Body) ? Meaning.Fail
+            : Meaning.Info;
+    }
+
+    /// <returns>In the order in which they must stand. A meaning that cannot be told from the others has none.</returns>
+    public static List<ProposedRule> FindRules(List<(Exchange Exchange, Meaning Meaning)> answers, IReadOnlyList<NodeEndpoint> all)
+    {
+        var kinds = answers.Where(each => each.Meaning != Meaning.Info).OrderBy(each => each.Meaning == Meaning.Fail)
+            .ThenBy(each => each.Meaning)
+            .GroupBy(each => (each.Meaning, each.Exchange.Answer.Status, ShapeOf(each.Exchange)), each => each.Exchange).ToList();
+        var (rules, open) = (new List<ProposedRule>(), answers.ToList());
+        for (var count = -1; count < rules.Count;)
+        {
+            count = rules.Count;
+            foreach (var kind in kinds.Where(kind => open.Exists(each => kind.Contains(each.Exchange))))
+            {
+                var meaning = kind.Key.Meaning;
+                var rule = Candidates(meaning, [.. kind], answers, all).FirstOrDefault(rule => kind.All(rule.Fits)
+                    && !open.Exists(other => other.Meaning != meaning && rule.Fits(other.Exchange)));
+                if (rule is null)
+                    continue;
+                rules.Add(rule);
+                open.RemoveAll(each => rule.Fits(each.Exchange));
+            }
+        }
+
+        return rules;
+    }
+
+    private static bool IsServed(Exchange each) =>
+        each.IsWrite ? each.HadEffect : each.Value is { } value && Contains(each.Answer, value);
+
+    private static IEnumerable<ProposedRule> Candidates(
+        Meaning meaning, Exchange[] kind, List<(Exchange Exchange, Meaning Meaning)> answers, IReadOnlyList<NodeEndpoint> all)
+    {
+        var plain = new ProposedRule(new(kind[0].Answer.Status), meaning);
+        var (fields, text, whole) = (ConstantFields(kind), TextOf(kind[0]), WholeOf(kind[0]));
+        var messages = fields.Where(field => field.Value.Any(char.IsLetter) && field.Value is not ("true" or "false"));
+        IEnumerable<ProposedCondition> specific =
+        [
+            .. messages.OrderBy(field => !ErrorWord().IsMatch(field.Location)).Select(Has),
+            .. text is null ? [] : (ProposedCondition[])[plain.When with { Matches = text }],
+            plain.When with { Matches = whole },
+        ];
+        switch (meaning)
+        {
+            case Meaning.Ok when !kind[0].IsWrite:
+                // Where other answers have this status too, errors may have it that were not seen.
+                var isShared = answers.Exists(other => other.Meaning != meaning && other.Exchange.Answer.Status == plain.When.Status);
+                return FindValue(kind) is { } value ? [WithValue(plain, value, isShared)] : [];
+            case Meaning.Ok:
+                var success = fields.Where(field => SuccessWord().IsMatch(field.Value)).Select(Has)
+                    .Concat(SuccessWord().IsMatch(kind[0].Answer.Body) ? [plain.When with { Matches = whole }] : []);
+                return success.Append(plain.When).Concat(specific).Select(when => plain with { When = when });
+            case Meaning.Redirect:
+                var place = FindRedirect(kind, all)!;
+                var named = plain with { Value = place == "" ? null : place };
+                var first = plain.When.Status is >= 300 and < 400 ? plain.When : Locate(plain.When, place);
+                return specific.Prepend(first).Where(when => when != plain.When || when.Status is >= 300 and < 400)
+                    .Select(when => named with { When = when });
+            default:
+                var isTelling = meaning == Meaning.Absent && plain.When.Status is 204 or 404;
+                return (isTelling ? specific.Prepend(plain.When) : specific).Select(when => plain with { When = when });
+        }
+
+        ProposedCondition Has(AnswerField field) => plain.When with { Json = field.Location, Is = field.Value };
+    }
+
+    private static ProposedRule WithValue(ProposedRule rule, (string Location, bool IsBase64) value, bool isStatusShared) => rule with
+    {
+        When = !isStatusShared ? rule.When
+            : value.Location == Extraction.Body ? rule.When with { Matches = @"^""?[\w=+/-]+""?\s*$" }
+            : Locate(rule.When, value.Location),
+        Value = value.Location,
+        IsBase64 = value.IsBase64,
+    };
+
+    /// <summary>Adds the condition that an answer has something at a location.</summary>
+    private static ProposedCondition Locate(ProposedCondition when, string location) =>
+        location is ['/', ..] ? when with { Json = location }
+        : location is "" or Extraction.Body || location.StartsWith("header ", StringComparison.Ordinal) ? when
+        : when with { Matches = location };
+
+    /// <summary>A pointer cannot have the key in it, so such a value is found by the text before it.</summary>
+    private static (string Location, bool IsBase64)? FindValue(Exchange[] reads)
+    {
+        var (first, isBase64) = (reads[0], !reads[0].Answer.Body.Contains(reads[0].Value!, StringComparison.Ordinal));
+        var written = isBase64 ? Base64(first.Value!) : first.Value!;
+        var before = Mask(first, first.Answer.Body[..first.Answer.Body.IndexOf(written, StringComparison.Ordinal)]).Split(Gap)[^1];
+        var end = first.Answer.Body.Contains($"{written}\"", StringComparison.Ordinal) ? "\"" : "";
+        var pattern = $@"{Escape(before[Math.Max(0, before.Length - 20)..])}(?<value>[\w=+/-]+){end}";
+        var locations = AnswerField.AllIn(first.Answer).Where(field => field.Value == written && !field.Location.Contains(first.Key))
+            .Select(field => field.Location).Where(location => location != "").Prepend(Extraction.Body).Append(pattern);
+        return locations.FirstOrDefault(IsRight) is { } found ? (found, isBase64) : null;
+
+        bool IsRight(string location) => reads.All(read => AnswerField.Parse(location, isBase64).From(read.Answer) == read.Value);
+    }
+
+    /// <returns>Where each answer names another node than the one that gave it; empty for the Location header; null if nowhere.</returns>
+    private static string? FindRedirect(Exchange[] kind, IReadOnlyList<NodeEndpoint> all)
+    {
+        if (kind.All(each => IsOther(each, each.Answer.Location?.OriginalString)))
+            return "";
+        var fields = AnswerField.AllIn(kind[0].Answer)
+            .Where(field => !field.Value.All(char.IsAsciiDigit) || LeaderWord().IsMatch(field.Location) || field.Location is "" or "body")
+            .OrderBy(field => !LeaderWord().IsMatch(field.Location))
+            .Select(field => field.Location == "" ? Extraction.Body : field.Location);
+        var headers = kind[0].Answer.Headers?.Select(header => $"header {header.Key}").Where(name => LeaderWord().IsMatch(name)) ?? [];
+        return fields.Concat(headers).Append(@"\d+\.\d+\.\d+\.\d+")
+            .FirstOrDefault(location => kind.All(each => IsOther(each, AnswerField.Parse(location).From(each.Answer))));
+
+        bool IsOther(Exchange each, string? named) => RedirectResolver.NodeOf(named, all) is { } node && node != each.Node;
+    }
+
+    /// <summary>The JSON fields that have the same short text in all answers, and nothing in it that varies.</summary>
+    private static List<AnswerField> ConstantFields(Exchange[] kind) =>
+    [
+        .. AnswerField.AllIn(kind[0].Answer).Where(field => field is { Location: ['/', ..], Value: [not ('{' or '['), ..] })
+            .Where(field => field.Value.Length <= MaxPatternLength && !Mask(kind[0], field.Location + field.Value).Contains(Gap)),
+    ];
+
+    /// <summary>The longest phrase of an answer that does not vary; null if it has no word.</summary>
+    private static string? TextOf(Exchange each)
+    {
+        var values = AnswerField.AllIn(each.Answer).Where(field => field is { Location: ['/', ..], Value: [not ('{' or '['), ..] }).ToList();
+        var texts = values.Count > 0 || each.Answer.Body.TrimStart() is ['{', ..] ? values.Select(field => field.Value) : [each.Answer.Body];
+        var phrase = texts.SelectMany(text => Phrase().Matches(Mask(each, text))).MaxBy(match => match.Length)?.Value;
+        return phrase is null or "true" or "false" ? null : Escape(phrase[..Math.Min(phrase.Length, MaxPatternLength)]);
+    }
+
+    /// <summary>A pattern for exactly the answers of this kind.</summary>
+    private static string WholeOf(Exchange each) => $@"^{string.Join(@"[^\s"",]*", ShapeOf(each).Split(Gap).Select(Escape))}\s*$";
+
+    private static string ShapeOf(Exchange each) => Mask(each, each.Answer.Body.TrimEnd());
+
+    private static string Mask(Exchange each, string text)
+    {
+        foreach (var word in new[] { each.Key, each.Value }.OfType<string>())
+            text = text.Replace(Base64(word), word, StringComparison.Ordinal);
+        return Varying().Replace(text, $"{Gap}");
+    }
+
+    private static string Escape(string text) => Regex.Escape(text).Replace(@"\ ", " ", StringComparison.Ordinal);
+
+    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+
+    /// <summary>Keys, values, numbers, names of nodes and addresses all have a digit.</summary>
+    [GeneratedRegex(@"(?<![\w.-])[\w.-]*\d[\w.:-]*")]
+    private static partial Regex Varying();
+
+    [GeneratedRegex("[A-Za-z][A-Za-z :,'_-]+[A-Za-z]")]
+    private static partial Regex Phrase();
+
+    [GeneratedRegex("lead|elect|master|primary", RegexOptions.IgnoreCase)]
+    private static partial Regex LeaderWord();
+
+    [GeneratedRegex("err|message|reason", RegexOptions.IgnoreCase)]
+    private static partial Regex ErrorWord();
+
+    [GeneratedRegex(@"^\s*(ok|true|done|success|committed|stored)\s*$", RegexOptions.IgnoreCase)]
+    private static partial Regex SuccessWord();
+}
+
+/// <summary>A rule as it would stand in a target file.</summary>
+/// <param name="Value">The location of the value or of the node; null for the default.</param>
+internal sealed record ProposedRule(ProposedCondition When, Meaning Then, string? Value = null, bool IsBase64 = false)
+{
+    public bool Fits(Exchange exchange) => When.ToCondition().Fits(exchange.Answer);
+}
