@@ -90,7 +90,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         while (Answer.FailedCheck is null && !running.Any(RunsAlone) && Choose(running, limit) is { } next)
         {
             _open.Remove(next);
-            if (Fit(next) is { } fitted)
+            if (Fit(next, isBesideRuns: limit > 1) is { } fitted)
                 return fitted;
         }
 
@@ -143,7 +143,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     }
 
     /// <returns>The case with its time limit and with what is known so far; null if it is skipped.</returns>
-    private CampaignCase? Fit(CampaignCase each)
+    private CampaignCase? Fit(CampaignCase each, bool isBesideRuns)
     {
         var method = each.Method!.Value;
         var seconds = Validation.TimeLimitSeconds(_plan, method);
@@ -154,6 +154,10 @@ public sealed class ValidationSchedule : ICaseSchedule
             var isLate = Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped;
             return isLate || Answer.WasSeen(known.Signature) ? null : each with { TimeLimitSeconds = seconds };
         }
+
+        // Each search measures the system and counts the steps anew. So it goes on if it keeps neither rules nor runs waiting.
+        if (method == Method.Fuzz && isBesideRuns && !Answer.HasPoints && Answer.Rules.Count > 0 && OpenRules().Length == 0)
+            seconds = (int)BudgetSeconds;
 
         // The first case of each method begins however late it is.
         var isFirst = !_begun.Contains(method);
@@ -179,6 +183,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         };
     }
 
+    private string[] OpenRules() => [.. Answer.Rules.Where(rule => rule.IsUndecided && !Answer.IsExpected(rule)).Select(rule => rule.Name)];
+
     /// <summary>
     /// Rules hardly depend on the seed. So they come again only to decide the rest, and all of them only in long validations.
     /// </summary>
@@ -186,7 +192,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     {
         if (Answer.Rules.Count == 0 || (Answer.HasPoints && Answer.ResultsOf(Method.Fuzz).Count % RoundsBetweenRules == 0))
             return each;
-        string[] open = [.. Answer.Rules.Where(rule => rule.IsUndecided && !Answer.IsExpected(rule)).Select(rule => rule.Name)];
+        var open = OpenRules();
         var share = Math.Max(LongOverheadSeconds, Validation.TimeLimitSeconds(_plan, Method.Rules) * open.Length / Rule.All.Length);
         return open.Length > 0 ? each with { Rules = open, TimeLimitSeconds = Math.Min(each.TimeLimitSeconds!.Value, share) } : null;
     }

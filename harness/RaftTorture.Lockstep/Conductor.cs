@@ -51,8 +51,11 @@ internal sealed class Conductor
     /// <summary>How many writes were sent before the scenario began.</summary>
     public int EarlierWrites { get; private set; }
 
-    /// <summary>Whether a long wait for service ends with <see cref="LetGo"/>. Episodes leave things unfinished; rules do not.</summary>
-    public bool LetsGoWhenStuck { get; set; }
+    /// <summary>
+    /// Whether it runs episodes. They leave things unfinished, so a long wait for service ends with <see cref="LetGo"/>. And they are many,
+    /// so bursts that nobody watches are delivered together.
+    /// </summary>
+    public bool RunsEpisodes { get; set; }
 
     /// <summary>Whether an applied index that goes back ends the trial.</summary>
     public bool WatchesApplied { get; set; }
@@ -130,6 +133,12 @@ internal sealed class Conductor
     /// <summary>Releases bursts in their order, and stops in the very step that fulfils the condition.</summary>
     public bool Release(IEnumerable<Burst> bursts, Func<bool>? until = null)
     {
+        if (RunsEpisodes && until is null && Watcher is null)
+        {
+            ReleaseTogether([.. bursts.Where(Held.Contains)]);
+            return false;
+        }
+
         var receivers = new List<string>();
         foreach (var burst in bursts)
         {
@@ -347,6 +356,26 @@ internal sealed class Conductor
         }
 
         return sent;
+    }
+
+    private void ReleaseTogether(Burst[] bursts)
+    {
+        if (bursts.Length == 0)
+            return;
+        var bytes = bursts.ToDictionary(burst => burst, burst => burst.Bytes);
+        foreach (var burst in bursts)
+        {
+            var receiver = Named(burst.To);
+            (receiver.CausalNs, receiver.IsReportOld) = (Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0), true);
+            Record(MoveKind.Release, burst, burst.Bytes);
+        }
+
+        Burst[] arrived = [];
+        Step(() => arrived = Cluster.Nodes.ReleaseAll(bursts));
+        foreach (var burst in arrived)
+            Named(burst.To).CountReceived(burst.From, bytes[burst]);
+        foreach (var receiver in bursts.Where(burst => Habits.ReactionNs > 0 && bytes[burst] > 0).Select(burst => burst.To).Distinct())
+            Tick(Named(receiver), Habits.ReactionNs);
     }
 
     private bool IsParked(Burst burst) => _parked.Contains((burst.Connection, burst.From));

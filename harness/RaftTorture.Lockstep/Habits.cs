@@ -43,6 +43,9 @@ internal sealed record Habits
     /// <summary>Whether a node that times out keeps its term until others agree (thesis, section 9.6).</summary>
     public bool HasPreVotes { get; init; }
 
+    /// <summary>Whether the answer to a pre-vote does not bring a later term; null before that was tried.</summary>
+    public bool? PreVotesKeepTerm { get; init; }
+
     /// <summary>Whether followers of an idle cluster stay behind the leader's applied index.</summary>
     public bool AppliedLags { get; init; }
 
@@ -128,6 +131,7 @@ internal sealed record Habits
         AppliedOnlyRises = AppliedOnlyRises && after.AppliedOnlyRises,
         CatchUpNs = Math.Max(CatchUpNs, after.CatchUpNs),
         CommandNs = CommandNs.SetItems(after.CommandNs.Where(each => CommandNs.GetValueOrDefault(each.Key) is null)),
+        PreVotesKeepTerm = PreVotesKeepTerm ?? after.PreVotesKeepTerm,
         AddsBeforeStart = AddsBeforeStart ?? after.AddsBeforeStart,
         ListsCommittedRemovals = ListsCommittedRemovals || after.ListsCommittedRemovals,
     };

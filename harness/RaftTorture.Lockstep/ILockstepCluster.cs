@@ -20,6 +20,10 @@ internal interface ISteppedNodes
     /// <returns>Whether they arrived. They do not if the receiver has closed the connection, or does not listen.</returns>
     bool Release(Burst burst, int bytes);
 
+    /// <summary>Delivers whole bursts in one step. Those on different connections may be taken in any order.</summary>
+    /// <returns>Those that arrived.</returns>
+    Burst[] ReleaseAll(IReadOnlyList<Burst> bursts) => [.. bursts.Where(burst => Held.Contains(burst) && Release(burst, burst.Bytes))];
+
     /// <summary>Ends a connection for one of its nodes. What was on its way to that node is lost.</summary>
     void Cut(int connection, string node);
 

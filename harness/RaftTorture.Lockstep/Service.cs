@@ -222,7 +222,7 @@ internal sealed class Deadline(Conductor c)
         var repairNs = _writes * habits.HeartbeatNs;
         var limitNs = Math.Max(Math.Max(c.LivenessNs, MinLimitNs), (habits.IsMeasured ? 15 : 200) * habits.ElectionNs)
             + repairNs + (3 * habits.CatchUpNs) + _letGoNs;
-        if (c.LetsGoWhenStuck && TickedNs - _letGoNs > LetGoElections * habits.ElectionNs && c.LetGo())
+        if (c.RunsEpisodes && TickedNs - _letGoNs > LetGoElections * habits.ElectionNs && c.LetGo())
         {
             c.Say("All traffic is delivered again.");
             _letGoNs = TickedNs;

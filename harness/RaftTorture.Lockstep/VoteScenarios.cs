@@ -6,25 +6,30 @@ namespace RaftTorture.Lockstep;
 /// <summary>The scenarios in which a vote may count twice.</summary>
 internal static class VoteScenarios
 {
+    /// <summary>A sender may keep a queue of messages, and send each only when the one before is acknowledged.</summary>
+    private const int DrainRounds = 30;
+
     /// <summary>Two candidates of one term ask the same voter.</summary>
     public static void OneVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
-        var preVotes = BeginRace(trial, voter, first, second, helper: first, restarts: false);
+        var (race, preVotes) = BeginRace(trial, voter, first, second, helper: first, restarts: false);
         Win(trial, first, voter);
         if (trial.MakesDecisiveMove)
-            AskInSameTerm(trial, second, voter, preVotes, first.Term);
+            AskInSameTerm(trial, second, voter, race, preVotes, first.Term);
     }
 
     /// <summary>The same, but the voter restarts between their requests.</summary>
     public static void DurableVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
-        var preVotes = BeginRace(trial, voter, first, second, helper: first, restarts: true);
+        var (race, preVotes) = BeginRace(trial, voter, first, second, helper: first, restarts: true);
         Win(trial, first, voter);
         if (trial.MakesDecisiveMove)
             c.Restart(voter);
-        AskInSameTerm(trial, second, voter, preVotes, first.Term, "the restarted ");
+        if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
+            c.Lose([voter], [second]); // The heartbeats of its time as leader would end the other's candidacy.
+        AskInSameTerm(trial, second, voter, race, preVotes, first.Term, "the restarted ");
     }
 
     /// <summary>A candidate is asked by a rival of its term: after a restart, after it has won and restarted, or before it wins.</summary>
@@ -35,21 +40,24 @@ internal static class VoteScenarios
     {
         var (c, voter, first, rival) = trial;
         var (wins, restarts) = trial.Variant((false, true), (true, true), (false, false));
-        var preVotes = BeginRace(trial, voter, first, rival, helper: voter, restarts);
+        var (race, preVotes) = BeginRace(trial, voter, first, rival, helper: voter, restarts);
         var term = first.Term;
         if (wins)
             WinWithoutFlush(trial, first, voter);
         else if (!restarts)
             DelayVote(c, first, voter);
-        c.Lose([first], [rival]);
+        if (rival.Term < term)
+            c.Lose([first], [rival]);
         if (restarts)
             c.Restart(first);
+        if (restarts && c.Habits.HasPreVotes)
+            c.Lose([first], [rival]); // Its request may have been in a queue, and have left on a new connection.
         if (!trial.MakesDecisiveMove)
             return;
 
         // A node that has led may have a longer log, and then refuses the rival in every term.
         var title = restarts ? "the restarted candidate " : "the candidate ";
-        var hasWon = AskInSameTerm(trial, rival, first, preVotes, term, title, hasControl: !wins);
+        var hasWon = AskInSameTerm(trial, rival, first, race, preVotes, term, title, hasControl: !wins);
         if (hasWon && !restarts)
         {
             c.Say($"{first} votes for it. Then the vote of {voter} arrives.");
@@ -92,13 +100,15 @@ internal static class VoteScenarios
     }
 
     /// <summary>The leader steps down without a new term, and is then a voter that knows no leader.</summary>
-    private static void Retire(Conductor c, Member leader)
+    /// <param name="deaf">A node that does not get its last heartbeats; null for none.</param>
+    private static void Retire(Conductor c, Member leader, Member? deaf = null)
     {
+        var followers = Array.FindAll(c.Others(leader), node => node != deaf);
         c.StepDown(leader);
-        c.Release(c.Waiting([leader], c.All));
+        c.Release(c.Waiting([leader], followers));
         if (!leader.Leads)
             return;
-        c.Exchange(leader, c.Others(leader), rounds: 1);
+        c.Exchange(leader, followers, rounds: 1);
         if (c.Habits.HasPreVotes && c.Abilities.WhyNoRestart is null)
         {
             // No pre-vote deposes it, and it may refuse them all.
@@ -129,16 +139,26 @@ internal static class VoteScenarios
 
     /// <summary>Makes the first node a candidate, and lets the second one become a candidate of the same term later.</summary>
     /// <param name="helper">Gives the second one its pre-vote, which nobody would give once the term has begun.</param>
-    /// <returns>That pre-vote, which is held; null if the system has none.</returns>
-    private static Burst[]? BeginRace(RuleTrial trial, Member voter, Member first, Member second, Member helper, bool restarts)
+    /// <returns>The way that was taken, and that pre-vote if it is held.</returns>
+    private static (Race Race, Burst[]? PreVotes) BeginRace(
+        RuleTrial trial, Member voter, Member first, Member second, Member helper, bool restarts)
     {
         var c = trial.Conductor;
+        var race = ChooseRace(trial, restarts);
+        if (race != Race.LoseOtherPreVote)
+        {
+            if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
+                return (race, HoldPreVote(c, voter, first, second, helper));
+            BeginWithoutLoss(c, race, voter, first, second);
+            return (race, null);
+        }
+
         Burst[]? preVotes = null;
         Retire(c, voter);
 
         // Terms in between let the second one use up pooled connections that a restart has ended. But idle ones may time out meanwhile.
         BeginCampaign(c, first, voter, CollectPreVote, terms: restarts == (trial.Attempt % 2 == 0) ? 4 : 1);
-        return preVotes;
+        return (race, preVotes);
 
         void CollectPreVote()
         {
@@ -147,6 +167,79 @@ internal static class VoteScenarios
             preVotes = c.Waiting([helper], [second]);
             c.Lose([second], c.Others(second, helper));
         }
+    }
+
+    /// <summary>Which way works depends on how the system treats its connections, so the attempts take them in turn.</summary>
+    private static Race ChooseRace(RuleTrial trial, bool restarts)
+    {
+        var habits = trial.Conductor.Habits;
+        return !habits.HasPreVotes || trial.Attempt % 3 == 1 ? Race.LoseOtherPreVote
+            : !restarts ? Race.BothFirst
+            : habits.PreVotesKeepTerm ?? trial.Attempt == 2 ? Race.AskAfterRestart
+            : trial.Attempt == 3 ? Race.HoldPreVote
+            : Race.HoldPreVoteAndRedial;
+    }
+
+    /// <summary>A node asks for the pre-vote of one that is two terms ahead. If it runs for its own next term, the answer had no term.</summary>
+    private static void LearnPreVoteAnswers(Conductor c, Member voter, Member first, Member second)
+    {
+        var term = second.Term;
+        c.Campaign(first, voter);
+        c.Lose([first], c.All);
+        c.Campaign(first, voter);
+        Require(c.Drive(first, [voter], () => voter.Term > term + 1), $"{voter} did not hear of term {first.Term}");
+        c.Drive(second, [voter], () => second.Term > term, 3 * LongestTimeout, peersAfter: 3 * LongestTimeout);
+        c.Habits = c.Habits with { PreVotesKeepTerm = second.Term == term + 1 };
+        throw new NotBuiltException("this attempt has only tested whether the answer to a pre-vote brings the term");
+    }
+
+    private static void BeginWithoutLoss(Conductor c, Race race, Member voter, Member first, Member second)
+    {
+        Retire(c, voter);
+        c.Exchange(voter, [first, second], rounds: DrainRounds);
+        if (race == Race.AskAfterRestart && c.Habits.PreVotesKeepTerm is null)
+            LearnPreVoteAnswers(c, voter, first, second);
+        Member[] candidates = race == Race.BothFirst ? [second, first] : [first];
+        foreach (var candidate in candidates)
+        {
+            c.Campaign(candidate, voter);
+            c.Say($"{candidate} times out, gets the pre-vote of {voter}, and runs for term {candidate.Term}. Its requests wait.");
+        }
+    }
+
+    /// <summary>The second node asks for pre-votes while only its helper has missed the leader. That answer is held.</summary>
+    private static Burst[] HoldPreVote(Conductor c, Member voter, Member first, Member second, Member helper)
+    {
+        var (term, refuser) = (voter.Term, helper == first ? voter : first);
+        if (helper == voter)
+        {
+            Retire(c, voter);
+            c.Exchange(voter, [first, second], rounds: DrainRounds);
+        }
+        else
+        {
+            AskForPreVotes(c, first);
+            c.Exchange(first, [voter, second], () => first.Term > term, DrainRounds);
+        }
+
+        AskForPreVotes(c, second);
+        c.Exchange(second, [refuser], () => second.Term > term, DrainRounds);
+        c.Release(c.Waiting([second], [helper]));
+        var preVotes = c.Waiting([helper], [second]);
+        Require(first.Term == term && second.Term == term, "a node gave its pre-vote although it knew a leader");
+        if (helper == first)
+            Retire(c, voter, deaf: second);
+        c.Campaign(first, voter);
+        c.Say($"{first} times out, and runs for term {first.Term}.");
+        return preVotes;
+    }
+
+    /// <summary>Unlike <see cref="ElectionMoves.TimeOut"/>, it ends with the first requests, so that no further ones pile up.</summary>
+    private static void AskForPreVotes(Conductor c, Member node)
+    {
+        var sent = new List<Burst>();
+        for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && !c.SendsToAll(node, [.. sent]); tick++)
+            sent.AddRange(c.Tick(node));
     }
 
     private static void Win(RuleTrial trial, Member candidate, Member voter)
@@ -194,10 +287,15 @@ internal static class VoteScenarios
     /// <param name="title">What the evidence calls the voter, before its name.</param>
     /// <returns>Whether the candidate has won that term.</returns>
     private static bool AskInSameTerm(
-        RuleTrial trial, Member candidate, Member voter, Burst[]? preVotes, long term, string title = "", bool hasControl = true)
+        RuleTrial trial, Member candidate, Member voter, Race race, Burst[]? preVotes, long term, string title = "",
+        bool hasControl = true)
     {
         var (c, sinceNs) = (trial.Conductor, voter.TickedNs);
-        Prepare(c, candidate, voter, term, sinceNs);
+        Prepare(c, candidate, voter, term, sinceNs, isCandidate: race == Race.BothFirst);
+        if (race == Race.HoldPreVoteAndRedial)
+            c.Drive(candidate, [], () => false, elections: 2);
+        if (race == Race.AskAfterRestart)
+            c.Drive(candidate, [voter], () => candidate.Term >= term, 4 * LongestTimeout, peersAfter: 4 * LongestTimeout);
         c.Release(preVotes ?? [], () => candidate.Term >= term);
         c.Drive(candidate, [], () => candidate.Term >= term, elections: preVotes is null ? 12 : LongestTimeout);
         Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}");
@@ -224,17 +322,18 @@ internal static class VoteScenarios
     }
 
     /// <summary>Lets candidate and voter connect again, and gives the voter the time that it is known to need before it votes.</summary>
-    private static void Prepare(Conductor c, Member candidate, Member voter, long term, long sinceNs)
+    private static void Prepare(Conductor c, Member candidate, Member voter, long term, long sinceNs, bool isCandidate)
     {
         // With pre-votes the wait is harmless, but they must be lost. Without, it comes last, because the voter must not time out.
         if (c.Habits.HasPreVotes && Wait())
             c.Lose([voter], [candidate]);
-        c.Drive(candidate, [voter], () => candidate.Term >= term, elections: 0.25);
+        if (!isCandidate)
+            c.Drive(candidate, [voter], () => candidate.Term >= term, elections: 0.25);
         Wait();
         if (voter.Term > term && c.Habits.VoterWaitNs > c.Habits.ElectionNs)
             c.Habits = c.Habits with { VoterWaitNs = c.Habits.ElectionNs };
         Require(voter.Term <= term, $"{voter} timed out before it was ready to vote");
-        Require(candidate.Term < term, $"{candidate} was in term {term} too early");
+        Require(candidate.Term < term || isCandidate, $"{candidate} was in term {term} too early");
 
         bool Wait()
         {
@@ -259,5 +358,24 @@ internal static class VoteScenarios
         }
 
         return false;
+    }
+
+    /// <summary>How the second of two nodes becomes a candidate of a term that has begun. Without pre-votes it only times out.</summary>
+    private enum Race
+    {
+        /// <summary>One pre-vote for it is held, and its request for the other is lost. A sender that repeats it learns the term.</summary>
+        LoseOtherPreVote,
+
+        /// <summary>A voter may give its pre-vote to both, so both run before it hears either. A restart would lose the request.</summary>
+        BothFirst,
+
+        /// <summary>One pre-vote for it is held, and the other is refused by a node that still knows its leader.</summary>
+        HoldPreVote,
+
+        /// <summary>The same, and it times out once more after the restart, because it may find a connection ended only by using it.</summary>
+        HoldPreVoteAndRedial,
+
+        /// <summary>It asks for pre-votes only after the restart. That needs <see cref="Habits.PreVotesKeepTerm"/>.</summary>
+        AskAfterRestart,
     }
 }

@@ -23,6 +23,7 @@ internal sealed class FuzzSweep : Sweep
     private readonly HashSet<string> _stalls = [];
     private LockstepAbilities? _abilities;
     private int _trials;
+    private bool? _isCompose;
 
     public FuzzSweep(TestRun template) : base(template) => _lazySearch = new(() =>
         new EpisodeSearch(Activity.Select(Plan.Activities ?? []), Plan.Seed, Earlier.Tried)
@@ -80,7 +81,7 @@ internal sealed class FuzzSweep : Sweep
         }
     }
 
-    private bool IsCompose => (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
+    private bool IsCompose => _isCompose ??= (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
 
     private EpisodeSearch Search => _lazySearch.Value;
 
@@ -118,13 +119,17 @@ internal sealed class FuzzSweep : Sweep
     private static Verdict? Doubt(Verdict trial) => trial.Parts.FirstOrDefault(part =>
         part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) });
 
-    private Plan PlanOf(IEnumerable<Episode> episodes) => Plan with
+    private Plan PlanOf(IEnumerable<Episode> episodes)
     {
-        Activities = null,
-        Episodes = [.. episodes.Select(episode => $"{episode}")],
-        SnapshotThreshold = Math.Min(Plan.SnapshotThreshold, SnapshotThreshold),
-        StopAtViolation = false,
-    };
+        var plan = Plan with
+        {
+            Activities = null,
+            Episodes = [.. episodes.Select(episode => $"{episode}")],
+            SnapshotThreshold = Math.Min(Plan.SnapshotThreshold, SnapshotThreshold),
+            StopAtViolation = false,
+        };
+        return IsCompose ? plan : plan with { Nodes = Episode.NodesFor(plan) };
+    }
 
     private string Add(EpisodeBatch batch, EpisodeTrial? trial, TestRunResult result, bool isCutShort)
     {

@@ -37,7 +37,7 @@ public abstract class Sweep
         _directory = new(CreateDirectory);
     }
 
-    /// <summary>How many trials run at once; null for one more than the processors.</summary>
+    /// <summary>How many trials run at once; null for two more than the processors.</summary>
     public int? Jobs { get; set; }
 
     /// <summary>Receives a line about the progress after each trial.</summary>
@@ -102,7 +102,7 @@ public abstract class Sweep
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         stop.CancelAfter(TimeSpan.FromSeconds(Plan.TimeLimitSeconds));
         var first = Task.Run(WorkAsync, CancellationToken.None);
-        var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : (Jobs ?? Environment.ProcessorCount + 1) - 1;
+        var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : (Jobs ?? Environment.ProcessorCount + 2) - 1;
         await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
         if (!_habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };

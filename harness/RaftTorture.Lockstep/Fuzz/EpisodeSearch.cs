@@ -12,7 +12,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 internal sealed class EpisodeSearch
 {
     /// <summary>A new cluster costs as much as a few episodes. A longer trial would follow the findings of the others too late.</summary>
-    private const int EpisodesOfTrial = 20, CountingsOfTrial = 3;
+    private const int EpisodesOfTrial = 30, CountingsOfTrial = 3;
 
     /// <summary>The share of the time for shrinking findings, and also that for meeting them again.</summary>
     private const double MaxShareOfKnown = 0.2;

@@ -26,7 +26,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
     protected override void Play()
     {
-        (Conductor.LetsGoWhenStuck, Conductor.WatchesApplied) = (true, true);
+        (Conductor.RunsEpisodes, Conductor.WatchesApplied) = (true, true);
         var isUsable = true;
         foreach (var episode in _episodes.TakeWhile(_ => isUsable))
         {
