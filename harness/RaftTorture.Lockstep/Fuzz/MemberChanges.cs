@@ -171,13 +171,25 @@ internal sealed class MemberChanges(Conductor c)
         if (!voters.Contains(leader) || voters.Any(voter => voter.IsWiped || (voter.IsLeaving && c.Cluster.AskRole(voter.Name) is null)))
             return;
         c.Say($"{leader} lists the {list}. Each majority of the voters is asked for a write.");
-        leader = Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
-        leader = Lockstep.Audit.RequireMajorityWithout(c, leader, voters, IsOutdated);
-        Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
+        try
+        {
+            leader = Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
+            leader = Lockstep.Audit.RequireMajorityWithout(c, leader, voters, IsOutdated);
+            Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
+        }
+        catch (FindingException stall) when (MayChange() && stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
+        {
+            // A change counts once it is in the leader's log, and may be listed only when it is committed.
+            if (c.Cluster.AskMembers(AwaitService().Name) is { } now && now.Voters.SequenceEqual(list.Voters))
+                throw;
+        }
+
         RequireKept();
 
         // A system may complete a change by itself, long after the request.
-        bool IsOutdated() => Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) && voters.Any(voter =>
+        bool MayChange() => Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0);
+
+        bool IsOutdated() => MayChange() && voters.Any(voter =>
             (voter.Leads || voter.IsLeaving) && c.Cluster.AskMembers(voter.Name) is var own
             && (own is null ? c.Cluster.AskRole(voter.Name) is null : voter.Leads && !own.Voters.SequenceEqual(list.Voters)));
     }

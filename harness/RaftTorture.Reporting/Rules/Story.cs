@@ -42,6 +42,8 @@ public static class Story
             }
             else if (move.Kind == MoveKind.Sentence)
             {
+                if (stage is null && starts.Count > 0 && record.Plan.Episodes is not null)
+                    continue; // The commands are tried before the first episode.
                 yield return (move.Text ?? "", [.. moves]);
                 moves.Clear();
             }

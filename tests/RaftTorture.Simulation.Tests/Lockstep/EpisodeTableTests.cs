@@ -20,7 +20,7 @@ internal sealed class EpisodeTableTests
         Accident.All.Where(accident => accident.Steps != StepKind.Move).Select(accident => new TestCaseData(accident.Name));
 
     [TestCaseSource(nameof(EachHabit))]
-    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: int.Parse(Environment.GetEnvironmentVariable("EP") ?? "70"));
+    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 70);
 
     [TestCaseSource(nameof(EachHabit)), Nightly]
     public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
