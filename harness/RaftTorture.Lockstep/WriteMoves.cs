@@ -36,9 +36,10 @@ internal static class WriteMoves
             var isAudited = writes.Count == 0 || writes.Count == count - 1;
             var write = WriteAndDrive(isAudited, out var isAnswered);
 
-            // A leader may refuse clients until it has committed its first entry, or give up on them while it connects.
-            var isRefused = isAnswered && !write.IsOk && leader.Leads;
-            writes.Add(isRefused && c.WriteUntilOk(leader, followers, LongestTimeout) ? WriteAndDrive(isAudited, out _) : write);
+            // A leader may refuse clients until it has committed its first entry, or give up on them while it connects. One that
+            // forwarded writes as a follower may still have connections to the old leader, and use them up first.
+            var hasRecovered = !write.IsOk && leader.Leads && c.WriteUntilOk(leader, followers, (isAnswered ? 1 : 4) * LongestTimeout);
+            writes.Add(hasRecovered ? WriteAndDrive(isAudited, out _) : write);
         }
 
         var outcome = writes[^1].IsOk ? "acknowledges" : "does not acknowledge";
