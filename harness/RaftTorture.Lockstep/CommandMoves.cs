@@ -74,12 +74,14 @@ internal static class CommandMoves
         c.Flow(c.All);
         var (before, startNs) = (node.Snapshot, node.TickedNs);
         var request = c.Clients.Operate(command == Commands.Snapshot ? node : leader, command, node);
-        while (!c.Flow(c.All, IsDone) && node.TickedNs - startNs < (request is { IsOpen: false, IsOk: false } ? c.Habits.ElectionNs : limitNs))
+        while (!c.Flow(c.All, IsDone) && node.TickedNs - startNs < (IsRefused() ? c.Habits.ElectionNs : limitNs))
             tick(IsDone);
         var isDone = IsDone();
         c.Flow(c.All);
         c.Clients.Abandon(request);
         return isDone;
+
+        bool IsRefused() => request is { IsOpen: false, IsOk: false };
 
         bool IsDone() => command == Commands.Snapshot ? HasSnapshot(node, request, before) : node.Leads;
     }

@@ -180,7 +180,7 @@ internal static class VoteScenarios
             : Race.HoldPreVoteAndRedial;
     }
 
-    /// <summary>A node asks for the pre-vote of one that is two terms ahead. If it runs for its own next term, the answer had no term.</summary>
+    /// <summary>A node asks for the pre-vote of one two terms ahead. If it runs for its own next term, the answer had none.</summary>
     private static void LearnPreVoteAnswers(Conductor c, Member voter, Member first, Member second)
     {
         var term = second.Term;
@@ -372,7 +372,7 @@ internal static class VoteScenarios
         /// <summary>One pre-vote for it is held, and the other is refused by a node that still knows its leader.</summary>
         HoldPreVote,
 
-        /// <summary>The same, and it times out once more after the restart, because it may find a connection ended only by using it.</summary>
+        /// <summary>The same, with one more timeout after the restart: it may find a connection ended only by using it.</summary>
         HoldPreVoteAndRedial,
 
         /// <summary>It asks for pre-votes only after the restart. That needs <see cref="Habits.PreVotesKeepTerm"/>.</summary>

@@ -115,8 +115,9 @@ internal static class WriteMoves
         foreach (var node in followers.Prepend(leader))
             c.Cluster.TakeSnapshot(node.Name);
         c.Drive(leader, followers, () => false, LongestTimeout); // A node may look at the length of its log only now and then.
+        var maxDelay = (double)CommandMoves.MaxDelayNs / c.Habits.ElectionNs;
         if (c.Abilities.CanSnapshot && before is not null)
-            c.Drive(leader, followers, () => leader.Snapshot > before, (double)CommandMoves.MaxDelayNs / c.Habits.ElectionNs, peersAfter: 0);
+            c.Drive(leader, followers, () => leader.Snapshot > before, maxDelay, peersAfter: 0);
         c.Say($"{leader} commits {count} writes of {key} with {Names(followers)}, and may compact its log.");
     }
 

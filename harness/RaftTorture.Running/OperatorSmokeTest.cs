@@ -29,7 +29,8 @@ internal sealed class OperatorSmokeTest(ICluster cluster, TimeSpan timeLimit)
         }
 
         var states = seen.Distinct().GroupBy(digest => digest.Node).MaxBy(own => own.Count())?.ToList() ?? [];
-        var differing = seen.Distinct().GroupBy(digest => digest.Position).FirstOrDefault(same => same.DistinctBy(e => e.Value).Count() > 1);
+        var differing = seen.Distinct().GroupBy(digest => digest.Position)
+            .FirstOrDefault(same => same.DistinctBy(e => e.Value).Count() > 1);
         var why = states.Count == 0 ? "no node reports one"
             : states.Count < 2 || states.DistinctBy(digest => digest.Value).Count() < 2
                 ? $"after each of {rounds} writes, {states[0].Node} has {states[0].Value}"

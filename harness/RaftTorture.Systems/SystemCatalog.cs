@@ -53,7 +53,7 @@ public static class SystemCatalog
     }
 
     /// <summary>The same, or null for the reference system and for Maelstrom's programs, which their worlds start.</summary>
-    /// <exception cref="PlanException">As for <see cref="Of"/>.</exception>
+    /// <exception cref="PlanException">As for <see cref="Of(Plan)"/>.</exception>
     public static SystemFactory? Find(Plan plan) =>
         plan.System == Plan.ReferenceSystem || plan.Traits().SpeaksMaelstrom ? null : Of(plan);
 

@@ -160,7 +160,8 @@ public static class TargetCommand
         return command;
     }
 
-    private static async Task<Validity> TestAsync(TestRun template, Lazy<RunDirectory> directory, TextWriter output, CancellationToken interrupt)
+    private static async Task<Validity> TestAsync(
+        TestRun template, Lazy<RunDirectory> directory, TextWriter output, CancellationToken interrupt)
     {
         var (plan, check, isRight) = (template.Plan, new DescriptionCheck(template, output.WriteLine), false);
         try

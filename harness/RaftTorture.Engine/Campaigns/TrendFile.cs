@@ -27,7 +27,9 @@ public static class TrendFile
             var known = before.Reverse().SelectMany(campaign => campaign.Replays).Where(finding => untried.Contains(finding.Signature))
                 .Concat(before.TakeLast(ReplayedFor).Reverse().SelectMany(campaign => campaign.Replays))
                 .DistinctBy(finding => (finding.World, finding.System, finding.Signature));
-            return before.Max(campaign => campaign.NextSeed) is { } seed ? plan.ContinueAt(seed, known).ContinueAfter(before[^1].Tried) : plan;
+            return before.Max(campaign => campaign.NextSeed) is { } seed
+                ? plan.ContinueAt(seed, known).ContinueAfter(before[^1].Tried)
+                : plan;
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -26,7 +26,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
     /// <summary>The nodes of a plan, and a further one if its episodes need it.</summary>
     public static ImmutableArray<string> NodesFor(Plan plan)
     {
-        var needed = (plan.Episodes ?? []).Where(text => WhyInvalid(text) is null).Select(text => Parse(text).MinNodes).DefaultIfEmpty().Max();
+        var needed = (plan.Episodes ?? []).Where(text => WhyInvalid(text) is null).Max(text => (int?)Parse(text).MinNodes) ?? 0;
         var spare = Enumerable.Range(plan.Nodes.Length + 1, MaxNodes).Select(number => $"n{number}").Except(plan.Nodes);
         return plan.Nodes.Length < NodeCount ? plan.Nodes : [.. plan.Nodes, .. spare.Take(needed - plan.Nodes.Length)];
     }
@@ -52,7 +52,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
             }
 
             var moves = Accident.All.Where(each => each.Steps.HasFlag(StepKind.Move)).ToList();
-            var move = moves.Find(each => each.Name == name) ?? throw Refusal($"unknown move '{name}': choose from {string.Join(", ", moves)}");
+            var move = moves.Find(each => each.Name == name)
+                ?? throw Refusal($"unknown move '{name}': choose from {string.Join(", ", moves)}");
             return new(move, new StepId(StepKind.Move, deliveries)) { Role = role };
         }
 
@@ -60,8 +61,9 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
                 throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'disk N' or 'end', as in '{Example}'");
-            var accident = Accident.All.FirstOrDefault(each => each.Name == name)
-                ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", Accident.All.Where(e => e.Steps != StepKind.Move))}");
+            var accidents = Accident.All.Where(each => each.Steps != StepKind.Move).ToList();
+            var accident = accidents.Find(each => each.Name == name)
+                ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", accidents)}");
             return accident.Steps.HasFlag(step.Kind) ? new(accident, step) : throw Refusal($"{name} cannot happen at {step}");
         }
 

@@ -51,7 +51,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public Member? CurrentLeader => Service.LeaderAmong(Reachable);
 
     /// <summary>Whom an operator asks: a node that is cut off or deposed and does not know it, or else the leader.</summary>
-    public Member? Claimant => Node.ClaimsToLead ? Node : c.All.FirstOrDefault(node => node is { IsAway: true, Leads: true }) ?? CurrentLeader;
+    public Member? Claimant =>
+        Node.ClaimsToLead ? Node : c.All.FirstOrDefault(node => node is { IsAway: true, Leads: true }) ?? CurrentLeader;
 
     public MemberChanges Members { get; } = new(c);
 

@@ -133,7 +133,8 @@ internal sealed class EpisodeSearch
         _failedLargeTrials = outcomes.Any(outcome => !outcome.Steps.IsEmpty || outcome.IsNeed) ? null : _failedLargeTrials + 1;
         if (_failedLargeTrials < MaxFailedLargeTrials || _failedLargeTrials is null)
             return;
-        WhyNoBystander ??= $"it does not work on {batch.Episodes[0].MinNodes} nodes{(outcomes is [var first, ..] ? $": {first.WhyNot}" : "")}";
+        var reason = outcomes is [var first, ..] ? $": {first.WhyNot}" : "";
+        WhyNoBystander ??= $"it does not work on {batch.Episodes[0].MinNodes} nodes{reason}";
         foreach (var tally in Tallies.Where(tally => tally.Activity.MinNodes > Episode.NodeCount))
             tally.Add(new EpisodeOutcome(new(tally.Activity, []), $"needs 4 nodes, but {WhyNoBystander}") { IsNeed = true });
     }
@@ -167,7 +168,8 @@ internal sealed class EpisodeSearch
     /// <param name="nodes">How many it must need; null for any number.</param>
     private Episode? Choose(int? nodes)
     {
-        var counted = Tallies.Where(tally => !tally.Steps.IsEmpty && tally.Activity.MinNodes <= Math.Min(nodes ?? MaxNodes, MaxNodes)).ToList();
+        var maxNodes = Math.Min(nodes ?? MaxNodes, MaxNodes);
+        var counted = Tallies.Where(tally => !tally.Steps.IsEmpty && tally.Activity.MinNodes <= maxNodes).ToList();
         var avoidsFailures = _meetingSeconds > MaxShareOfKnown * _seconds;
         var open =
             from tally in counted

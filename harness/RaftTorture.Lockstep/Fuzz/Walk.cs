@@ -3,7 +3,7 @@ using RaftTorture.Scenarios;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>An episode without a script: each move begins something, a few bursts are delivered, and the next falls into its middle.</summary>
+/// <summary>An episode without a script: each move begins something, and after a few bursts the next falls into its middle.</summary>
 /// <remarks>Its moves are accidents, so a walk is written, shrunk and audited like any episode.</remarks>
 internal static class Walk
 {

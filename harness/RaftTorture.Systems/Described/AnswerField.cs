@@ -22,9 +22,10 @@ internal sealed partial record AnswerField(string Location, string Value)
         catch (Exception notJson) when (notJson is JsonException or InvalidOperationException)
         {
             var line = answer.Body.Trim();
+            AnswerField[] whole = line.Length is > 0 and <= MaxLineLength && !line.Contains('\n') ? [new(Extraction.Body, line)] : [];
             return
             [
-                .. line.Length is > 0 and <= MaxLineLength && !line.Contains('\n') ? [new(Extraction.Body, line)] : Array.Empty<AnswerField>(),
+                .. whole,
                 .. NamedValue().Matches(answer.Body).Take(MaxFields).Select(pair => new AnswerField(
                     $@"\b{Regex.Escape(pair.Groups["name"].Value)}\s*[:= ]\s*""?{ValueGroup}", pair.Groups["value"].Value)),
             ];

@@ -168,15 +168,17 @@ internal static partial class AnswerInference
     /// <summary>The JSON fields that have the same short text in all answers, and nothing in it that varies.</summary>
     private static List<AnswerField> ConstantFields(Exchange[] kind) =>
     [
-        .. AnswerField.AllIn(kind[0].Answer).Where(field => field is { Location: ['/', ..], Value: [not ('{' or '['), ..] })
+        .. AnswerField.AllIn(kind[0].Answer).Where(IsScalar)
             .Where(field => field.Value.Length <= MaxPatternLength && !Mask(kind[0], field.Location + field.Value).Contains(Gap)),
     ];
+
+    private static bool IsScalar(AnswerField field) => field is { Location: ['/', ..], Value: [not ('{' or '['), ..] };
 
     /// <summary>The longest phrase of an answer that does not vary; null if it has no word.</summary>
     private static string? TextOf(Exchange each)
     {
-        var values = AnswerField.AllIn(each.Answer).Where(field => field is { Location: ['/', ..], Value: [not ('{' or '['), ..] }).ToList();
-        var texts = values.Count > 0 || each.Answer.Body.TrimStart() is ['{', ..] ? values.Select(field => field.Value) : [each.Answer.Body];
+        var values = AnswerField.AllIn(each.Answer).FindAll(IsScalar).ConvertAll(field => field.Value);
+        var texts = values.Count > 0 || each.Answer.Body.TrimStart() is ['{', ..] ? values : [each.Answer.Body];
         var phrase = texts.SelectMany(text => Phrase().Matches(Mask(each, text))).MaxBy(match => match.Length)?.Value;
         return phrase is null or "true" or "false" ? null : Escape(phrase[..Math.Min(phrase.Length, MaxPatternLength)]);
     }

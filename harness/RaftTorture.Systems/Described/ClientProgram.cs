@@ -141,7 +141,8 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
 /// <param name="node">The node's name.</param>
 /// <param name="errors">Receives what the program writes to its standard error.</param>
 /// <param name="patience">How long a caller waits for the answer; by default a second.</param>
-internal sealed class RoleQuery(ImmutableArray<string> command, string node, ClientErrorOutput errors, TimeSpan? patience = null) : IDisposable
+internal sealed class RoleQuery(ImmutableArray<string> command, string node, ClientErrorOutput errors, TimeSpan? patience = null)
+    : IDisposable
 {
     private readonly ClientProgram _client = new(command, errors);
     private readonly SemaphoreSlim _turn = new(1);

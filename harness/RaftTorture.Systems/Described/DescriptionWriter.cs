@@ -61,7 +61,8 @@ internal static partial class DescriptionWriter
 
     private static bool IsDigestUnread(TargetFile target, ProposedStatus status, IReadOnlyList<StatusSample> samples) =>
         target.Digest is { } digest && digest.Path == target.Leader!.Request.Path && status.Digest is not null
-        && samples[0].Answers[status.Leaders[0]] is var answer && (digest.Value.From(answer) is null || digest.Applied.From(answer) is null);
+        && samples[0].Answers[status.Leaders[0]] is var answer
+        && (digest.Value.From(answer) is null || digest.Applied.From(answer) is null);
 
     private static IEnumerable<string> NoRole(IReadOnlyList<StatusSample> samples) =>
     [

@@ -155,7 +155,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
 
     /// <param name="own">The placeholders of the operation.</param>
     /// <param name="syntax">Null for the operations of registers and transactions.</param>
-    private OperationForm Operation(string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null, bool canBeLearned = false)
+    private OperationForm Operation(
+        string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null, bool canBeLearned = false)
     {
         string[] ofCas = f == Functions.Cas ? ["keys"] : [];
         fields.Only(["request", "port", "headers", "body", "answers", "answered-by", .. ofCas]);

@@ -29,7 +29,8 @@ internal static class OperatorCommands
 
     /// <exception cref="Scenarios.Plans.PlanException">There is no such request, or an unknown placeholder.</exception>
     public static ImmutableSortedDictionary<string, ImmutableArray<Argument>> Read(YamlFieldReader? fields, TemplateParser words) =>
-        fields?.Only([.. Names, Removed]).Names.Where(Names.Contains).ToImmutableSortedDictionary(name => name, name => Parse(fields, name, words))
+        fields?.Only([.. Names, Removed]).Names.Where(Names.Contains)
+            .ToImmutableSortedDictionary(name => name, name => Parse(fields, name, words))
         ?? ImmutableSortedDictionary<string, ImmutableArray<Argument>>.Empty;
 
     /// <summary>The names of the commands that are lines for the client program.</summary>

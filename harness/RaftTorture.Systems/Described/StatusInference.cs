@@ -4,7 +4,7 @@ using RaftTorture.Systems.Http;
 namespace RaftTorture.Systems.Described;
 
 /// <summary>Finds the fields of a status page by how they behave at writes and at a change of leader.</summary>
-/// <remarks>Names only choose among the fields that behave right. The snapshot alone is found by its name: no experiment moves it.</remarks>
+/// <remarks>Names only choose among the fields that behave right. Only the snapshot is found by name: no experiment moves it.</remarks>
 internal sealed partial class StatusInference
 {
     public const int CalmSamples = 3, WritesOfSample = 3;
@@ -35,12 +35,14 @@ internal sealed partial class StatusInference
     }
 
     /// <summary>Whether the section <c>leader</c> of the file names these leaders, and can read all its fields at them.</summary>
-    public static bool IsReadBy(ProposedStatus status, TargetFile target, IReadOnlyList<NodeEndpoint> all, IReadOnlyList<StatusSample> samples)
+    public static bool IsReadBy(
+        ProposedStatus status, TargetFile target, IReadOnlyList<NodeEndpoint> all, IReadOnlyList<StatusSample> samples)
     {
         var (inference, form) = (new StatusInference(target, all, samples), target.Leader!);
         var answers = inference._serving.Zip(status.Leaders, (sample, leader) => sample.Answers[leader]).ToList();
         return inference.LeadersBy(form.When)?.SequenceEqual(status.Leaders) is true
-            && new[] { form.Term, form.Applied }.OfType<Extraction>().All(e => answers.All(a => ReportedNumber.Parse(e.From(a)) is not null))
+            && new[] { form.Term, form.Applied }.OfType<Extraction>()
+                .All(place => answers.All(answer => ReportedNumber.Parse(place.From(answer)) is not null))
             && (form.Voters is null || MemberListReader.NamesNodes(form.Voters.From(answers[0]) ?? "", all, needsAll: false))
             && (form.Snapshot is null || status.Snapshot is null || form.Snapshot.From(answers[0]) is not null);
     }
@@ -87,7 +89,9 @@ internal sealed partial class StatusInference
                 yield return new() { Json = location, Is = value };
             foreach (var word in ((string[])["node", "ip", "number", "index"]).Where(word => value.Contains(words[word])))
                 yield return new() { Json = location, Is = WithPorts(value.Replace(words[word], $"{{{word}}}"), words) };
-            foreach (var twin in fields.Where(other => other.Value == value && other.Location != location && LeaderWord().IsMatch(location)))
+            if (!LeaderWord().IsMatch(location))
+                continue;
+            foreach (var twin in fields.Where(other => other.Value == value && other.Location != location))
             {
                 var (one, other) = (Regex.Escape(location.Split('/')[^1]), Regex.Escape(twin.Location.Split('/')[^1]));
                 yield return new() { Matches = $@"(?s)""{other}"": ?""?([^"",}}]+).*""{one}"": ?""?\1["",}}]" };
@@ -101,18 +105,21 @@ internal sealed partial class StatusInference
 
     private ProposedStatus Complete(ProposedCondition when, NodeEndpoint[] leaders)
     {
-        var fields = AnswerField.AllIn(_serving[0].Answers[leaders[0]]).Select(field => field.Location).OrderBy(name => name.Length).ToList();
+        var fields = AnswerField.AllIn(_serving[0].Answers[leaders[0]]).Select(field => field.Location)
+            .OrderBy(name => name.Length).ToList();
         var applied = fields.Where(IsApplied).MinBy(name => AppliedWord().IsMatch(name) ? 0 : Has(name, "commit") ? 1 : 2);
         return new(when, leaders)
         {
             Term = fields.Where(IsTerm).MinBy(name => !Has(name, "term") ? 2 : OfEntryWord().IsMatch(name) ? 1 : 0),
             Applied = applied,
-            Snapshot = applied is null ? null : fields.Find(name => SnapshotWord().IsMatch(name) && Numbers(name)[0] <= Numbers(applied)[0]),
+            Snapshot = applied is null ? null
+                : fields.Find(name => SnapshotWord().IsMatch(name) && Numbers(name)[0] <= Numbers(applied)[0]),
             Voters = fields.Where(IsVoters).MinBy(name => Has(name, "voter") ? 0 : 1),
             Digest = applied is null ? null : fields.Find(IsDigest),
         };
 
-        string?[] Texts(string name) => [.. _serving.Zip(leaders, (sample, leader) => AnswerField.Parse(name).From(sample.Answers[leader]))];
+        string?[] Texts(string name) =>
+            [.. _serving.Zip(leaders, (sample, leader) => AnswerField.Parse(name).From(sample.Answers[leader]))];
 
         long?[] Numbers(string name) => [.. Texts(name).Select(ReportedNumber.Parse)];
 
@@ -134,12 +141,13 @@ internal sealed partial class StatusInference
             && _serving[0].Answers.Values.Select(AnswerField.Parse(name).From).Select(ReportedNumber.Parse)
                 .All(number => number is null || Math.Abs(number.Value - numbers[0]!.Value) <= WritesOfSample);
 
-        bool IsStillWithoutMajority(string name, long? before) =>
-            _stalled?.Answers.GetValueOrDefault(leaders[^1]) is { } answer && ReportedNumber.Parse(AnswerField.Parse(name).From(answer)) == before;
+        bool IsStillWithoutMajority(string name, long? before) => _stalled?.Answers.GetValueOrDefault(leaders[^1]) is { } answer
+            && ReportedNumber.Parse(AnswerField.Parse(name).From(answer)) == before;
 
         // A list of the nodes that are alive would lose the one that is stopped.
         bool IsVoters(string name) => MembersWord().IsMatch(name.Split('/')[^1]) && new MemberListReader() is var reader
-            && Texts(name).Zip(leaders).All(each => reader.Read(each.Second.Node, true, 0, each.First, null, _all)?.Voters.Length == _all.Count);
+            && Texts(name).Zip(leaders)
+                .All(each => reader.Read(each.Second.Node, true, 0, each.First, null, _all)?.Voters.Length == _all.Count);
 
         bool IsDigest(string name) => DigestWord().IsMatch(name) && Texts(name).Distinct().Count() == _serving.Count
             && _serving.SelectMany(sample => sample.Answers.Values).GroupBy(AnswerField.Parse(applied!).From)

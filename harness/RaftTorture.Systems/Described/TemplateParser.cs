@@ -86,7 +86,8 @@ internal sealed class TemplateParser(YamlFieldReader fields, TargetFile target)
         }
         catch (KeyNotFoundException unknown)
         {
-            throw fields.Refusal("peer", $"has an unknown {unknown.Message}: there are {{node}} {{number}} {{index}} {{id}} {{ip}} {{port.NAME}}");
+            throw fields.Refusal(
+                "peer", $"has an unknown {unknown.Message}: there are {{node}} {{number}} {{index}} {{id}} {{ip}} {{port.NAME}}");
         }
     }
 }

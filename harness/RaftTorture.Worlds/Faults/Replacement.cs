@@ -53,7 +53,7 @@ internal sealed class Replacement(
         return new FaultEffect(false, $"{node.Id} has not caught up with {target}");
     }
 
-    /// <summary>Starts an empty node and adds it, in the order that the system needs. While that is a guess, the other is tried too.</summary>
+    /// <summary>Starts an empty node and adds it, in the order that the system needs. While that is a guess, both are tried.</summary>
     private async Task<FaultEffect> JoinAsync(IWorldNode node, CancellationToken cancellation)
     {
         var added = membership.AddsBeforeStart ? await membership.AddAsync(node, cancellation) : null;

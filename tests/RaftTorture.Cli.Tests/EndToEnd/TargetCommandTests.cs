@@ -4,6 +4,32 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 [Platform("Linux", Reason = "each node needs an address of its own on loopback")]
 public sealed class TargetCommandTests
 {
+    /// <summary>A node only listens, and marks its id as started. The clients share one database, which n1 always leads.</summary>
+    private const string StoreInOneFile = """
+        import json, os, socket, sqlite3, sys, time
+        shared, own = sys.argv[1:3]
+        if sys.argv[3:]:
+            os.makedirs(f"{shared}/{own}", exist_ok=True)
+            server = socket.create_server((sys.argv[3], 18731))
+            while True:
+                server.accept()[0].close()
+        db = sqlite3.connect(f"{shared}/db", isolation_level=None)
+        db.execute("create table if not exists log (entry)")
+        for line in sys.stdin:
+            log = [json.loads(row[0]) for row in db.execute("select entry from log")]
+            ids = {kind: [entry[1] for entry in log if entry[0] == kind] for kind in ("ADD", "REMOVE")}
+            voters = ",".join(sorted({"1", "2", "3", *ids["ADD"]} - {*ids["REMOVE"]}))
+            match line.split():
+                case ["R", key]: answer = (["NIL"] + [f"OK {e[2]}" for e in log if e[:2] == ["W", key]])[-1]
+                case ["L"]: answer = f"{'LEADER' if own == '1' else 'FOLLOWER'} 1 {len(log) + 1} voters={voters}"
+                case ["DIGEST"]: answer = f"OK {len(log) + 1} h{len(log)}"
+                case ["CLOCK"]: answer = f"OK {time.time()}"
+                case ["ADD", id] if id in ids["REMOVE"]: answer = f"FAIL {id} was used"
+                case ["ADD", id] if not os.path.exists(f"{shared}/{id}"): answer = f"FAIL {id} does not run"
+                case entry: answer = db.execute("insert into log values (?)", [json.dumps(entry)]) and "OK"
+            print(answer, flush=True)
+        """;
+
     private static readonly string Targets = Path.Combine(AppContext.BaseDirectory, "targets");
 
     private DirectoryInfo _folder = null!;
@@ -45,6 +71,51 @@ public sealed class TargetCommandTests
     }
 
     [Test]
+    public async Task A_short_file_is_right_with_the_lines_that_the_check_prints()
+    {
+        Need.Program("python3");
+        var file = Path.Combine(_folder.FullName, "short.yaml");
+        var start = File.ReadLines(Path.Combine(Targets, "tiny-raft", "tiny-raft.yaml"))
+            .Where(line => line.Split(':')[0] is "command" or "peer" or "directory" or "ports")
+            .Select(line => line.Replace("{here}", Path.Combine(Targets, "tiny-raft"))).ToList();
+        string[] requests = ["read: {request: 'GET /keys/{key}'}", "write: {request: 'PUT /keys/{key}', body: '{value}'}"];
+        File.WriteAllLines(file, [.. start, "leader: {path: /status}", .. requests]);
+
+        var (exitCode, output) = await CheckAsync(file, "--logs", _folder.FullName);
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output);
+        Assert.That(output, Does.Contain("term: /term").And.Contain("applied: /applied").And.Contain("{status: 307, then: redirect}"));
+        var proposal = output.Split('\n').SkipWhile(line => !line.StartsWith('#')).TakeWhile(line => line.Length > 0);
+        File.WriteAllLines(file, [.. start, .. proposal]);
+        Assert.That((await CheckAsync(file)).Output, Does.Contain("The description is right"));
+    }
+
+    [TestCase("{member.id}", true)]
+    [TestCase("{member.number}", false)]
+    public async Task A_client_program_replaces_a_node_that_must_run_first_and_needs_a_new_id(string id, bool isRight)
+    {
+        Need.Program("python3");
+        File.WriteAllText(Path.Combine(_folder.FullName, "store.py"), StoreInOneFile);
+        var file = Path.Combine(_folder.FullName, "store.yaml");
+        File.WriteAllText(file, $$"""
+            command: [python3, "{here}/store.py", "{shared}", "{id}", "{ip}"]
+            client: [python3, "{here}/store.py", "{shared}", "{id}"]
+            ports: {client: 18731}
+            cas: {keys: none}
+            leader: client
+            digest: client
+            clock: client
+            operator: {remove: {client: "REMOVE {{id}}"}, add: {client: "ADD {{id}}"} }
+            """);
+
+        var (exitCode, output) = await CheckAsync(file, "--logs", _folder.FullName);
+
+        Assert.That(exitCode, Is.EqualTo(isRight ? 0 : ExitCode.Invalid), output);
+        Assert.That(output, Does.Match("ok +digest"));
+        Assert.That(output, Does.Match(isRight ? "ok +'remove' and 'add'" : "'add' of 'operator': .*FAIL 3 was used"));
+    }
+
+    [Test]
     public async Task A_new_target_file_takes_no_other_ones_place()
     {
         var file = Path.Combine(_folder.FullName, "my-raft.yaml");
@@ -54,9 +125,9 @@ public sealed class TargetCommandTests
         Assert.That((await Invocation.OfAsync("target", "new", file)).Error, Does.Contain("exists already"));
     }
 
-    private static async Task<(int ExitCode, string Output)> CheckAsync(string system)
+    private static async Task<(int ExitCode, string Output)> CheckAsync(string system, params string[] more)
     {
-        var answer = await Invocation.OfAsync("target", "check", system, "--world", "local");
+        var answer = await Invocation.OfAsync(["target", "check", system, "--world", "local", .. more]);
         return (answer.ExitCode, answer.Output + answer.Error);
     }
 }

@@ -159,6 +159,22 @@ public class ValidationTests
         Assert.That(second.Explained, Is.EqualTo(["durable-vote"]));
     }
 
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task The_next_night_leaves_out_what_was_tried_until_all_pairs_have_had_their_turn(bool lackedTime)
+    {
+        string[] tried = [.. new[] { "lost at message 12", "power-cut at disk 2", "power-cut at end" }.Select(e => $"{Passed.Name}: {e}")];
+        var trend = Path.Combine(_folder.FullName, "trend.jsonl");
+        var item = Passed with { Tried = tried, LackedTime = lackedTime };
+        var first = await PlayAsync(each => each.Method == Method.Fuzz ? Tested(each, item) : null);
+        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        (_plan, _played) = (TrendFile.Continue(trend, _plan), []);
+
+        await PlayAsync(_ => null, "second");
+
+        Assert.That(_played.First(each => each.Method == Method.Fuzz).Tried, Is.EqualTo(lackedTime ? tried : []));
+    }
+
     [Test]
     public async Task The_runs_take_turns_with_all_that_the_description_has()
     {

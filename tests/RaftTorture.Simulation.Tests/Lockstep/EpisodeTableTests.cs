@@ -132,7 +132,8 @@ internal sealed class EpisodeTableTests
         var system = Plain with { FallsBackAsCandidate = true };
         var lengths = Plain with { ReportsLogLength = true, HasDigests = false };
 
-        Assert.That(Symptoms.Find(Play(system, "catch-up/behind: timeouts at message 1", Plain).Verdict), Is.EqualTo(Symptoms.AppliedFalls));
+        var trial = Play(system, "catch-up/behind: timeouts at message 1", Plain);
+        Assert.That(Symptoms.Find(trial.Verdict), Is.EqualTo(Symptoms.AppliedFalls));
         Assert.That(lengths.Measure().AppliedOnlyRises, Is.False);
         Assert.That(Play(lengths, "catch-up/deposed").Verdict.Validity, Is.EqualTo(Validity.Valid));
     }

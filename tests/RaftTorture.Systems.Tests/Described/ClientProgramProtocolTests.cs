@@ -50,6 +50,16 @@ public sealed class ClientProgramProtocolTests
         Assert.That((status.IsLeader, status.Term, status.AppliedIndex), Is.EqualTo((leads, term, applied)));
     }
 
+    [TestCase("LEADER 3 17 snapshot=12 voters=1,2 learners=3", 3, 12, "1,2", "3")]
+    [TestCase("LEADER voters=n1", 0, null, "n1", null)]
+    [TestCase("LEADER 3 17", 3, null, null, null)]
+    public void A_program_may_report_its_snapshot_and_members(string line, long term, long? snapshot, string? voters, string? learners)
+    {
+        var status = ClientProgramProtocol.Status("n1", line)!;
+        Assert.That(
+            (status.Term, status.SnapshotIndex, status.VotersText, status.LearnersText), Is.EqualTo((term, snapshot, voters, learners)));
+    }
+
     [Test]
     public void Each_operation_is_a_line()
     {

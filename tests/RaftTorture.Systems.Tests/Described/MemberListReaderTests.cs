@@ -19,7 +19,15 @@ public sealed class MemberListReaderTests
     [TestCase("[1, 2, 3]")]
     [TestCase("[0, 1, 2]")]
     [TestCase("""[{"id": "n1", "match": 2}, {"id": "3", "urls": ["http://10.0.0.2"]}, {"id": "n3", "address": "10.0.0.3:80"}]""")]
+    [TestCase("""[{"id": 0, "match": 7}, {"id": 1, "match": 7}, {"id": 2, "state": "online"}]""")]
+    [TestCase("""{"1": "10.0.0.1:80", "2": "10.0.0.2:80", "17": "10.0.0.3:80"}""")]
+    [TestCase("""{"n1": {"match": 2}, "n2": {"match": 3}, "n3": {}}""")]
+    [TestCase("[1, 202, 103]")]
     public void Members_are_read_as_systems_write_them(string voters) => Assert.That(OfLeader(voters), Is.EqualTo("n1 n2 n3;"));
+
+    [TestCase("""[{"id": "n1"}, {"id": "n2", "isLearner": false}, {"id": "n3", "isLearner": true}]""")]
+    [TestCase("""{"n1": {"suffrage": "Voter"}, "n2": {"voting": true}, "n3": {"suffrage": "Nonvoter"}}""")]
+    public void One_list_may_mark_its_learners(string members) => Assert.That(OfLeader(members), Is.EqualTo("n1 n2;n3"));
 
     [TestCase(null, null)]
     [TestCase("[]", """["n3"]""")]

@@ -23,8 +23,15 @@ public sealed class TargetYamlTests
     private static readonly NodeEndpoint[] Endpoints = [.. Enumerable.Range(1, 3).Select(n => new NodeEndpoint($"n{n}", IPAddress.Parse($"10.0.0.{n}"), $"/data/n{n}"))];
 
     [Test]
-    public void The_skeleton_can_be_read() =>
-        Assert.That(TargetYaml.Parse(TargetSkeleton.Text, "my-raft.yaml").Operations.Keys, Is.EqualTo(new[] { Functions.Read, Functions.Write }));
+    public void The_skeleton_can_be_read_only_for_a_check()
+    {
+        var target = TargetYaml.Parse(TargetSkeleton.Text, "my-raft.yaml", mayBeIncomplete: true);
+
+        Assert.That(target.Operations.Keys, Is.EqualTo(new[] { Functions.Read, Functions.Write }));
+        Assert.That(
+            () => TargetYaml.Parse(TargetSkeleton.Text, "my-raft.yaml"),
+            Throws.TypeOf<PlanException>().With.Message.Contains("`raft-torture target check` finds that"));
+    }
 
     [TestCase("False", ExpectedResult = false)]
     [TestCase("TRUE", ExpectedResult = true)]
