@@ -122,7 +122,8 @@ public sealed class DescribedSystemTests
 
         Assert.That(system.Members.IsForGood, Is.False, "removed members run on");
         Assert.That(Directory.Exists(Path.Combine(data, "n2")), "the command failed once, and was run again");
-        Assert.That(await system.AdminOf(all[0], all).ChangeMembersAsync(MemberChange.AddLearner, "n2", default), Is.EqualTo(new AdminReply.Unknown("sh ended with code 3: no room for 127.0.0.2:80")));
+        Assert.That(await system.AdminOf(all[0], all).ChangeMembersAsync(MemberChange.AddLearner, "n2", default),
+            Is.EqualTo(new AdminReply.Unknown("'add' of 'operator': sh ended with code 3: no room for 127.0.0.2:80")));
         Assert.That(await system.AdminOf(all[0], all).ChangeMembersAsync(MemberChange.Remove, "n2", default), Is.EqualTo(new AdminReply.Ok()));
         Directory.Delete(data, recursive: true);
     }
