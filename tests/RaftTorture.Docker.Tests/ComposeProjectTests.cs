@@ -143,7 +143,8 @@ public sealed class ComposeProjectTests
     [Test]
     public void A_new_target_file_has_the_services_of_the_same_image_with_their_ports_and_data()
     {
-        var target = TargetYaml.Parse(ComposeTarget.Write(new ComposeModel(Config), ["it's.yaml"]), "/cluster/my-raft.yaml").Containers;
+        var yaml = ComposeTarget.Write(new ComposeModel(Config), ["it's.yaml"]);
+        var target = TargetYaml.Parse(yaml, "/cluster/my-raft.yaml", mayBeIncomplete: true).Containers;
 
         Assert.That(target.Compose!.Files, Is.EqualTo(new[] { Path.GetFullPath("/cluster/it's.yaml") }));
         Assert.That(target.Compose.Nodes, Is.EqualTo(new[] { "a", "b" }));
@@ -161,7 +162,7 @@ public sealed class ComposeProjectTests
             .Select(name => $"{name}: {{image: kv, {(name > 'b' ? other : node.Replace("#", name == 'a' ? "b" : "a"))}}}");
         var model = new ComposeModel($"services: {{{string.Join(", ", services)}}}");
 
-        var target = TargetYaml.Parse(ComposeTarget.Write(model, ["c.yaml"]), "t.yaml");
+        var target = TargetYaml.Parse(ComposeTarget.Write(model, ["c.yaml"]), "t.yaml", mayBeIncomplete: true);
 
         Assert.That(target.Containers.Compose!.Nodes, Is.EqualTo(new[] { "a", "b" }));
         Assert.That((target.Ports["client"], target.Ports["peer"]), Is.EqualTo((client, peer)));

@@ -23,7 +23,10 @@ public sealed class RehearsalTests
 
         Assert.That(findings.Where(smokeTestStep => !smokeTestStep.IsRight), Is.Empty);
         Assert.That(findings.Select(smokeTestStep => smokeTestStep.What), Has.Some.Contain("cas").And.Some.Contain("through n3").And.Some.Contain("kill of all nodes"));
-        Assert.That(cluster.Applied.Select(fault => fault.Kind), Is.All.EqualTo(FaultKind.Kill));
+        Assert.That(cluster.Applied.Select(fault => fault.Kind).Distinct(), Is.EqualTo(new[]
+        {
+            FaultKind.Kill, FaultKind.Snapshot, FaultKind.Transfer, FaultKind.Membership,
+        }));
     }
 
     [Test]

@@ -14,7 +14,7 @@ public sealed class EpisodeTests
         new(Lockstep with { Activities = ["snapshots"] }, "unknown activity 'snapshots': choose from all, install-snapshot,"),
         new(Lockstep with { Activities = [] }, "is empty"),
         new(Lockstep with { Activities = ["all"], Rules = ["one-vote"] }, "name only one of them"),
-        new(Lockstep with { Activities = ["all"], Nodes = ["a", "b", "c", "d"] }, "need 3 nodes, not 4"),
+        new(Lockstep with { Activities = ["all"], Nodes = ["a", "b", "c", "d", "e", "f"] }, "need 3 to 5 nodes, not 6"),
         new(Lockstep with { Activities = ["all"], World = WorldCatalog.Netns }, "--world lockstep"),
         new(Lockstep with { Episodes = ["catch-up"] }, "unknown activity 'catch-up': choose from install-snapshot/behind,"),
         new(Lockstep with { Episodes = ["catch-up/behind: fire at end"] }, "unknown accident 'fire': choose from power-cut,"),

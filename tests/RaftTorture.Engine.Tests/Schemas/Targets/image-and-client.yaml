@@ -8,3 +8,6 @@ client: [python3, "{here}/client.py", "{ip}"]
 cas: {keys: none}
 txn: client
 leader: client
+digest: client
+clock: client
+operator: {transfer: {client: "TRANSFER {member.id}"}}
