@@ -105,8 +105,9 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         // A cluster that has never served is probably described wrongly, and in one that is not whole a majority may lack the votes.
         // Stopped processes disturb the timers of a sound one.
         var isFinding = _isWhole && cluster.Abilities.OwnsClocks;
-        var why = WithConnections(finding.Message);
-        HasBegun &= !Conductor.NeverReconnected;
+        var serves = finding.Symptom == Symptoms.StuckCommand;
+        var why = serves ? finding.Message : WithConnections(finding.Message);
+        HasBegun &= serves || !Conductor.NeverReconnected;
         Situation = NotBuilt(why);
         _finding = new Verdict(LivenessVerdict.Name, isFinding ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
     }
