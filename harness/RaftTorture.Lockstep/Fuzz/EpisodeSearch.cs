@@ -30,8 +30,12 @@ internal sealed class EpisodeSearch
 
     private readonly List<Finding> _findings = [];
     private readonly HashSet<string> _signs = [];
+
+    /// <summary>The activity of each walk that was drawn.</summary>
+    private readonly List<ActivityTally> _walked = [];
+
     private SeededRandom _random;
-    private int _chosen, _given, _walks;
+    private int _chosen, _given;
 
     /// <summary>Null once an episode on more than three nodes has ended.</summary>
     private int? _failedLargeTrials = 0;
@@ -77,7 +81,9 @@ internal sealed class EpisodeSearch
         var nodes = HasFixedSize ? null : uncounted.FirstOrDefault()?.Activity.MinNodes;
         var episodes = uncounted.Where(tally => tally.Activity.MinNodes == (nodes ?? tally.Activity.MinNodes)).Take(CountingsOfTrial)
             .Select(tally => tally.BeginCounting()).ToList();
-        var length = Tallies.Any(tally => tally.WantsCounting) ? 2 * CountingsOfTrial : EpisodesOfTrial;
+
+        // The steps that a trial counts are known only at its end, so such a trial is short.
+        var length = uncounted.Count > 0 ? 2 * CountingsOfTrial : EpisodesOfTrial;
         while (episodes.Count < length && Choose(nodes) is { } episode)
         {
             episodes.Add(episode);
@@ -181,14 +187,14 @@ internal sealed class EpisodeSearch
             select (Tally: tally, Single: single.Item);
         var (next, walks) = (open.FirstOrDefault(), counted.FindAll(tally => tally.Activity.IsWalk && Fits(tally)));
         var others = counted.FindAll(tally => !tally.Activity.IsWalk && Fits(tally));
-        var unwalked = walks.Find(tally => tally.Combinations + tally.Failures == 0 && _walks < 2 * walks.Count + 2);
+        var unwalked = walks.Find(tally => !_walked.Contains(tally));
         var hasPairsLeft = Tallies.Any(tally => tally.Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= MaxNodes));
-        var isWalkDue = hasPairsLeft ? _given >= EpisodesOfWalk * (_walks + 1) && !avoidsFailures : _random.Below(2) == 0;
+        var isWalkDue = hasPairsLeft ? _given >= EpisodesOfWalk * (_walked.Count + 1) && !avoidsFailures : _random.Below(2) == 0;
         _given++;
         if (walks.Count > 0 && (unwalked is not null || isWalkDue || (others.Count == 0 && !hasPairsLeft)))
         {
-            _walks++;
-            return (unwalked ?? _random.Pick(walks)).DrawCombination(MaxNodes);
+            _walked.Add(unwalked ?? _random.Pick(walks));
+            return _walked[^1].DrawCombination(MaxNodes);
         }
 
         if (next.Single is not null && (next.Single.Progress == 0 || avoidsFailures || others.Count == 0 || ++_chosen % DrawnOneIn != 0))
