@@ -168,7 +168,10 @@ internal sealed class MemberChanges(Conductor c)
         if (c.Cluster.AskMembers(leader.Name) is not { } list)
             return;
         Member[] voters = [.. list.Voters.Select(c.Named)];
-        if (!voters.Contains(leader) || voters.Any(voter => voter.IsWiped || (voter.IsLeaving && c.Cluster.AskRole(voter.Name) is null)))
+
+        // A new voter may need a cluster that serves to finish its start, so no majority counts on it yet.
+        var isJoining = Open.Any(each => each.Stage != Stage.Removing && voters.Contains(each.Node));
+        if (isJoining || !voters.Contains(leader) || voters.Any(voter => voter.IsLeaving && c.Cluster.AskRole(voter.Name) is null))
             return;
         c.Say($"{leader} lists the {list}. Each majority of the voters is asked for a write.");
         try
@@ -296,7 +299,9 @@ internal sealed class MemberChanges(Conductor c)
         if (replacement.Stage == Stage.Empty && !(c.Habits.AddsBeforeStart ?? c.Abilities.AddsBeforeStart) && !replacement.IsAddedFirst)
             return Service.LeaderAmong(Talkers) is not null && Start(replacement);
         Observe();
-        if (!replacement.IsShown || replacement.IsBehind || Service.LeaderAmong(Talkers) is not { } leader || !IsCommitted(leader))
+        if (!replacement.IsShown || replacement.IsBehind || (replacement.Stage == Stage.Adding && node.IsAway))
+            return false;
+        if (Service.LeaderAmong(Talkers) is not { } leader || !IsCommitted(leader))
             return false;
         NotBuiltException.Require(
             replacement is { Stage: not Stage.Removing } or { Attempts: > 0 }, $"{node} is not listed, although nobody removed it");
@@ -317,6 +322,10 @@ internal sealed class MemberChanges(Conductor c)
             return Start(replacement);
         replacement.Applied = c.Habits.IsAppliedComparable ? leader.Applied : null;
         replacement.Enter(list.Voters.Contains(node.Name) ? Stage.Done : Stage.Promoting);
+
+        // An operator lets a new voter catch up before the next change, or the working nodes may be no majority (thesis, section 4.2.1).
+        if (replacement.Stage == Stage.Done)
+            c.Elapse(Talkers, (replacement.Applied is null ? 1 : 4) * LongestTimeout, () => node.Applied >= replacement.Applied);
         return true;
 
         bool IsCommitted(Member by)
