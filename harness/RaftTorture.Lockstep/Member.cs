@@ -55,7 +55,7 @@ internal sealed class Member(string name, Action<Member> askRole)
 
     public int ReconnectTicks { get; set; }
 
-    private RoleReport Report
+    public RoleReport Report
     {
         get
         {

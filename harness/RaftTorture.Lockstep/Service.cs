@@ -9,8 +9,9 @@ namespace RaftTorture.Lockstep;
 internal static class Service
 {
     /// <summary>The node that leads the latest term of those that are present; null if there is none.</summary>
-    public static Member? LeaderAmong(Member[] nodes) =>
-        nodes.FirstOrDefault(node => node.IsPresent && node.Leads && nodes.All(other => !other.IsPresent || other.Term <= node.Term));
+    /// <remarks>A removed node may campaign in later terms for ever, while the members ignore it (thesis, section 4.2.3).</remarks>
+    public static Member? LeaderAmong(Member[] nodes) => nodes.FirstOrDefault(node => node.IsPresent && node.Leads
+        && nodes.All(other => !other.IsPresent || other.Term <= node.Term || other is { IsLeaving: true, Leads: false }));
 
     /// <summary>Delivers the traffic among some nodes, and the replies to it. No time passes.</summary>
     public static bool Flow(this Conductor c, Member[] nodes, Func<bool>? until = null)

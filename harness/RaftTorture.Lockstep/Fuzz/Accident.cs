@@ -15,7 +15,7 @@ public sealed record Accident(string Name, StepKind Steps)
     /// </summary>
     public static ImmutableArray<Accident> All { get; } =
     [
-        new("power-cut", Disk | Message | End | Move) { Strike = run => Restart(run, run.Node), Restarts = true },
+        new("power-cut", Disk | Message | End | Move) { Strike = run => Restart(run, run.Node), Restarts = true, Weight = 3 },
         new("lost", Message | Move) { Strike = Lose, NeedsBurst = true },
         new("cut-off", Message | Move) { Strike = run => CutOff(run, run.Node) },
         new("slow-disk", Disk) { Strike = SlowDisk },
@@ -23,7 +23,7 @@ public sealed record Accident(string Name, StepKind Steps)
         new("delayed", Message | Move) { Strike = Delay, NeedsBurst = true },
         new("writes", Message | Move) { Strike = run => WriteWithout(run, run.Node, 2 * Chains.Count), NeedsLeader = true },
         new("peer-power-cut", Message) { Strike = run => Restart(run, run.Peer), Restarts = true },
-        new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer) },
+        new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer), Weight = 3 },
         new("snapshot-power-cut", Message | End) { Strike = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
         new("all-power-cut", Disk | End | Move) { Strike = run => Restart(run, run.Reachable), Restarts = true },
         new("give-up", Message) { Strike = GiveUp },
@@ -64,6 +64,9 @@ public sealed record Accident(string Name, StepKind Steps)
     internal bool NeedsBurst { get; private init; }
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
+
+    /// <summary>Its share of a search, compared with others. A restart and the loss of the leader differ most from step to step.</summary>
+    internal int Weight { get; private init; } = 1;
 
     /// <summary>What must happen before the activity; null for nothing.</summary>
     internal Action<EpisodeRun>? Prepare { get; private init; }

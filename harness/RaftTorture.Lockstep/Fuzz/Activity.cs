@@ -70,9 +70,14 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = run => LeaderActivities.Failover(run, isReplicated: true), HasConflict = true,
         },
+        new("failover", "idle", "A leader without open requests hears of its successor.") { Script = LeaderActivities.FailoverWhileIdle },
         new("members", "remove", "A follower is removed.")
         {
             Script = run => MemberActivities.Remove(run, run.Third), Command = Commands.Remove,
+        },
+        new("members", "leader-removes", "The same, with the steps of the leader.")
+        {
+            Script = MemberActivities.RemoveAsLeader, Command = Commands.Remove,
         },
         new("members", "remove-leader", "The leader is removed.")
         {
@@ -108,6 +113,12 @@ public sealed record Activity(string Name, string Start, string Description)
     public bool IsWalk => Name == Walk.Name;
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
+
+    /// <summary>Its share of a search, compared with others. About half of the fixes in production Rafts concern snapshots or members.</summary>
+    internal int Weight => Name is "install-snapshot" or "take-snapshot" or "members" ? 2 : 1;
+
+    /// <summary>The starting states of its name that need as many nodes, with this one.</summary>
+    internal Activity[] Siblings => [.. All.Where(other => (other.Name, other.MinNodes) == (Name, MinNodes))];
 
     internal bool EndsWithRestart { get; private init; }
 

@@ -12,8 +12,9 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
 
     private SeededRandom _random = random;
     private int _countings;
-    private bool _isCounting;
     private ImmutableArray<Accident> _moves = [];
+    private Dictionary<StepId, SeenStep> _seen = [];
+    private StepId _largest;
 
     public Activity Activity => activity;
 
@@ -42,20 +43,46 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     public IEnumerable<Episode> TriedPairs =>
         Accidents.SelectMany(each => each.Tried.Select(step => new Episode(activity, [new(each.Accident, step)])));
 
-    public bool WantsCounting => !_isCounting && MayBeCounted;
+    /// <summary>Whether a trial has been given its undisturbed run, and has not ended.</summary>
+    public bool IsCounting { get; private set; }
+
+    public bool WantsCounting => !IsCounting && MayBeCounted;
 
     public bool MayBeCounted => Steps.IsEmpty && !IsUntestable && _countings < MaxCountings && Failures < 2;
 
     public Episode BeginCounting()
     {
-        _isCounting = true;
+        IsCounting = true;
         return new(activity, []);
+    }
+
+    /// <summary>
+    /// Chooses the step for an accident. One that hits a disk call or a burst begins with the first or the largest. Otherwise those steps
+    /// come first that are like none at which it was tried in any starting state, and of these the one that all accidents have had least.
+    /// Disk calls, and messages that follow a change, get more turns than the rest.
+    /// </summary>
+    /// <param name="all">The tallies of the search.</param>
+    public Episode Take(AccidentTally single, IEnumerable<ActivityTally> all)
+    {
+        var signs = (from tally in all.Where(each => each.Activity.Name == activity.Name)
+                     from same in tally.Accidents.Where(each => each.Accident == single.Accident)
+                     from taken in same.Taken
+                     select tally.SignOf(taken)).ToHashSet();
+        var step = single.Taken is [] && (single.Accident.NeedsBurst || single.Open[0].Kind == StepKind.Disk)
+            ? single.Open[0]
+            : single.Open.MinBy(open => (signs.Contains(SignOf(open)), Turns(open) / Weight(open)));
+        single.Take(step);
+        return new(activity, [new(single.Accident, step)]);
+
+        double Turns(StepId open) => 1 + Accidents.Count(each => each.Taken.Contains(open));
+
+        int Weight(StepId open) => open.Kind == StepKind.Disk ? 6 : open == _largest || _seen[open].FollowsChange ? 3 : 1;
     }
 
     /// <summary>Takes back an episode that no trial has begun.</summary>
     public void Return(Episode episode)
     {
-        _isCounting &= !episode.Accidents.IsEmpty;
+        IsCounting &= !episode.Accidents.IsEmpty;
         SingleOf(episode)?.Return(episode.Accidents[0].Step);
     }
 
@@ -65,7 +92,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
         WhyNot = IsUntestable ? WhyNot : outcome.WhyNot ?? WhyNot;
         if (episode.Accidents.IsEmpty)
         {
-            (_isCounting, _countings) = (false, _countings + 1);
+            (IsCounting, _countings) = (false, _countings + 1);
             IsUntestable |= outcome.IsNeed && Steps.IsEmpty;
             if (outcome.WhyNot is null && Steps.IsEmpty)
                 Learn(outcome);
@@ -82,7 +109,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     {
         Count(episode);
         Failures++;
-        _isCounting &= !episode.Accidents.IsEmpty;
+        IsCounting &= !episode.Accidents.IsEmpty;
         FailsUndisturbed |= episode.Accidents.IsEmpty;
         SingleOf(episode)?.Failures += 1;
     }
@@ -117,28 +144,29 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     private AccidentTally? SingleOf(Episode episode) =>
         episode.Accidents is [var only] ? Accidents.FirstOrDefault(each => each.Accident == only.Accident) : null;
 
-    /// <summary>
-    /// Each accident begins where the activity does its work: at the first disk call, or else at the largest burst. The seed orders the
-    /// other steps, and disk calls come before messages.
-    /// </summary>
+    /// <summary>The starting states of one activity share most of their steps, but number their messages differently.</summary>
+    private SeenStep SignOf(StepId step) =>
+        step.Kind == StepKind.Message ? _seen[step] with { Step = default, Bytes = _seen[step].Bytes / 8 } : _seen[step];
+
+    /// <summary>The first disk call and the largest burst are where the activity does its work. The seed orders the other steps.</summary>
     private void Learn(EpisodeOutcome undisturbed)
     {
         (Steps, _moves) = ([.. undisturbed.Steps.Select(each => each.Step)], undisturbed.Accidents);
         if (activity.IsWalk)
             return;
-        var bytes = undisturbed.Steps.ToDictionary(each => each.Step, each => each.Bytes);
-        StepId[] first = [new(StepKind.Disk, 1), undisturbed.Steps.MaxBy(each => each.Bytes).Step];
+        (_seen, _largest) = (undisturbed.Steps.ToDictionary(each => each.Step), undisturbed.Steps.MaxBy(each => each.Bytes)!.Step);
+        StepId[] first = [new(StepKind.Disk, 1), _largest];
+        var siblings = activity.Siblings;
         Accidents =
         [
             .. from accident in undisturbed.Accidents
-               let steps = first.Intersect(Steps).Take(accident.Steps.HasFlag(StepKind.Disk) ? 1 : 2)
-                   .Union(_random.Shuffle(Steps).OrderBy(step => step.Kind == StepKind.Message))
-                   .Where(step => accident.Steps.HasFlag(step.Kind)).ToList()
+               let steps = first.Intersect(Steps).Union(_random.Shuffle(Steps)).Where(step => accident.Steps.HasFlag(step.Kind)).ToList()
                where steps.Count > 0
+               let turn = (Accident.All.IndexOf(accident) + siblings.Length - siblings.IndexOf(activity)) % siblings.Length
                select new AccidentTally(accident, steps, step => earlier.Contains($"{new Episode(activity, [new(accident, step)])}"))
                {
-                   // The starting states of one activity share most of their steps, but number their messages differently.
-                   SignOf = step => $"{activity.Name} {accident} {(step.Kind == StepKind.Message ? $"{bytes[step] / 8} bytes" : step)}",
+                   Weight = activity.Weight * accident.Weight,
+                   Offset = (turn + 0.5) / siblings.Length,
                },
         ];
     }
@@ -148,9 +176,8 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
 /// <param name="isDone">Whether an earlier search has tried a step.</param>
 internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predicate<StepId> isDone)
 {
-    private readonly List<StepId> _open = steps.FindAll(step => !isDone(step));
+    private readonly List<StepId> _open = steps.FindAll(step => !isDone(step)), _taken = steps.FindAll(isDone);
     private readonly HashSet<StepId> _missed = [];
-    private int _taken = steps.FindAll(isDone).Count;
 
     public Accident Accident => accident;
 
@@ -159,8 +186,10 @@ internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predi
     /// <summary>How many of them earlier searches have tried.</summary>
     public int Earlier { get; } = steps.FindAll(isDone).Count;
 
-    /// <summary>Equal for pairs in which the same probably happens.</summary>
-    public Func<StepId, string> SignOf { get; init; } = step => $"{step}";
+    public IReadOnlyList<StepId> Open => _open;
+
+    /// <summary>Those that were given to trials, also by earlier searches.</summary>
+    public IReadOnlyList<StepId> Taken => _taken;
 
     /// <summary>Where it was seen to hit.</summary>
     public HashSet<StepId> Tried { get; } = [];
@@ -169,25 +198,24 @@ internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predi
 
     public bool HasOpenSteps => _open.Count > 0;
 
-    /// <summary>The share of its steps that were given to trials.</summary>
-    public double Progress => (double)_taken / steps.Count;
+    public required int Weight { get; init; }
 
-    /// <summary>After the first step, those come first that are like none which was taken before, in any activity.</summary>
-    /// <param name="signs">Of the pairs that were taken. It adds this one's.</param>
-    public AccidentAt Take(HashSet<string> signs)
+    /// <summary>Between 0 and 1. It differs among the starting states, so that an activity has all accidents before any twice.</summary>
+    public required double Offset { get; init; }
+
+    /// <summary>The lowest one of a search is next.</summary>
+    public double Rank => (_taken.Count + Offset) / Weight;
+
+    public void Take(StepId step)
     {
-        var index = _taken == 0 ? 0 : Math.Max(0, _open.FindIndex(step => !signs.Contains(SignOf(step))));
-        var step = _open[index];
-        _open.RemoveAt(index);
-        signs.Add(SignOf(step));
-        _taken++;
-        return new(accident, step);
+        _open.Remove(step);
+        _taken.Add(step);
     }
 
     public void Return(StepId step)
     {
         _open.Insert(0, step);
-        _taken--;
+        _taken.Remove(step);
     }
 
     /// <summary>The steps of an activity vary a little, so a pair that has missed gets a second attempt.</summary>

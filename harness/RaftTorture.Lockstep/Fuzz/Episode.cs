@@ -60,7 +60,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
         AccidentAt ParseAccident(string words)
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
-                throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'disk N' or 'end', as in '{Example}'");
+                throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'repeat N', 'disk N' or 'end', "
+                    + $"as in '{Example}'");
             var accidents = Accident.All.Where(each => each.Steps != StepKind.Move).ToList();
             var accident = accidents.Find(each => each.Name == name)
                 ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", accidents)}");
@@ -90,8 +91,9 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
     private static StepId? ParseStep(string[] words) => words switch
     {
         ["end"] => StepId.End,
-        [("message" or "disk") and var kind, var digits] when int.TryParse(digits, CultureInfo.InvariantCulture, out var n) && n > 0 =>
-            new StepId(kind == "disk" ? StepKind.Disk : StepKind.Message, n),
+        [("message" or "repeat" or "disk") and var kind, var digits]
+            when int.TryParse(digits, CultureInfo.InvariantCulture, out var n) && n > 0 =>
+            new StepId(kind == "disk" ? StepKind.Disk : StepKind.Message, n) { IsRepeat = kind == "repeat" },
         _ => null,
     };
 
@@ -124,9 +126,15 @@ public readonly record struct StepId(StepKind Kind, int Number)
 {
     public static StepId End => new(StepKind.End, 0);
 
+    /// <summary>
+    /// For a message: whether it looks like an earlier one, but follows a disk call. These are counted apart, because they come and go with
+    /// the heartbeats before them.
+    /// </summary>
+    public bool IsRepeat { get; init; }
+
     public override string ToString() => Kind switch
     {
-        StepKind.Message => $"message {Number}",
+        StepKind.Message => $"{(IsRepeat ? "repeat" : "message")} {Number}",
         StepKind.Disk => $"disk {Number}",
         StepKind.Move => $"+{Number}",
         _ => "end",

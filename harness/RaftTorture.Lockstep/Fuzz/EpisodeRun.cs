@@ -15,6 +15,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     /// <summary>The bursts since the last one with entries. A repetition is no step, or heartbeats would shift the numbers.</summary>
     private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
+
+    /// <summary>The links without a burst since the node's last disk call. The first may acknowledge or commit what it has written.</summary>
+    private readonly HashSet<(string From, string To)> _silentLinks = [];
+    private (RoleReport Node, RoleReport Peer)? _reports;
     private string? _beginning;
     private bool _isStriking, _countsMessages;
 
@@ -74,8 +78,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public bool IsDisturbed => _struck.Count > 0;
 
-    /// <summary>The steps so far, each with the size of its burst or else 0.</summary>
-    public List<(StepId Step, int Bytes)> Steps { get; } = [];
+    /// <summary>The steps so far.</summary>
+    public List<SeenStep> Steps { get; } = [];
 
     /// <summary>Whether all accidents have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
     private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed && Afterwards.Count == 0;
@@ -147,7 +151,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             return;
         if (burst.Bytes >= Clients.LargeBytes)
             _smallBursts.Clear();
-        if (_smallBursts.Add((burst.From, burst.To, burst.Bytes)) && NextStep(StepKind.Message) is { } step)
+        var (isNew, followsDisk) = (_smallBursts.Add((burst.From, burst.To, burst.Bytes)), _silentLinks.Remove((burst.From, burst.To)));
+        if ((isNew || followsDisk) && NextStep(StepKind.Message, isRepeat: !isNew) is { } step)
         {
             Burst = burst;
             Reach(step, burst.Bytes, $"{burst.Bytes:N0} bytes are on their way from {burst.From} to {burst.To}");
@@ -165,6 +170,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
                 return;
             }
 
+            _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
             Reach(step, 0, $"{Node} is about to call {call}");
             if (c.Cluster.Nodes.HeldDiskCall(Node.Name) is null)
                 return;
@@ -174,12 +180,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         }
     }
 
-    private StepId? NextStep(StepKind kind) =>
-        Steps.Count(each => each.Step.Kind == kind) is < MaxSteps and var count ? new(kind, count + 1) : null;
+    private StepId? NextStep(StepKind kind, bool isRepeat = false) =>
+        Steps.Count(each => (each.Step.Kind, each.Step.IsRepeat) == (kind, isRepeat)) is < MaxSteps and var count
+            ? new(kind, count + 1) { IsRepeat = isRepeat }
+            : null;
 
     private void Reach(StepId step, int bytes, string moment)
     {
-        Steps.Add((step, bytes));
+        Steps.Add(new(step, bytes, step.Kind == StepKind.Message && episode.Accidents.IsEmpty && (HasChanged() || step.IsRepeat)));
         if (_due.FindAll(each => each.Step == step) is not [_, ..] due)
             return;
         _due.RemoveAll(due.Contains);
@@ -190,6 +198,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (step.Kind != StepKind.End)
             HoldDisk(IsOver ? DiskHold.WaitingCalls : DiskHold.AllCalls);
         _isStriking = false;
+    }
+
+    /// <summary>Whether the node has called its disk since the last message, or its status or that of its peer is another.</summary>
+    private bool HasChanged()
+    {
+        var before = _reports;
+        _reports = (Node.Report, Peer.Report);
+        return (before is not null && before != _reports) || Steps is [.., { Step.Kind: StepKind.Disk }];
     }
 
     private void Strike(AccidentAt accident)
@@ -211,3 +227,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             c.Say($"After further writes, the delayed bytes arrive at {LateBursts[0].To}.");
     }
 }
+
+/// <summary>A step that an activity has reached.</summary>
+/// <param name="Bytes">The size of its burst, or else 0.</param>
+/// <param name="FollowsChange">
+/// Whether it is the first message after a node has changed, so that this one knows more than the others. Only undisturbed runs tell.
+/// </param>
+internal sealed record SeenStep(StepId Step, int Bytes = 0, bool FollowsChange = false);

@@ -5,14 +5,17 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Decides which episodes the next trial gets, and collects what the trials show.</summary>
 /// <remarks>
-/// Each activity first runs undisturbed, to count its steps; accidents begin as soon as one is counted. Every accident is tried once in
-/// every activity, and after that the one that has had the smallest share of its steps. Some episodes are drawn: walks, and those with
-/// several accidents. The episodes of one trial need the same number of nodes.
+/// Each activity first runs undisturbed, to count its steps; accidents begin as soon as one is counted. Activities and accidents
+/// then take turns by their weights. Some episodes are drawn: walks, and those with several accidents. The episodes of one trial need the
+/// same number of nodes.
 /// </remarks>
 internal sealed class EpisodeSearch
 {
     /// <summary>A new cluster costs as much as a few episodes. A longer trial would follow the findings of the others too late.</summary>
-    private const int EpisodesOfTrial = 30, CountingsOfTrial = 3;
+    private const int EpisodesOfTrial = 30;
+
+    /// <summary>While steps are counted, and on more nodes than most episodes need. A long trial would get ahead of all others.</summary>
+    private const int EpisodesOfShortTrial = 10;
 
     /// <summary>The share of the time for shrinking findings, and also that for meeting them again.</summary>
     private const double MaxShareOfKnown = 0.2;
@@ -25,11 +28,10 @@ internal sealed class EpisodeSearch
     /// <summary>So many trials on more than three nodes may end before their first episode, while none has got that far.</summary>
     private const int MaxFailedLargeTrials = 2;
 
-    /// <summary>An episode near a failure probably fails too, which costs a cluster. It waits for this share of the others.</summary>
-    private const double FailurePenalty = 0.05;
+    /// <summary>An episode near a failure probably fails too, which costs a cluster. Each failure adds this to its rank.</summary>
+    private const double FailurePenalty = 0.1;
 
     private readonly List<Finding> _findings = [];
-    private readonly HashSet<string> _signs = [];
 
     /// <summary>The activity of each walk that was drawn.</summary>
     private readonly List<ActivityTally> _walked = [];
@@ -67,6 +69,10 @@ internal sealed class EpisodeSearch
     /// <summary>Why nothing is tried that needs more than three nodes; null if it is.</summary>
     public string? WhyNoBystander { get; set; }
 
+    /// <summary>The first trial that changes members replaces one twice, which is slow. The others wait for what it learns.</summary>
+    private bool IsLearningMembers => Tallies.Where(tally => tally.Activity.Command == Commands.Remove).ToList() is var members
+        && members.Exists(tally => tally.IsCounting) && members.TrueForAll(tally => tally.Steps.IsEmpty);
+
     private int MaxNodes => WhyNoBystander is null ? int.MaxValue : Episode.NodeCount;
 
     /// <param name="isEnding">Whether the search is over, so that all findings are shrunk at once, and not one beside it.</param>
@@ -77,17 +83,23 @@ internal sealed class EpisodeSearch
         var mayShrink = _shrinkingSeconds <= MaxShareOfKnown * _seconds && !_findings.Exists(finding => finding.IsRunning);
         if (waiting is not null && (isEnding || waiting.Attempts == 0 || mayShrink))
             return new(waiting.BeginAttempt(), waiting);
-        var uncounted = Tallies.Where(tally => tally.WantsCounting).OrderBy(tally => tally.Activity.MinNodes).ToList();
-        var nodes = HasFixedSize ? null : uncounted.FirstOrDefault()?.Activity.MinNodes;
-        var episodes = uncounted.Where(tally => tally.Activity.MinNodes == (nodes ?? tally.Activity.MinNodes)).Take(CountingsOfTrial)
+
+        // One trial counts all starting states of an activity, because they need the same measurements of the system.
+        var first = Tallies.Where(tally => tally.WantsCounting && !(tally.Activity.Command == Commands.Remove && IsLearningMembers))
+            .MinBy(tally => (tally.Activity.MinNodes, -tally.Activity.Weight))?.Activity;
+        var nodes = HasFixedSize ? null : first?.MinNodes;
+        var episodes = Tallies.Where(tally => tally.WantsCounting && first?.Siblings.Contains(tally.Activity) is true)
             .Select(tally => tally.BeginCounting()).ToList();
 
-        // The steps that a trial counts are known only at its end, so such a trial is short.
-        var length = uncounted.Count > 0 ? 2 * CountingsOfTrial : EpisodesOfTrial;
+        // The steps that a trial counts are known only at its end, so such a trial is shortest.
+        var length = first is not null ? EpisodesOfShortTrial / 2
+            : Tallies.Any(tally => tally.MayBeCounted) ? EpisodesOfShortTrial
+            : EpisodesOfTrial;
         while (episodes.Count < length && Choose(nodes) is { } episode)
         {
             episodes.Add(episode);
             nodes = HasFixedSize ? null : episodes[0].MinNodes;
+            length = nodes > Episode.NodeCount ? Math.Min(length, EpisodesOfShortTrial) : length;
         }
 
         // A job without work would end for good, although steps are still being counted.
@@ -177,15 +189,17 @@ internal sealed class EpisodeSearch
         var maxNodes = Math.Min(nodes ?? MaxNodes, MaxNodes);
         var counted = Tallies.Where(tally => !tally.Steps.IsEmpty && tally.Activity.MinNodes <= maxNodes).ToList();
         var avoidsFailures = _meetingSeconds > MaxShareOfKnown * _seconds;
+        var isLearning = IsLearningMembers;
         var open =
             from tally in counted
             from single in tally.Accidents.Index()
             let needed = Math.Max(tally.Activity.MinNodes, single.Item.Accident.MinNodes)
             where single.Item.HasOpenSteps && needed == (nodes ?? needed) && needed <= MaxNodes
+                && !(single.Item.Accident.Command == Commands.Remove && isLearning)
             let failures = (4 * single.Item.Failures) + tally.Failures + FailuresOf(single.Item.Accident)
-            orderby avoidsFailures ? failures : 0, single.Item.Progress + (FailurePenalty * failures), single.Index
+            orderby avoidsFailures ? failures : 0, single.Item.Rank + (FailurePenalty * failures), single.Index
             select (Tally: tally, Single: single.Item);
-        var (next, walks) = (open.FirstOrDefault(), counted.FindAll(tally => tally.Activity.IsWalk && Fits(tally)));
+        var (next, walks) = (open.FirstOrDefault(), counted.FindAll(tally => tally.Activity.IsWalk && Fits(tally) && !isLearning));
         var others = counted.FindAll(tally => !tally.Activity.IsWalk && Fits(tally));
         var unwalked = walks.Find(tally => !_walked.Contains(tally));
         var hasPairsLeft = Tallies.Any(tally => tally.Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= MaxNodes));
@@ -197,9 +211,10 @@ internal sealed class EpisodeSearch
             return _walked[^1].DrawCombination(MaxNodes);
         }
 
-        if (next.Single is not null && (next.Single.Progress == 0 || avoidsFailures || others.Count == 0 || ++_chosen % DrawnOneIn != 0))
-            return new(next.Tally.Activity, [next.Single.Take(_signs)]);
-        if (others.Count == 0 || (next.Single is null && hasPairsLeft))
+        var mayDraw = others.Count > 0 && !isLearning;
+        if (next.Single is not null && (next.Single.Taken is [] || avoidsFailures || !mayDraw || ++_chosen % DrawnOneIn != 0))
+            return next.Tally.Take(next.Single, Tallies);
+        if (!mayDraw || (next.Single is null && hasPairsLeft))
             return null;
         var drawn = new[] { _random.Pick(others), _random.Pick(others) }.MinBy(each => each.Failures)!;
         return drawn.DrawCombination(HasFixedSize ? MaxNodes : drawn.Activity.MinNodes);

@@ -169,7 +169,7 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
     public bool IsNeed { get; init; }
 
     /// <inheritdoc cref="EpisodeRun.Steps"/>
-    public ImmutableArray<(StepId Step, int Bytes)> Steps { get; init; } = [];
+    public ImmutableArray<SeenStep> Steps { get; init; } = [];
 
     /// <summary>Those that are possible in its activity on this system.</summary>
     public ImmutableArray<Accident> Accidents { get; init; } = [];

@@ -68,8 +68,23 @@ internal static class LeaderActivities
         c.CatchUpClock(old, isPause: false);
         open.AddRange([c.Clients.Read(old, key), .. c.Write(old)]);
         c.Say($"{old} gets as much time as the others, then a read of {key} and another write.");
-        run.Count(old, successor, $"{old} hears from the others again", IsDone, until => c.Elapse(c.All, 2 * LongestTimeout, until));
+        HearOfSuccessor(run);
         c.Elapse(c.All, elections: 0.5, () => !open.Exists(request => request.IsOpen));
+    }
+
+    /// <summary>The old leader's log has no conflict, so whatever it appends by mistake may stay.</summary>
+    public static void FailoverWhileIdle(EpisodeRun run)
+    {
+        var (c, old, successor, _) = run;
+        c.Elect(successor, c.Others(old, successor));
+        c.Commit(successor, c.Others(old, successor));
+        HearOfSuccessor(run);
+    }
+
+    private static void HearOfSuccessor(EpisodeRun run)
+    {
+        var (c, old, successor, _) = run;
+        run.Count(old, successor, $"{old} hears from the others again", IsDone, until => c.Elapse(c.All, 2 * LongestTimeout, until));
 
         bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term && !(old.Applied < leader.Applied);
     }

@@ -14,6 +14,15 @@ internal static class MemberActivities
             until => run.Members.Pursue(removal, until));
     }
 
+    /// <summary>The leader's steps include all that it exchanges with the node that leaves.</summary>
+    public static void RemoveAsLeader(EpisodeRun run)
+    {
+        var removal = Begin(run, run.Third);
+        run.Count(
+            run.Leader, run.Second, $"{run.Third} is removed", () => run.Members.IsKnownTo(removal, run.Second),
+            until => run.Members.Pursue(removal, until));
+    }
+
     public static void Join(EpisodeRun run)
     {
         var (member, addition) = (run.Third, Begin(run, run.Third));

@@ -44,7 +44,7 @@ internal static class Walk
     {
         var c = run.Conductor;
         c.Chains.Extend(run.Leader, c.Others(run.Leader), Chains.Count);
-        run.Steps.Add((StepId.End, 0));
+        run.Steps.Add(new(StepId.End));
         foreach (var move in run.Episode.Accidents)
         {
             var leader = run.CurrentLeader ?? c.Others().MaxBy(node => node.Term)!;

@@ -205,15 +205,56 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void Every_accident_of_an_activity_is_tried_once_before_any_twice_and_then_some_are_combined()
+    public void An_activity_has_every_accident_before_a_light_one_comes_twice_and_then_some_are_combined()
     {
         var given = new List<Episode>();
 
-        Search(Operated, Operated, "catch-up/behind", episodes: 60, given);
+        Search(Operated, Operated, "catch-up", episodes: 120, given);
 
-        var firsts = given.Where(episode => !episode.Accidents.IsEmpty).Where(episode => episode.MinNodes == 3).Take(15);
-        Assert.That(firsts.Select(episode => episode.Accidents.Single().Accident), Is.Unique);
+        var singles = given.Where(episode => episode is { Accidents: [{ Accident.Weight: 1 }], MinNodes: 3 }).ToList();
+        Assert.That(singles.Take(15).Select(episode => episode.Accidents[0].Accident), Is.Unique);
+        Assert.That(singles.Take(15).Select(episode => episode.Activity).Distinct().Count(), Is.EqualTo(3));
+        Assert.That(singles.Take(15).Select(episode => episode.Accidents[0].Step).Distinct().Count(), Is.GreaterThan(2));
         Assert.That(given, Has.Some.Matches<Episode>(episode => episode.Accidents.Length > 1));
+    }
+
+    [Test]
+    public void Only_one_trial_learns_how_members_are_changed()
+    {
+        var search = new EpisodeSearch(Activity.All, seed: 1);
+        var snapshots = Enumerable.Range(0, 8).Select(_ => search.Next(isEnding: false)!).ToList();
+        var (_, counted, _) = Play(Operated, Operated.Measure(), snapshots[0].Episodes, seed: 2);
+        search.Add(snapshots[0], counted.Outcomes, failure: null, isCutShort: false);
+
+        EpisodeBatch[] all = [.. snapshots, .. Enumerable.Range(0, 20).Select(_ => search.Next(isEnding: false)!)];
+
+        Assert.That(all.Count(batch => batch.Episodes.Any(episode => episode.UsedCommands.Contains(Commands.Remove))), Is.EqualTo(1));
+    }
+
+    [Test]
+    public void The_acknowledgement_of_an_entry_is_a_step_although_it_looks_like_that_of_a_heartbeat()
+    {
+        var steps = Play(Operated, "transfer/behind").Trial.Outcomes.Single().Steps;
+        var repeat = steps.First(each => each.Step.IsRepeat);
+
+        var (verdict, _, story) = Play(Operated, $"transfer/behind: peer-cut-off at {repeat.Step}");
+
+        Assert.That(steps.TakeWhile(each => each != repeat), Has.Some.Property("Bytes").EqualTo(repeat.Bytes));
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(story, Has.Some.EndsWith("(repeat 1)."));
+    }
+
+    [TestCase(true, "n1")]
+    [TestCase(false, null)]
+    public void A_later_term_hides_the_leader_unless_it_is_that_of_a_node_that_leaves(bool isLeaving, string? leader)
+    {
+        Member[] nodes =
+        [
+            new("n1", _ => { }) { LastReport = new(Leads: true, Term: 6, Applied: null) },
+            new("n2", _ => { }) { LastReport = new(Leads: false, Term: 7, Applied: null), IsLeaving = isLeaving },
+        ];
+
+        Assert.That(Service.LeaderAmong(nodes)?.Name, Is.EqualTo(leader));
     }
 
     private static void AssertSound(string habit, int episodes)
@@ -223,7 +264,9 @@ internal sealed class EpisodeTableTests
         var search = Search(system, system, Activity.Any, episodes);
 
         Assert.That(search.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
-        Assert.That(search.Tallies.Where(tally => tally.Steps.IsEmpty).Select(tally => $"{tally.Activity}: {tally.WhyNot}"), Is.Empty);
+        var unbuilt = search.Tallies.Where(tally => tally.Steps.IsEmpty).Select(tally => $"{tally.Activity}: {tally.WhyNot}");
+        string[] lacking = system.ListsLearnersAsVoters ? ["members/promote: needs learners, but a new member votes at once"] : [];
+        Assert.That(unbuilt, Is.EqualTo(lacking));
     }
 
     private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(

@@ -146,7 +146,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         if (isRefused)
             Complete(request, new Completion.Unknown("refused"));
         else if (command.F is Commands.Snapshot or Commands.Transfer && _system.CommandDelayMs > 0)
-            _nodes[node].Accept(request);
+            _nodes[node].Accept(request, _system.CommandDelayMs);
+        else if (command.F == Commands.Remove && _system.RemovalDelayMs > 0)
+            _nodes[node].Accept(request, _system.RemovalDelayMs);
         else
             Step(() => _nodes[node].Ask(request));
         return request;

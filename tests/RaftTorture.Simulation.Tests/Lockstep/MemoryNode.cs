@@ -61,8 +61,14 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty ? null : new(
         Replica.AppliedIndex.Value,
-        [.. (_listsAll ? members : Replica.Configuration.Voters).Select(voter => $"{voter}").Except(_forgotten)],
-        [.. Replica.Configuration.Members.Where(member => !member.IsVoter).Select(member => $"{member.Id}")]);
+        [.. ListedVoters.Select(voter => $"{voter}").Except(_forgotten)],
+        [.. Learners.Except(ListedVoters).Select(learner => $"{learner}")]);
+
+    private IEnumerable<NodeId> Learners => Replica.Configuration.Members.Where(member => !member.IsVoter).Select(member => member.Id);
+
+    private IEnumerable<NodeId> ListedVoters => _listsAll ? members
+        : system.ListsLearnersAsVoters ? Replica.Configuration.Members.Select(member => member.Id)
+        : Replica.Configuration.Voters;
 
     public void Start()
     {
@@ -166,9 +172,9 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         ClientRequest Write(KvCommand command) => new ClientRequest.Write(number, new LogCommand.Once(command));
     }
 
-    public void Accept(Request command)
+    public void Accept(Request command, int delayMs)
     {
-        _accepted.Add((new Request(command.Node, command.Operation), NowMs + system.CommandDelayMs));
+        _accepted.Add((new Request(command.Node, command.Operation), NowMs + delayMs));
         cluster.Complete(command, new Completion.Ok(Value.Absent));
     }
 
@@ -232,6 +238,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         foreach (var due in _accepted.FindAll(each => each.DueMs <= NowMs).Where(_accepted.Remove))
             Ask(due.Command);
+        foreach (var learner in system.ListsLearnersAsVoters && IsUp && Leads && IsDue(100) ? Learners.ToList() : [])
+            Handle(new Batch([], [new ClientRequest.ChangeMembers(++_requests, new MembershipChange.Promote(learner))]));
         if (IsDue(system.TermGaugeMs))
             _term = Replica.Term.Value;
         if (IsDue(system.ApplyEveryMs))

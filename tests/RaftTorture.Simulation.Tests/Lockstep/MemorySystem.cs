@@ -39,6 +39,8 @@ internal sealed record MemorySystem(string Name)
         new("a leader that does not remove itself") { RefusesOwnRemoval = true },
         new("a node must run before it is added") { AddsOnlyRunningNodes = true },
         new("commands that happen seconds later") { CommandDelayMs = 3000 },
+        new("a new member that is a voter at once") { ListsLearnersAsVoters = true },
+        new("a removal that the leader completes later") { RemovalDelayMs = 100 },
         new("the length of the log as the applied index") { ReportsLogLength = true, HasDigests = false },
     ];
 
@@ -122,6 +124,12 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>A snapshot or a transfer is accepted at once, and happens so much later; 0 for at once.</summary>
     public int CommandDelayMs { get; init; }
+
+    /// <summary>The same for the removal of a member.</summary>
+    public int RemovalDelayMs { get; init; }
+
+    /// <summary>The leader also promotes them by itself. So a listed voter is of use only after the others have served for a while.</summary>
+    public bool ListsLearnersAsVoters { get; init; }
 
     /// <summary>After a snapshot, all nodes refuse another for so long.</summary>
     public int SnapshotPauseMs { get; init; }
