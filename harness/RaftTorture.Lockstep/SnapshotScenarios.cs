@@ -62,7 +62,7 @@ internal static class SnapshotScenarios
     {
         var (c, leader, behind) = (trial.Conductor, lag.Leader, lag.Behind);
         var applied = leader.Applied;
-        c.Drive(leader, [behind, follower], () => leader.Leads && behind.Applied >= applied, applied is null ? 3 : 10);
+        c.Drive(leader, [behind, follower], IsDone, applied is null ? 3 : 10);
         var hasCaughtUp = applied is null ? c.TryCommit(leader, [behind]).IsOk : behind.Applied >= applied;
         if (!lag.IsSnapshot)
             trial.CancelTest();
@@ -70,6 +70,13 @@ internal static class SnapshotScenarios
         lag.RequireSnapshot(c);
         c.Say($"{behind} catches up by a snapshot.");
         trial.Observe(lag.IsSnapshot, $"{behind} installed a snapshot ({lag.Evidence})");
+
+        bool IsDone()
+        {
+            if (c.Habits.ApplyNs == 0)
+                lag.WatchStep();
+            return leader.Leads && behind.Applied >= applied;
+        }
     }
 }
 
@@ -84,6 +91,8 @@ internal sealed class Lag
     private readonly Func<long> _received;
     private readonly long _entryBytes;
     private readonly long? _appliedBefore;
+    private (long? Applied, long Bytes) _lastStep;
+    private string? _jump;
 
     private Lag(Member leader, Member behind, int count, long entryBytes) =>
         (Leader, Behind, Count, _entryBytes, _received, _appliedBefore) =
@@ -100,11 +109,12 @@ internal sealed class Lag
     /// Whether it has caught up by a snapshot, once it has. The leader may report that it sends one. Otherwise the bytes show it,
     /// because the values alone are more, also if they are compressed, unless the leader reports that it has no such snapshot.
     /// </summary>
-    public bool IsSnapshot => Leader.HasSentSnapshot || (_received() < 2 * _entryBytes / 3 && !(Leader.Snapshot <= _appliedBefore));
+    public bool IsSnapshot =>
+        Leader.HasSentSnapshot || _jump is not null || (_received() < 2 * _entryBytes / 3 && !(Leader.Snapshot <= _appliedBefore));
 
     public string Evidence => Leader.HasSentSnapshot
         ? $"{Leader} reported to send one"
-        : $"it caught up on {_entryBytes:N0} bytes of values with {_received():N0}";
+        : _jump ?? $"it caught up on {_entryBytes:N0} bytes of values with {_received():N0}";
 
     /// <summary>The writes that are known to cause a snapshot, or else a guess. Later attempts take more.</summary>
     public static int CountFor(Conductor c, int attempt)
@@ -129,6 +139,18 @@ internal sealed class Lag
         c.Drive(leader, followers, () => false, elections: 0.5); // What it had queued for the lost connection comes now.
         c.Lose([leader, absent], [leader, absent]);
         return new Lag(leader, absent, count, (long)count * c.Clients.ValueBytes(bytes));
+    }
+
+    /// <summary>
+    /// Notes if the node has got the leader's snapshot in one step, with fewer bytes than the entries that it skips. The total can be much
+    /// more, if the leader goes back entry by entry and sends its log each time.
+    /// </summary>
+    public void WatchStep()
+    {
+        var (skipped, bytes) = (Behind.Snapshot - _lastStep.Applied, _received() - _lastStep.Bytes);
+        if (skipped > Count / 2 && bytes < _entryBytes / 3 && Behind.Snapshot == Leader.Snapshot)
+            _jump = $"its own snapshot passed {skipped} further entries with {bytes:N0} bytes";
+        _lastStep = (Behind.Applied, _received());
     }
 
     /// <summary>Ends the scenario unless the node has caught up by a snapshot, and notes that for later trials.</summary>
