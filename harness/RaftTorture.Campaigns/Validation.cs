@@ -148,7 +148,14 @@ public static class TriedPairs
         let parts = text.Split(": ", 2)
         from words in parts[^1].Split(", ").Select(accident => accident.Split(' '))
         from step in words.Skip(1)
-        let at = step switch { ['m', .. var n] => $"message {n}", ['d', .. var n] => $"disk {n}", _ => "end" }
+        let at = step switch
+        {
+            ['m', .. var n] => $"message {n}",
+            ['r', .. var n] => $"repeat {n}",
+            ['d', .. var n] => $"disk {n}",
+            "e" => "end",
+            _ => step,
+        }
         let episode = $"{parts[0]}: {words[0]} at {at}"
         where Episode.WhyInvalid(episode) is null
         select episode;

@@ -155,9 +155,10 @@ public sealed class ValidationSchedule : ICaseSchedule
             return isLate || Answer.WasSeen(known.Signature) ? null : each with { TimeLimitSeconds = seconds };
         }
 
-        // Each search measures the system and counts the steps anew. So it goes on if it keeps neither rules nor runs waiting.
-        if (method == Method.Fuzz && isBesideRuns && !Answer.HasPoints && Answer.Rules.Count > 0 && OpenRules().Length == 0)
-            seconds = (int)BudgetSeconds;
+        // Each search measures the system and counts the steps anew. So it goes on if it keeps no runs waiting, until only the time for
+        // the undecided rules is left.
+        if (method == Method.Fuzz && isBesideRuns && !Answer.HasPoints && Answer.Rules.Count > 0)
+            seconds = Math.Max(seconds, (int)SecondsLeft - SecondsFor(OpenRules()));
 
         // The first case of each method begins however late it is.
         var isFirst = !_begun.Contains(method);
@@ -193,7 +194,9 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (Answer.Rules.Count == 0 || (Answer.HasPoints && Answer.ResultsOf(Method.Fuzz).Count % RoundsBetweenRules == 0))
             return each;
         var open = OpenRules();
-        var share = Math.Max(LongOverheadSeconds, Validation.TimeLimitSeconds(_plan, Method.Rules) * open.Length / Rule.All.Length);
-        return open.Length > 0 ? each with { Rules = open, TimeLimitSeconds = Math.Min(each.TimeLimitSeconds!.Value, share) } : null;
+        return open is [] ? null : each with { Rules = open, TimeLimitSeconds = Math.Min(each.TimeLimitSeconds!.Value, SecondsFor(open)) };
     }
+
+    private int SecondsFor(string[] rules) =>
+        rules is [] ? 0 : Math.Max(LongOverheadSeconds, Validation.TimeLimitSeconds(_plan, Method.Rules) * rules.Length / Rule.All.Length);
 }

@@ -79,7 +79,7 @@ internal static class VoteScenarios
         c.Lose([candidate], [third]);
         if (c.Habits.HasPreVotes)
             c.TimeOut(third);
-        c.Lose([third], [candidate]);
+        c.Lose([third, candidate], [third, candidate]); // The candidate may have sent its request again, on a new connection.
         c.Campaign(candidate, c.Habits.HasPreVotes ? [third] : []);
         Require(!candidate.Leads, $"{candidate} won before the vote arrived");
 

@@ -114,7 +114,7 @@ public sealed record Activity(string Name, string Start, string Description)
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
 
-    /// <summary>Its share of a search, compared with others. About half of the fixes in production Rafts concern snapshots or members.</summary>
+    /// <summary>Its share of a search, compared with others. Half of the fixes in production Rafts concern snapshots or members.</summary>
     internal int Weight => Name is "install-snapshot" or "take-snapshot" or "members" ? 2 : 1;
 
     /// <summary>The starting states of its name that need as many nodes, with this one.</summary>

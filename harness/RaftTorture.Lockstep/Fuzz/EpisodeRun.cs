@@ -16,7 +16,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>The bursts since the last one with entries. A repetition is no step, or heartbeats would shift the numbers.</summary>
     private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
 
-    /// <summary>The links without a burst since the node's last disk call. The first may acknowledge or commit what it has written.</summary>
+    /// <summary>The links without a burst since the node's last disk call. The first may acknowledge or commit that write.</summary>
     private readonly HashSet<(string From, string To)> _silentLinks = [];
     private (RoleReport Node, RoleReport Peer)? _reports;
     private string? _beginning;

@@ -163,7 +163,8 @@ public class ValidationTests
     [TestCase(false)]
     public async Task The_next_night_leaves_out_what_was_tried_until_all_pairs_have_had_their_turn(bool lackedTime)
     {
-        string[] tried = [.. new[] { "lost at message 12", "power-cut at disk 2", "power-cut at end" }.Select(e => $"{Passed.Name}: {e}")];
+        string[] pairs = ["lost at message 12", "lost at repeat 1", "power-cut at disk 2", "power-cut at end"];
+        string[] tried = [.. pairs.Select(pair => $"{Passed.Name}: {pair}")];
         var trend = Path.Combine(_folder.FullName, "trend.jsonl");
         var item = Passed with { Tried = tried, LackedTime = lackedTime };
         var first = await PlayAsync(each => each.Method == Method.Fuzz ? Tested(each, item) : null);
@@ -200,6 +201,23 @@ public class ValidationTests
 
         Assert.That((sweep.Method, run.Method), Is.EqualTo((Method.Rules, Method.Run)));
         Assert.That(schedule.TakeNext([run], limit: 2)!.Method, Is.EqualTo(Method.Fuzz));
+    }
+
+    [TestCase(Validity.Valid, 500)]
+    [TestCase(Validity.Unknown, 440)]
+    public void One_search_gets_all_the_time_that_undecided_rules_leave(Validity rule, int seconds)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(_plan, Shard.Whole, [], () => now);
+        var check = schedule.TakeNext([], limit: 2)!;
+        schedule.Add(check, ScriptedPlayer.Valid(check));
+        var rules = schedule.TakeNext([], limit: 2)!;
+        now = TimeSpan.FromSeconds(100);
+        schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
+
+        var search = schedule.TakeNext([], limit: 2)!;
+
+        Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
     }
 
     [TestCase(600, false)]

@@ -24,6 +24,15 @@ public sealed class LivenessVerdictTests
         Assert.That(ProcessesVerdict.Of([new NodeExit("n2", code, "node n2 ended")]).Validity, Is.EqualTo(expected));
 
     [Test]
+    public void A_node_that_exits_with_0_gets_the_advice_of_a_supervisor()
+    {
+        var verdict = ProcessesVerdict.Of([new NodeExit("n2", 0, "node n2 ended")]);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown));
+        Assert.That(verdict.Summary, Does.Contain("supervisor").And.Not.Contain("another program"));
+    }
+
+    [Test]
     public void What_came_back_came_back_whoever_was_killed() =>
         Assert.That(LivenessVerdict.Of(10, isHealed: true, [], [], [], new NodeExit("n2", 137, "killed")).Validity, Is.EqualTo(Validity.Valid));
 

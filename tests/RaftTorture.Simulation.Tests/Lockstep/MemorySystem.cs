@@ -128,7 +128,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The same for the removal of a member.</summary>
     public int RemovalDelayMs { get; init; }
 
-    /// <summary>The leader also promotes them by itself. So a listed voter is of use only after the others have served for a while.</summary>
+    /// <summary>The leader also promotes them by itself. So a listed voter is of use only after the others have served.</summary>
     public bool ListsLearnersAsVoters { get; init; }
 
     /// <summary>After a snapshot, all nodes refuse another for so long.</summary>

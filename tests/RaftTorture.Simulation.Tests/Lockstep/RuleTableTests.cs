@@ -3,6 +3,7 @@ using RaftTorture.Lockstep;
 using RaftTorture.Raft;
 using RaftTorture.Scenarios.Plans;
 using static RaftTorture.Simulation.Tests.Lockstep.MemorySystem;
+using Member = RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Simulation.Tests.Lockstep;
 
@@ -178,6 +179,29 @@ internal sealed class RuleTableTests
     [Test]
     public void A_log_of_small_values_is_not_taken_for_a_snapshot() => AssertOutcome(
         Test("snapshot-conflict", Plain with { HasSnapshots = false, MaxValueBytes = 64 }), RuleState.Untestable, "needs snapshots");
+
+    [TestCase(10, 1000, true)]
+    [TestCase(140, 1000, false, Description = "it has applied the entries, and taken a snapshot of its own")]
+    [TestCase(10, 150_000, false, Description = "the entries have come in one burst")]
+    public void After_many_bytes_only_a_jump_to_the_leaders_snapshot_shows_one(long appliedBefore, int lastBytes, bool isSnapshot)
+    {
+        var c = new Conductor(new MemoryCluster(Plain, 3, seed: 1), new Plan { Seed = 1 }, Plain.Measure());
+        var leader = new Member("n1", _ => { }) { LastReport = new(Leads: true, Term: 1, Applied: 160, Snapshot: 160) };
+        var behind = new Member("n2", _ => { }) { LastReport = new(Leads: false, Term: 1, Applied: 10, Snapshot: 0) };
+        var lag = Lag.Begin(c, leader, [], behind, count: 150, bytes: 1000);
+
+        Step(bytes: 900_000, appliedBefore, snapshot: 0);
+        Step(lastBytes, applied: 160, snapshot: 160);
+
+        Assert.That(lag.IsSnapshot, Is.EqualTo(isSnapshot));
+
+        void Step(int bytes, long applied, long snapshot)
+        {
+            behind.CountReceived(leader.Name, bytes);
+            behind.LastReport = behind.LastReport with { Applied = applied, Snapshot = snapshot };
+            lag.WatchStep();
+        }
+    }
 
     [Test]
     public void The_rules_of_votes_obey_the_status_checks_of_the_target_file() =>
