@@ -70,8 +70,9 @@ internal sealed class EpisodeSearch
     public string? WhyNoBystander { get; set; }
 
     /// <summary>The first trial that changes members replaces one twice, which is slow. The others wait for what it learns.</summary>
-    private bool IsLearningMembers => Tallies.Where(tally => tally.Activity.Command == Commands.Remove).ToList() is var members
-        && members.Exists(tally => tally.IsCounting) && members.TrueForAll(tally => tally.Steps.IsEmpty);
+    private bool IsLearningMembers => !HasCountedMembers && Tallies.Any(tally => ChangesMembers(tally) && tally.IsCounting);
+
+    private bool HasCountedMembers => Tallies.Any(tally => ChangesMembers(tally) && (!tally.Steps.IsEmpty || tally.IsUntestable));
 
     private int MaxNodes => WhyNoBystander is null ? int.MaxValue : Episode.NodeCount;
 
@@ -83,18 +84,11 @@ internal sealed class EpisodeSearch
         var mayShrink = _shrinkingSeconds <= MaxShareOfKnown * _seconds && !_findings.Exists(finding => finding.IsRunning);
         if (waiting is not null && (isEnding || waiting.Attempts == 0 || mayShrink))
             return new(waiting.BeginAttempt(), waiting);
+        if (BeginCountings() is [_, ..] countings)
+            return new(countings, Shrinks: null);
 
-        // One trial counts all starting states of an activity, because they need the same measurements of the system.
-        var first = Tallies.Where(tally => tally.WantsCounting && !(tally.Activity.Command == Commands.Remove && IsLearningMembers))
-            .MinBy(tally => (tally.Activity.MinNodes, -tally.Activity.Weight))?.Activity;
-        var nodes = HasFixedSize ? null : first?.MinNodes;
-        var episodes = Tallies.Where(tally => tally.WantsCounting && first?.Siblings.Contains(tally.Activity) is true)
-            .Select(tally => tally.BeginCounting()).ToList();
-
-        // The steps that a trial counts are known only at its end, so such a trial is shortest.
-        var length = first is not null ? EpisodesOfShortTrial / 2
-            : Tallies.Any(tally => tally.MayBeCounted) ? EpisodesOfShortTrial
-            : EpisodesOfTrial;
+        var (episodes, nodes) = (new List<Episode>(), (int?)null);
+        var length = Tallies.Any(tally => tally.MayBeCounted) ? EpisodesOfShortTrial : EpisodesOfTrial;
         while (episodes.Count < length && Choose(nodes) is { } episode)
         {
             episodes.Add(episode);
@@ -141,6 +135,21 @@ internal sealed class EpisodeSearch
         else if (finding.EndAttempt(failure))
             return MergeOrKeep(finding);
         return failure is null ? null : Note(failure);
+    }
+
+    private static bool ChangesMembers(ActivityTally tally) => tally.Activity.Command == Commands.Remove;
+
+    /// <summary>
+    /// One trial counts the starting states of an activity, because they need the same measurements. Changes of members are slow, and their
+    /// steps are known only when the trial ends: so one of them comes alone, and then a few at a time.
+    /// </summary>
+    private ImmutableArray<Episode> BeginCountings()
+    {
+        var wanted = Tallies.Where(tally => tally.WantsCounting && !(ChangesMembers(tally) && IsLearningMembers)).ToList();
+        if (wanted.MinBy(tally => (tally.Activity.MinNodes, -tally.Activity.Weight)) is not { } first)
+            return [];
+        var count = !ChangesMembers(first) ? wanted.Count : HasCountedMembers ? 3 : 1;
+        return [.. wanted.Where(tally => first.Activity.Siblings.Contains(tally.Activity)).Take(count).Select(e => e.BeginCounting())];
     }
 
     /// <summary>A system may not run on four nodes. Each further attempt would cost a cluster.</summary>
