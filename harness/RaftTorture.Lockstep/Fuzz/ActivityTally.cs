@@ -200,7 +200,7 @@ internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predi
 
     public required int Weight { get; init; }
 
-    /// <summary>Between 0 and 1. It differs among the starting states, so that an activity has all accidents before any twice.</summary>
+    /// <summary>Between 0 and 1. It differs among the starting states, so that they begin with different accidents.</summary>
     public required double Offset { get; init; }
 
     /// <summary>The lowest one of a search is next.</summary>

@@ -13,7 +13,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private readonly List<AccidentAt> _due = [.. episode.Accidents];
     private readonly List<(AccidentAt Accident, Func<bool> HasHit)> _struck = [];
 
-    /// <summary>The bursts since the last one with entries. A repetition is no step, or heartbeats would shift the numbers.</summary>
+    /// <summary>The bursts since the last one with entries. A repetition gets no message number, or heartbeats would shift those.</summary>
     private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
 
     /// <summary>The links without a burst since the node's last disk call. The first may acknowledge or commit that write.</summary>
