@@ -17,8 +17,26 @@ public sealed class LeftoversTests
         harness.Kill();
         await Eventually.IsTrue(() => !nodes.Any(node => node.IsAlive), "all nodes are gone");
 
-        Assert.That(nodes.SelectMany(DiagnosticFilesOf), Has.Exactly(9).Items, "the killed ones left them");
         await harness.WaitForExitAsync(); // Its nodes die before it has ended.
+        In(directory).End();
+        Assert.That(nodes.SelectMany(DiagnosticFilesOf), Is.Empty);
+    }
+
+    /// <summary>The test kills the nodes. One that watches its parent may see its input close first, and remove its own files.</summary>
+    [Test]
+    [Platform("Linux", Reason = "the names of the files have the start time from /proc")]
+    public async Task The_diagnostic_files_of_killed_nodes_are_removed_with_their_dead_run()
+    {
+        using var directory = new TemporaryDirectory();
+        using var harness = await DoomedHarness.StartAsync(directory.Path, FakeNode.IgnoresParent);
+        var nodes = RegisteredIn(directory);
+        harness.Kill();
+        await harness.WaitForExitAsync();
+        foreach (var node in nodes)
+            Signal.Kill.SendTo(node.Pid);
+        await Eventually.IsTrue(() => !nodes.Any(node => node.IsAlive), "all nodes are gone");
+
+        Assert.That(nodes.SelectMany(DiagnosticFilesOf), Has.Exactly(9).Items, "the killed ones left them");
         In(directory).End();
         Assert.That(nodes.SelectMany(DiagnosticFilesOf), Is.Empty);
     }
