@@ -36,7 +36,8 @@ internal sealed class FuzzSweep : Sweep
     private protected override bool HasFinding => Search.Findings.Any(finding => finding.IsDone);
 
     private protected override string Tally =>
-        $"{Search.Episodes} episodes, {Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
+        $"{Search.Episodes} {(Search.Episodes == 1 ? "episode" : "episodes")}, "
+        + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
         + $"{Search.Findings.Count} {(Search.Findings.Count == 1 ? "finding" : "findings")}";
 
     private protected override IEnumerable<Sighting> Failures =>

@@ -5,7 +5,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Decides which episodes the next trial gets, and collects what the trials show.</summary>
 /// <remarks>
-/// Each activity first runs undisturbed, to count its steps; accidents begin as soon as one is counted. Activities and accidents
+/// Each activity first runs undisturbed, to count its steps; a job with nothing to count gets accidents. Activities and accidents
 /// then take turns by their weights, and an activity that is slower than most gets fewer. Some episodes are drawn: walks, and those with
 /// several accidents. The episodes of one trial need the same number of nodes.
 /// </remarks>
