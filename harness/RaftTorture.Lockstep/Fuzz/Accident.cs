@@ -116,6 +116,11 @@ public sealed record Accident(string Name, StepKind Steps)
         var (c, burst) = (run.Conductor, run.Burst!);
         if (burst.IsDatagram)
             return Seen(false);
+
+        // Earlier bytes of the connection arrive first, because TCP leaves no gap. A walk may have chosen a burst behind them.
+        var stream = c.Cluster.Nodes.Held.Where(each => (each.Connection, each.From) == (burst.Connection, burst.From));
+        foreach (var earlier in stream.TakeWhile(each => each != burst).ToList())
+            c.Release(earlier, earlier.Bytes);
         var arrived = c.Release(burst, burst.Bytes / 2);
         c.Lose([burst]);
         c.Say($"{arrived:N0} of them arrive, and the connection ends.");

@@ -25,6 +25,14 @@ internal sealed class EpisodeTableTests
     [TestCaseSource(nameof(EachHabit)), Nightly]
     public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
 
+    [Test]
+    public void Half_a_burst_does_not_overtake_earlier_bytes_of_its_connection()
+    {
+        var (_, trial, story) = Play(Operated, "walk/three: read leader +0, requests leader +0, writes third +0, half-delivered third +3");
+        Assert.That(story, Has.Some.Contains("of them arrive"));
+        Assert.That(((MemoryCluster)trial.Conductor.Cluster).HasReordered, Is.False);
+    }
+
     [TestCaseSource(nameof(EachAccident))]
     public void An_accident_hits_and_has_a_sentence_in_the_story(string accident)
     {

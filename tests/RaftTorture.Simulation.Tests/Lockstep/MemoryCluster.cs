@@ -98,9 +98,13 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void ReleaseDiskCall(string node) => Step(_nodes[node].ReleaseFlush);
 
+    /// <summary>Whether a burst has overtaken an earlier one of its connection, which TCP rules out.</summary>
+    public bool HasReordered { get; private set; }
+
     public bool Release(Burst burst, int bytes)
     {
         var (held, connection) = ((MemoryBurst)burst, _connections[burst.Connection]);
+        HasReordered |= _held.First(each => (each.Connection, each.From) == (burst.Connection, burst.From)) != held;
         var messages = held.Take(bytes);
         if (held.Bytes == 0)
             _held.Remove(held);
