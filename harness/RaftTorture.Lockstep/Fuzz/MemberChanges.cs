@@ -176,6 +176,7 @@ internal sealed class MemberChanges(Conductor c)
         RequireKept();
         foreach (var each in Open.Where(each => each.Stage == Stage.Removing).ToList())
             TryAdvance(each);
+        AwaitAgreedVoters();
         var leader = Service.LeaderAmong(Talkers) ?? AwaitService();
         if (c.Cluster.AskMembers(leader.Name) is not { } list)
             return;
@@ -284,6 +285,19 @@ internal sealed class MemberChanges(Conductor c)
         replacement is { IsBehind: true } or { Stage: Stage.Promoting, Applied: not null, Node.Applied: null }
             ? $"the new member {replacement.Node} did not catch up"
             : $"'{replacement.Field}' of {replacement.Node} had no effect{Clients.ErrorOf(replacement.Request)}";
+
+    /// <summary>
+    /// Gives the voters time to get the leader's list. A deposed leader may still have an uncommitted removal. It then campaigns without
+    /// asking the removed node, and stays a term ahead of it: a sound Raft may need many timeouts for an election among these two.
+    /// </summary>
+    private void AwaitAgreedVoters()
+    {
+        for (var waited = 0; waited < 4 * LongestTimeout && !AreAgreed(); waited++)
+            c.Elapse(Talkers, elections: 1);
+
+        bool AreAgreed() => Service.LeaderAmong(Talkers) is { } leader && (c.Cluster.AskMembers(leader.Name) is not { } list
+            || list.Voters.All(voter => c.Cluster.AskMembers(voter)?.Voters.SequenceEqual(list.Voters) is not false));
+    }
 
     private void Tick(Deadline deadline, Func<string> whatFailed)
     {

@@ -28,9 +28,26 @@ internal sealed class EpisodeTableTests
     [Test]
     public void Half_a_burst_does_not_overtake_earlier_bytes_of_its_connection()
     {
-        var (_, trial, story) = Play(Operated, "walk/three: read leader +0, requests leader +0, writes third +0, half-delivered third +3");
+        const string walk = "walk/three: read leader +0, requests leader +0, writes third +0, half-delivered third +3";
+
+        var (verdict, _, story) = Play(Operated, walk); // MemoryCluster.Release asserts the order.
+
         Assert.That(story, Has.Some.Contains("of them arrive"));
-        Assert.That(((MemoryCluster)trial.Conductor.Cluster).HasReordered, Is.False);
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
+    public void A_deposed_leader_drops_its_uncommitted_removal_before_majorities_must_serve()
+    {
+        var system = Plain with { HasOperator = true };
+        var walk = Episode.Parse("walk/three: isolate leader +8, remove second +9, timeouts third +3, read leader +3");
+        var habits = Play(system, "members/remove").Trial.Conductor.Habits;
+
+        // Whether an election among nodes with different members takes too long depends on their timeouts.
+        var trials = Enumerable.Range(1, 200).Select(seed => Play(system, habits, [walk], (ulong)seed)).ToList();
+
+        Assert.That(trials.Where(each => each.Verdict.Validity != Validity.Valid).Select(each => each.Verdict.Summary), Is.Empty);
+        Assert.That(trials.Select(each => each.Story), Is.All.Some.Contains("n1 n2 n3. Each majority of the voters is asked"));
     }
 
     [TestCaseSource(nameof(EachAccident))]

@@ -98,13 +98,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void ReleaseDiskCall(string node) => Step(_nodes[node].ReleaseFlush);
 
-    /// <summary>Whether a burst has overtaken an earlier one of its connection, which TCP rules out.</summary>
-    public bool HasReordered { get; private set; }
-
+    /// <remarks>Fails the test if the burst overtakes another of its connection: a sound system may rely on the order of TCP.</remarks>
     public bool Release(Burst burst, int bytes)
     {
         var (held, connection) = ((MemoryBurst)burst, _connections[burst.Connection]);
-        HasReordered |= _held.First(each => (each.Connection, each.From) == (burst.Connection, burst.From)) != held;
+        if (_held.First(each => (each.Connection, each.From) == (burst.Connection, burst.From)) != held)
+            Assert.Fail($"Bytes from {burst.From} to {burst.To} overtake earlier ones after: {string.Join(' ', Story.TakeLast(5))}");
         var messages = held.Take(bytes);
         if (held.Bytes == 0)
             _held.Remove(held);
