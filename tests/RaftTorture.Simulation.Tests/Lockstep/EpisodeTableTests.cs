@@ -283,6 +283,26 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
+    public void A_search_skips_the_pairs_that_an_earlier_one_has_tried()
+    {
+        var first = FirstPairs(tried: []);
+
+        var second = FirstPairs(tried: first);
+
+        Assert.That(FirstPairs(tried: []), Is.Not.Empty.And.EqualTo(first));
+        Assert.That(second, Is.Not.Empty);
+        Assert.That(second.Intersect(first), Is.Empty);
+
+        static string[] FirstPairs(string[] tried)
+        {
+            var search = new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1, tried);
+            var counting = search.Next(isEnding: false)!;
+            search.Add(counting, Play(Operated, Operated.Measure(), counting.Episodes, seed: 2).Trial.Outcomes, null, false);
+            return [.. search.Next(isEnding: false)!.Episodes.Where(each => each.Accidents.Length == 1).Select(each => $"{each}")];
+        }
+    }
+
+    [Test]
     public void Only_one_trial_learns_how_members_are_changed()
     {
         var search = new EpisodeSearch(Activity.All, seed: 1);
