@@ -100,7 +100,12 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         }
 
         var why = process.IsAlive ? $"did not serve on {_system.ReadyAddressOf(Endpoint)} within {patience.TotalSeconds} s" : $"ended with code {await process.Ended} before it was ready";
-        throw new ClusterException($"node {Id} {why}; {Log.Tail}") { HasNodeEnded = !process.IsAlive, Log = Log.LastLines };
+        throw new ClusterException($"node {Id} {why}; {Log.Tail}")
+        {
+            HasNodeEnded = !process.IsAlive,
+            Log = Log.LastLines,
+            Crash = process.IsAlive ? null : Log.FindCrash(await process.Ended),
+        };
     }
 
     public async Task SendAsync(Signal signal, CancellationToken cancellation)

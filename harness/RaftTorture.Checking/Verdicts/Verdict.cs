@@ -101,4 +101,16 @@ internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = fa
     /// <summary>The last lines of its log, or the line with the failure; null if they are not known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Log { get; init; }
+
+    /// <summary>The kind and the message of the crash; empty if the node printed none, null in results of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Error { get; init; }
+
+    /// <summary>The first function outside the runtime and the logger, or else a file; null if the node printed neither.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Place { get; init; }
+
+    /// <summary>Whether it ended although no exit code is known. A failure at a start with neither is a hang.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasEnded { get; init; }
 }

@@ -86,7 +86,7 @@ internal static class RunVerdict
             new Verdict(Start, Validity.Unknown, failure.Message)
             {
                 Facts = failure.HasNodeEnded ? [NodeEnded] : [],
-                NodeFailures = failure.Log.Count == 0 ? null : [new("a node", 0, IsAtStart: true) { Log = failure.Log }],
+                NodeFailures = failure.Log.Count == 0 ? null : [ToNodeFailure(failure)],
             },
         ]);
 
@@ -110,6 +110,14 @@ internal static class RunVerdict
 
     public static Verdict FirstInvalid(Verdict verdict) =>
         verdict.Parts.FirstOrDefault(part => part.Validity == Validity.Invalid) ?? verdict;
+
+    private static NodeFailure ToNodeFailure(ClusterException failure) => new("a node", 0, IsAtStart: true)
+    {
+        HasEnded = failure.HasNodeEnded,
+        Log = failure.Log,
+        Error = failure.Crash?.Error,
+        Place = failure.Crash?.Place,
+    };
 
     /// <summary>The prefix keeps a user's checker from being taken for a built-in one of the same name.</summary>
     private static Verdict CheckCustom(IChecker checker, IReadOnlyList<HistoryEvent> history, CheckLimits limits) =>

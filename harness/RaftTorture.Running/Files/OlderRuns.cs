@@ -49,7 +49,7 @@ internal static class OlderRuns
     private static NodeFailure[]? ParseLog(Verdict verdict) =>
         verdict is { Checker: ProcessesVerdict.Name, Validity: Validity.Invalid }
         && verdict.Summary.Split("; its log ends: ", 2) is [_, var log]
-            ? [(verdict.NodeFailure ?? ParseNodeFailure(verdict) ?? new("", 0)) with { Log = log.Split(" | ") }]
+            ? [(verdict.NodeFailure ?? ParseNodeFailure(verdict) ?? new("", 0)) with { Log = log.Split(" | "), HasEnded = true }]
             : null;
 
     /// <summary>The first fact is "n1 ended" or "n1", and its value begins with the seconds.</summary>

@@ -26,7 +26,7 @@ public static partial class LoggedError
     /// <summary>The message of a line: without its time, its process id, the directories of its paths, and the JSON around it.</summary>
     public static string MessageOf(string line)
     {
-        var text = FromJson(line) ?? Start(line);
+        var text = FromJson(line, MessageFields) ?? Start(line);
         text = Field().Matches(text) is [_, ..] fields ? string.Join(": ", fields.Select(field => field.Groups["text"].Value)) : text;
         return Spaces().Replace(Noise().Replace(Prefix().Replace(text, ""), ""), " ").Trim();
     }
@@ -38,35 +38,66 @@ public static partial class LoggedError
         return slug[..Math.Min(slug.Length, MaxIdLength)].ToLowerInvariant();
     }
 
-    /// <summary>Equal for failures with the same error. At a start, that error is taken for the sign of another bug.</summary>
-    internal static string IdOf(NodeFailure failure) => (failure.IsAtStart ? "no-restart-" : "crash-")
-        + (ErrorOf(failure) is { } error ? Slug(error) : HowEnded(failure.ExitCode).Replace(' ', '-').ToLowerInvariant());
+    /// <summary>Equal for failures with the same error at the same place. At a start, that is taken for the sign of another bug.</summary>
+    internal static string IdOf(NodeFailure failure)
+    {
+        if (IsHang(failure))
+            return "no-restart-hangs";
+        var report = ReportOf(failure);
+        var error = Slug(Values().Replace(report.Error, " ")) is { Length: > 0 } words ? words.TrimEnd('-') : SlugOfEnd(failure);
+        return PrefixOf(failure) + error + (report.Place is { } place ? $"-in-{SlugOfPlace(place)}" : "");
+    }
 
-    /// <summary>Such as "A node ended by itself with SIGABRT: Assertion 'n' failed."</summary>
+    /// <summary>The id from before ids had a place, which users still have under <c>expected</c> and in trends.</summary>
+    internal static string FormerIdOf(NodeFailure failure) => PrefixOf(failure)
+        + ((FindLine(failure.Log ?? []) ?? MatchedLine(failure)) is { } line ? Slug(MessageOf(line)) : SlugOfEnd(failure));
+
+    /// <summary>Such as "A node ended by itself (SIGABRT) in log.c:append: Assertion 'n' failed."</summary>
     /// <param name="subject">Stands for the node.</param>
     internal static string Describe(NodeFailure failure, string subject = "A node")
     {
-        var (error, code) = (ErrorOf(failure), failure.ExitCode);
-        var what = failure.IsAtStart ? "did not start again" : code is null && error is not null ? "logged a failure" : "ended by itself";
-        var how = code is not null && (error is null || NodeExit.IsCrash(code.Value)) ? $" ({HowEnded(code)})" : "";
-        return $"{subject} {what}{how}{(error is null ? "." : $": {error}")}";
+        if (IsHang(failure))
+            return $"{subject} did not start again: it ran, but did not become ready.";
+        var ((error, place), code) = (ReportOf(failure), failure.ExitCode);
+        var what = failure.IsAtStart ? "did not start again" : code is null && error != "" ? "logged a failure" : "ended by itself";
+        var how = code is not null && (error == "" || NodeExit.IsCrash(code.Value)) ? $" ({HowEnded(code)})" : "";
+        return $"{subject} {what}{how}{(place is null ? "" : $" in {place}")}{(error == "" ? "." : $": {error}")}";
     }
 
+    /// <summary>The lines of the stack in a line of JSON, as zap writes it; empty if there is none.</summary>
+    internal static string[] StackOf(string line) => FromJson(line, ["stacktrace"])?.Split('\n') ?? [];
+
+    /// <summary>As much of a line as patterns see, because they backtrack.</summary>
+    internal static string Start(string line) =>
+        line.Length <= MaxLineLength ? line : line[..(char.IsHighSurrogate(line[MaxLineLength - 1]) ? MaxLineLength - 1 : MaxLineLength)];
+
+    private static bool IsHang(NodeFailure failure) => failure is { IsAtStart: true, ExitCode: null, HasEnded: false };
+
+    /// <summary>Results of earlier versions have only the last lines.</summary>
+    private static CrashReport ReportOf(NodeFailure failure) => failure.Error is { } error ? new(error, failure.Place)
+        : MatchedLine(failure) is { } line ? CrashReport.Read([line], 0)
+        : CrashReport.Find(failure.Log ?? [], failure.ExitCode);
+
     /// <summary>The line of a node that has not ended is the one that matched a pattern.</summary>
-    private static string? ErrorOf(NodeFailure failure) =>
-        (FindLine(failure.Log ?? []) ?? (failure is { ExitCode: null, Log: [var only] } ? only : null)) is { } line
-            ? MessageOf(line)
-            : null;
+    private static string? MatchedLine(NodeFailure failure) => failure is { ExitCode: null, Log: [var only] } ? only : null;
+
+    private static string PrefixOf(NodeFailure failure) => failure.IsAtStart ? "no-restart-" : "crash-";
+
+    private static string SlugOfEnd(NodeFailure failure) => HowEnded(failure.ExitCode).Replace(' ', '-').ToLowerInvariant();
+
+    /// <summary>Digits stay, because they are part of a name. A long name keeps its end, which is the function.</summary>
+    private static string SlugOfPlace(string place)
+    {
+        var slug = string.Join('-', Words().Matches(place).Select(word => word.Value));
+        return slug[Math.Max(0, slug.Length - MaxIdLength)..].TrimStart('-').ToLowerInvariant();
+    }
 
     private static string HowEnded(int? code) => code is null ? "unknown"
         : code > 128 && code <= 128 + Signals.Length ? Signals[code.Value - 129]
         : $"exit code {code}";
 
-    private static string Start(string line) =>
-        line.Length <= MaxLineLength ? line : line[..(char.IsHighSurrogate(line[MaxLineLength - 1]) ? MaxLineLength - 1 : MaxLineLength)];
-
-    /// <returns>Null if the line is no JSON object with a message.</returns>
-    private static string? FromJson(string line)
+    /// <returns>Null if the line is no JSON object with a text in one of these fields.</returns>
+    private static string? FromJson(string line, string[] names)
     {
         if (!line.StartsWith('{'))
             return null;
@@ -76,7 +107,7 @@ public static partial class LoggedError
             var root = json.RootElement.TryGetProperty("fields", out var fields) && fields.ValueKind == JsonValueKind.Object
                 ? fields
                 : json.RootElement;
-            var texts = MessageFields.Select(name => root.TryGetProperty(name, out var field) ? field : default)
+            var texts = names.Select(name => root.TryGetProperty(name, out var field) ? field : default)
                 .Where(field => field.ValueKind == JsonValueKind.String).Select(field => field.GetString());
             return string.Join(": ", texts) is { Length: > 0 } message ? Start(message) : null;
         }
@@ -111,6 +142,16 @@ public static partial class LoggedError
     /// <summary>The directories of absolute paths, and process ids within a line.</summary>
     [GeneratedRegex(@"(?<![\w./:-])/([^\s/]+/)+|\(?\bpid[ =:]+\d+\)?|(?<=\w)\[\d+\](?=:)|==\d+==", RegexOptions.ExplicitCapture)]
     private static partial Regex Noise();
+
+    /// <summary>
+    /// Quoted text, except the condition of an assertion; and what the harness writes: words that are joined to a digit, such as
+    /// <c>amber-otter-17</c>, and the fixed keys of its probes.
+    /// </summary>
+    [GeneratedRegex(
+        @"""(\\.|[^""\\])*(""|$)|(?<!\w|Assertion |Assertion ['`].*)b?'(\\.|[^'\\])*('|$)"
+        + @"|(?<![\w-])([\w-]*\d|rehearsal|nobody-reads-this|unread\b)[\w-]*",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Values();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();

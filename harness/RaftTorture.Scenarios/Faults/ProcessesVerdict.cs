@@ -38,7 +38,13 @@ public static class ProcessesVerdict
         run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
 
     private static NodeFailure ToFailure(NodeExit exit, long startNs) =>
-        new(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart) { ExitCode = exit.Code, Log = exit.Log };
+        new(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart)
+        {
+            ExitCode = exit.Code,
+            Log = exit.Log,
+            Error = exit.Crash?.Error,
+            Place = exit.Crash?.Place,
+        };
 
     private static KeyValuePair<string, string> Fact(NodeExit exit, long startNs) =>
         new($"{exit.Node} ended", string.Create(CultureInfo.InvariantCulture, $"{(exit.ClockNs - startNs) / 1e9:0.000} s"));
@@ -68,6 +74,9 @@ public sealed record NodeExit(string Node, int Code, string Sentence)
 
     /// <summary>The last lines of its log.</summary>
     public IReadOnlyList<string> Log { get; init; } = [];
+
+    /// <summary>What it printed about its end; null if only the last lines are known.</summary>
+    internal CrashReport? Crash { get; init; }
 
     /// <summary>Whether it exited at every start, before it was ready. Nobody else causes a clean exit then.</summary>
     public bool IsAtStart { get; init; }

@@ -14,38 +14,40 @@ public static partial class LogsVerdict
     /// <summary>The default patterns see only this much of a line, because they backtrack.</summary>
     private const int MaxSearched = 2_000;
 
-    /// <param name="lines">Of one node after the other.</param>
+    /// <param name="lines">Of one node after the other. After a failure they are read again, for its stack.</param>
     /// <returns>Null if there is no pattern, or if there are only the default ones and no node logged anything.</returns>
     /// <exception cref="Plans.PlanException">A pattern is malformed.</exception>
     public static Verdict? Check(NodeChecks checks, IEnumerable<LogLine> lines) =>
-        Check(checks, [.. checks.Fail.Select(LogPatterns.Parse)], [.. checks.Ignore.Select(LogPatterns.Parse)], lines);
+        Check(checks, [.. checks.Fail.Select(LogPatterns.Parse)], [.. checks.Ignore.Select(LogPatterns.Parse)], lines, new());
 
     /// <summary>Creates a check of lines as they are logged. It returns the invalid verdict for a failure, and otherwise null.</summary>
     public static Func<LogLine, Verdict?> CreateStreaming(NodeChecks checks)
     {
         var (fail, ignore) = (checks.Fail.Select(LogPatterns.Parse).ToList(), checks.Ignore.Select(LogPatterns.Parse).ToList());
-        var held = new ConcurrentDictionary<string, LogLine>();
+        var (held, erlang) = (new ConcurrentDictionary<string, LogLine>(), new ErlangReports());
         return line =>
         {
             LogLine[] lines = held.TryRemove(line.Node, out var panic) ? [panic, line] : [line];
             var isHeld = lines.Length == 1 && BeginsRustPanic(line) && held.TryAdd(line.Node, line);
-            return !isHeld && Check(checks, fail, ignore, lines) is { Validity: Validity.Invalid } failure ? failure : null;
+            return !isHeld && Check(checks, fail, ignore, lines, erlang) is { Validity: Validity.Invalid } failure ? failure : null;
         };
     }
 
-    private static Verdict? Check(NodeChecks checks, List<Regex> fail, List<Regex> ignore, IEnumerable<LogLine> lines)
+    private static Verdict? Check(NodeChecks checks, List<Regex> fail, List<Regex> ignore, IEnumerable<LogLine> lines, ErlangReports erlang)
     {
         if (!checks.DefaultPatterns && checks.Fail.IsEmpty)
             return null;
         var (count, matches, excused, lostConnections) = (0L, 0L, 0L, 0L);
         LogLine? firstLostConnection = null;
         var firstOfNode = new SortedDictionary<string, LogLine>(StringComparer.Ordinal);
-        foreach (var line in JoinRustPanics(lines))
+        foreach (var read in JoinRustPanics(lines))
         {
             count++;
+            var isOwnMatch = fail.Exists(pattern => pattern.IsMatch(read.Text));
+            var report = checks.DefaultPatterns && erlang.Add(read) is { } crash && !isOwnMatch ? crash : (LogLine?)null;
+            var line = report ?? read;
             var start = line.Text.AsSpan(0, Math.Min(line.Text.Length, MaxSearched));
-            var isOwnMatch = fail.Exists(pattern => pattern.IsMatch(line.Text));
-            var isMatch = isOwnMatch || (checks.DefaultPatterns && Failure().IsMatch(start));
+            var isMatch = isOwnMatch || report is not null || (checks.DefaultPatterns && Failure().IsMatch(start));
             if (!isMatch || ignore.Exists(pattern => pattern.IsMatch(line.Text)))
                 continue;
             if (line.IsExcused)
@@ -55,7 +57,7 @@ public static partial class LogsVerdict
             }
 
             // A thread that gives up on a lost connection is no failure of the node. A file ends with the same words, so it is shown.
-            if (!isOwnMatch && LogPatterns.LostConnection().IsMatch(start))
+            if (!isOwnMatch && (report is null ? LogPatterns.LostConnection().IsMatch(start) : ErlangCrash.IsLostPeer(line.Text)))
             {
                 (lostConnections, firstLostConnection) = (lostConnections + 1, firstLostConnection ?? line);
                 continue;
@@ -66,7 +68,7 @@ public static partial class LogsVerdict
         }
 
         if (matches > 0)
-            return Invalid([.. firstOfNode.Values.OrderBy(line => line.TimeNs)], matches);
+            return Invalid([.. firstOfNode.Values.OrderBy(line => line.TimeNs)], matches, lines);
         var doubt = firstLostConnection is { } first
             ? $"; a failure in {Lines(lostConnections)} was taken for a lost connection, first at {Place(first)}"
             : "";
@@ -81,10 +83,11 @@ public static partial class LogsVerdict
     public static (string Node, long AtNs)? FirstMatch(Verdict run) =>
         run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
 
-    private static Verdict Invalid(IReadOnlyList<LogLine> firstOfEachNode, long matches)
+    private static Verdict Invalid(IReadOnlyList<LogLine> firstOfEachNode, long matches, IEnumerable<LogLine> lines)
     {
         var first = firstOfEachNode[0];
-        var failures = firstOfEachNode.Select(line => new NodeFailure(line.Node, line.TimeNs) { Log = [line.Text] }).ToList();
+        var nearby = lines.Where(line => firstOfEachNode.Any(match => IsNear(line, match))).ToLookup(line => line.Node);
+        var failures = firstOfEachNode.Select(line => ToFailure(line, [.. nearby[line.Node]])).ToList();
         var more = matches > 1 ? $" (the first of {Lines(matches)})" : "";
         return new Verdict(Name, Validity.Invalid, $"{first.Node} logged a failure{more} at {Place(first)}")
         {
@@ -92,6 +95,17 @@ public static partial class LogsVerdict
             NodeFailure = failures[0],
             NodeFailures = [.. failures.DistinctBy(LoggedError.IdOf)],
         };
+    }
+
+    private static bool IsNear(LogLine line, LogLine match) =>
+        line.Node == match.Node && Math.Abs(line.Number - match.Number) <= CrashReport.MaxLines;
+
+    private static NodeFailure ToFailure(LogLine match, List<LogLine> nearby)
+    {
+        // A streaming check no longer has the first line of a report.
+        var index = nearby.FindIndex(line => line.Number == match.Number);
+        var report = index < 0 ? CrashReport.Read([match.Text], 0) : CrashReport.Read(nearby.ConvertAll(line => line.Text), index);
+        return new(match.Node, match.TimeNs) { Log = [match.Text], Error = report.Error, Place = report.Place };
     }
 
     private static string Place(LogLine line) => string.Create(
@@ -136,4 +150,24 @@ public static partial class LogsVerdict
         + @"|^AssertionError\b", // Python
         RegexOptions.ExplicitCapture)]
     private static partial Regex Failure();
+
+    /// <summary>Joins the lines of each report of Erlang, because only the whole reason shows whether it is a bug.</summary>
+    private sealed class ErlangReports
+    {
+        private readonly ConcurrentDictionary<string, LogLine> _begun = new();
+
+        /// <returns>The report of a bug that this line completes, as one line; else null.</returns>
+        public LogLine? Add(LogLine line)
+        {
+            var isBegun = _begun.TryRemove(line.Node, out var begun);
+            var isStart = ErlangCrash.IsStart(line.Text);
+            if (!isStart && !isBegun)
+                return null;
+            var report = isStart ? line : begun with { Text = $"{begun.Text} {line.Text.Trim()}" };
+            if (!ErlangCrash.IsIncomplete(report.Text))
+                return ErlangCrash.IsBug(report.Text) ? report : null;
+            _begun[line.Node] = report;
+            return null;
+        }
+    }
 }

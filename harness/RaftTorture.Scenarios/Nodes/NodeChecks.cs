@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Scenarios.Nodes;
@@ -33,7 +34,7 @@ public sealed record NodeChecks
 public readonly record struct LogLine(string Node, int Number, long TimeNs, string Text, bool IsExcused = false);
 
 /// <summary>Regular expressions for log lines.</summary>
-public static partial class LogPatterns
+public static class LogPatterns
 {
     private const int MaxQuoted = 300;
 
@@ -56,9 +57,5 @@ public static partial class LogPatterns
         line.Length <= MaxQuoted ? line : $"{line[..(char.IsHighSurrogate(line[MaxQuoted - 1]) ? MaxQuoted - 1 : MaxQuoted)]}…";
 
     /// <summary>Matches the errors that every node sees when a peer or a client is down or cut off.</summary>
-    [GeneratedRegex(
-        @"broken ?pipe|connection ?(reset|refused|aborted|closed|timed out)|i/o timeout|dial tcp|\bEOF\b|UnexpectedEof"
-        + "|no route to host|(network|host) ?(is )?unreachable|closed network connection",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
-    public static partial Regex LostConnection();
+    public static Regex LostConnection() => CrashReport.LostConnection();
 }

@@ -44,6 +44,7 @@ internal sealed class KillInjector(
                 IsAtStart = true,
                 ClockNs = NodeLog.ClockNs,
                 Log = failed.Log,
+                Crash = failed.Crash,
             };
             return new FaultEffect(false, failed.Message) { ExitsAtStart = [exit] };
         }

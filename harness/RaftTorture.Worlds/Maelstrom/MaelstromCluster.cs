@@ -155,7 +155,7 @@ public sealed class MaelstromCluster : ICluster
         if (process.IsSurprise(code))
         {
             var sentence = $"node {node.Id} (pid {process.Pid}) ended by itself with code {code}; {node.LogTail}";
-            _unexpectedExits.Enqueue(new NodeExit(node.Id, code, sentence) { Log = node.LastLines });
+            _unexpectedExits.Enqueue(new NodeExit(node.Id, code, sentence) { Log = node.LastLines, Crash = node.FindCrash(code) });
         }
     }
 

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
@@ -66,6 +67,8 @@ internal sealed class MaelstromNode : INode, IDisposable
     public string LogTail => _log.Tail;
 
     public IReadOnlyList<string> LastLines => _log.LastLines;
+
+    public CrashReport FindCrash(int exitCode) => _log.FindCrash(exitCode);
 
     /// <summary>What the program printed after its last line feed, as a sentence without its subject; null if it printed nothing there.</summary>
     public string? Unfinished => _output?.Unfinished is { } text

@@ -20,21 +20,27 @@ internal sealed partial class NodeLog : IDisposable
     /// <summary>In lockstep, precedes the number of the move that causes a node's next lines. It is not logged.</summary>
     public const string MoveMark = "\u001eraft-torture move ";
 
+    private const string EndOfContainer = "-- container ";
+
     private const int MaxLinesOfMoves = 100_000;
 
     private const int TailLines = 5;
 
     /// <summary>How the lines begin that the harness adds.</summary>
-    private static readonly string[] OwnLines = [EndOf, "-- container ", "-- the rest of the log of container "];
+    private static readonly string[] OwnLines = [EndOf, EndOfContainer, "-- the rest of the log of container "];
 
     /// <summary>The reason of an end is in the last lines. The usage, or the stacks of all threads, may follow it.</summary>
     private const int MaxLinesAfterPanic = 5_000, MaxLinesAfterError = 100;
+
+    /// <summary>How much of a process's output is kept to name its crash. The stacks of thousands of threads fit.</summary>
+    private const int MaxOutputChars = 2_000_000;
 
     /// <summary>Times are noted no more often, so that their file stays smaller than the log.</summary>
     private static readonly TimeSpan NoteInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock _gate = new();
     private readonly Queue<string> _tail = [];
+    private readonly Queue<string> _output = [];
     private readonly StreamWriter _file;
 
     /// <summary>When lines came, because not every node writes that itself: monotonic nanoseconds and the number of a line.</summary>
@@ -44,6 +50,8 @@ internal sealed partial class NodeLog : IDisposable
     private readonly Lazy<StreamWriter> _excused;
     private (string? Line, int Rank, int UntilLine) _reason;
     private bool _hasEnded;
+    private bool _isOutputComplete;
+    private long _outputChars;
     private long _notedAt;
     private int _lines;
 
@@ -80,12 +88,22 @@ internal sealed partial class NodeLog : IDisposable
     /// <summary>The same joined into one, for a message.</summary>
     public string Tail => LastLines is [_, ..] lines ? $"its log ends: {string.Join(" | ", lines)}" : "its log is empty";
 
+    /// <summary>What the last process has printed about its end.</summary>
+    public CrashReport FindCrash(int exitCode)
+    {
+        string[] output;
+        lock (_gate)
+            output = [.. _output];
+        return CrashReport.Find(output, exitCode);
+    }
+
     public void Write(string line)
     {
         Echo?.Invoke(line);
         lock (_gate)
         {
             WriteToFile(line);
+            KeepOutput(line);
             if (_hasEnded || _lines > _reason.UntilLine)
                 _reason = default; // That was another process, or long ago.
             _hasEnded = line.StartsWith(EndOf, StringComparison.Ordinal);
@@ -122,7 +140,7 @@ internal sealed partial class NodeLog : IDisposable
             number++;
             while (times.TryPeek(out var next) && next.Line <= number)
                 timeNs = times.Dequeue().ClockNs - startNs;
-            if (!OwnLines.Any(start => text.StartsWith(start, StringComparison.Ordinal)))
+            if (!IsOwn(text))
                 yield return new LogLine(node, number, timeNs, text, excused.Contains(number));
         }
     }
@@ -168,6 +186,8 @@ internal sealed partial class NodeLog : IDisposable
         }
     }
 
+    private static bool IsOwn(string line) => OwnLines.Any(start => line.StartsWith(start, StringComparison.Ordinal));
+
     /// <summary>As .NET and Java write them.</summary>
     private static bool IsStackFrame(string line) => StackFrame().IsMatch(line);
 
@@ -198,6 +218,24 @@ internal sealed partial class NodeLog : IDisposable
         // No buffer in the file stream. It would retain data that could not be written, and fail again on disposal.
         var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
         return new StreamWriter(file) { AutoFlush = true };
+    }
+
+    /// <summary>Keeps the end of the output of the last process.</summary>
+    private void KeepOutput(string line)
+    {
+        if (_isOutputComplete)
+        {
+            _output.Clear();
+            _outputChars = 0;
+        }
+
+        _isOutputComplete = line.StartsWith(EndOf, StringComparison.Ordinal) || line.StartsWith(EndOfContainer, StringComparison.Ordinal);
+        if (IsOwn(line))
+            return;
+        _output.Enqueue(line);
+        _outputChars += line.Length + 1;
+        while (_outputChars > MaxOutputChars && _output.Count > CrashReport.MaxLines)
+            _outputChars -= _output.Dequeue().Length + 1;
     }
 
     private void WriteToFile(string line) => TryWrite(() =>

@@ -1,0 +1,91 @@
+using System.Text.RegularExpressions;
+
+namespace RaftTorture.Scenarios.Faults;
+
+/// <summary>Reads what Erlang logs when one of its processes dies: a term, or the sentences of a crash report.</summary>
+internal static partial class ErlangCrash
+{
+    private const int MaxReasonLength = 1_000, MaxReportLength = 100_000;
+
+    /// <summary>The errors that the runtime raises for faulty code, and how a crash report begins to describe each.</summary>
+    private static readonly (string Atom, string Sentence)[] Bugs =
+    [
+        ("badmatch", "no match of right hand side"), ("badarg", "bad argument"), ("badarith", "an error occurred when evaluating"),
+        ("function_clause", "no function clause"), ("case_clause", "no case clause"), ("if_clause", "no true branch"),
+        ("try_clause", "no try clause"), ("undef", "undefined function"), ("badfun", "bad function"), ("badkey", "bad key"),
+        ("badmap", "bad map"), ("badrecord", "bad record"),
+    ];
+
+    /// <summary>Whether the reason of a crash begins in this line or in the next.</summary>
+    public static bool IsStart(string line) => Head().IsMatch(LoggedError.Start(line));
+
+    /// <summary>Whether more lines belong to the reason, which Erlang wraps wherever it is long.</summary>
+    /// <param name="report">Its lines so far, joined by spaces.</param>
+    public static bool IsIncomplete(string report)
+    {
+        var reason = ReasonOf(report);
+        var isOpen = report.StartsWith(' ') ? !EndOfSentence().IsMatch(reason)
+            : reason == "" || reason.Count('{') - reason.Count('}') > (reason.StartsWith("{{", StringComparison.Ordinal) ? 1 : 0);
+        return isOpen && reason.Length < MaxReasonLength && !Frame().IsMatch(reason);
+    }
+
+    /// <summary>Whether the code is at fault. Processes of sound nodes end with other reasons all the time, such as a timeout.</summary>
+    public static bool IsBug(string report) => KindOf(ReasonOf(report)) is var kind
+        && (kind.StartsWith("assert", StringComparison.Ordinal) || Bugs.Any(bug => bug.Atom == kind));
+
+    /// <summary>Whether the process died because a peer was gone. It is good style in Erlang not to handle that.</summary>
+    public static bool IsLostPeer(string report) => LostPeer().IsMatch(LoggedError.Start(ReasonOf(report)));
+
+    /// <summary>The error is only the atom of the reason, because the rest of it are values.</summary>
+    /// <param name="lines">From the one that <see cref="IsStart"/> accepts.</param>
+    public static CrashReport Read(IReadOnlyList<string> lines)
+    {
+        var text = string.Join(' ', lines.TakeWhile((line, index) => index == 0 || !End().IsMatch(line)).Select(line => line.Trim()));
+        var reason = ReasonOf(text[..Math.Min(text.Length, MaxReportLength)]);
+        var place = Frame().Matches(reason).Where(frame => !Runtime().IsMatch(frame.Groups["module"].Value))
+            .Select(frame => $"{frame.Groups["module"].Value}:{frame.Groups["name"].Value}").FirstOrDefault();
+        return new($"process crashed: {KindOf(reason)}", place);
+    }
+
+    private static string ReasonOf(string report) =>
+        Head().Match(LoggedError.Start(report)) is var head ? report[(head.Index + head.Length)..].TrimStart(' ', '*') : "";
+
+    private static string KindOf(string reason) =>
+        Bugs.FirstOrDefault(bug => reason.StartsWith(bug.Sentence, StringComparison.Ordinal)).Atom ?? Atom().Match(reason).Value;
+
+    [GeneratedRegex(
+        @"Error in process <[\d.]+> (on node \S+ )?with exit value:|^\*\* Reason for termination ==?( (error|exit|throw):)?"
+        + @"|^ *exception (error|exit|throw): |(Generic server|State machine) .{1,200}? terminating\. Reason: "
+        + @"|crasher: initial call: .{1,300}?, (error|exit|throw): |^\{""init terminating in do_boot"",",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Head();
+
+    [GeneratedRegex(@"^$|^=|^ +ancestors: |^\d{4}-\d\d-\d\d")]
+    private static partial Regex End();
+
+    [GeneratedRegex(" (in function|in call from|ancestors:) ", RegexOptions.ExplicitCapture)]
+    private static partial Regex EndOfSentence();
+
+    [GeneratedRegex(@"[a-z]\w*")]
+    private static partial Regex Atom();
+
+    /// <summary>A frame has the file of its module, which tells it from a value. A fun is named after the function around it.</summary>
+    [GeneratedRegex(
+        @"\{(?<module>\w+), ?('-)?(?<name>\w+)(/[^']*')?, ?(\d+|\[.{0,20000}?\]), ?\[\{file, ?""([^""]*/)?\k<module>\.erl"""
+        + @"|\b(?<module>\w+):('-)?(?<name>\w+)(/[^']*')?(/\d+|\(.{0,20000}?\)) \((\S*/)?\k<module>\.erl, line",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Frame();
+
+    [GeneratedRegex(
+        @"^(erlang|erl_\w+|erts_\w+|prim_\w+|gen|gen_\w+|proc_lib|supervisor|logger\w*|lager\w*|lists|maps|ets|dets|dict|gb_\w+|sets"
+        + "|ordsets|orddict|proplists|queue|array|binary|string|unicode|io|io_lib\\w*|file|filename|timer|rpc|erpc|inet|init)$",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex Runtime();
+
+    /// <summary>Only in the reason itself, which ends where the stack begins.</summary>
+    [GeneratedRegex(
+        @"^((?!\[\{|in function|in call from).)*?"
+        + @"\b((tcp_)?closed|econn\w+|enotconn|epipe|etimedout|e(host|net)unreach|timeout|nodedown|noconnection|noproc|badrpc|shutdown)\b",
+        RegexOptions.ExplicitCapture)]
+    private static partial Regex LostPeer();
+}

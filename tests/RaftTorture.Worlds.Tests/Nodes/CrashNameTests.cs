@@ -1,0 +1,186 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
+using RaftTorture.Worlds.Nodes;
+
+namespace RaftTorture.Worlds.Tests.Nodes;
+
+/// <summary>From a node's output to the id of its crash. <c>Crashes/record.sh</c> has recorded the output from real runtimes.</summary>
+public sealed class CrashNameTests
+{
+    private const string Nil = "panic-runtime-error-invalid-memory-address-or-nil-pointer-dereference";
+    private const string Unwrap = "panic-called-result-unwrap-on-an-err-value";
+    private const string BadNumber = "java-lang-numberformatexception-for-input-string";
+    private const int Segfault = 139, Abort = 134;
+
+    [TestCase("go", "nil", Nil, "main-node-install", "main-node-handover")]
+    [TestCase("go", "goroutines", Nil, "main-node-install", "main-node-handover")]
+    [TestCase("go", "again", Nil, "main-node-install", "main-node-handover")]
+    [TestCase("go", "log", "panic-cannot-apply", "main-node-install", "main-node-handover")]
+    [TestCase("go", "zap", "panic-cannot-apply", "main-node-install", "main-node-handover")]
+    [TestCase("go", "logrus", "panic-cannot-apply", "main-node-install", "main-node-handover")]
+    [TestCase("go", "zap-fatal", "cannot-apply-no-entry", "main-node-install", "main-node-handover")]
+    [TestCase("rust", "plain", Unwrap, "snapshot-rs", "transfer-rs")]
+    [TestCase("rust", "backtrace", Unwrap, "node-snapshot-install", "node-transfer-hand-over")]
+    [TestCase("rust", "full", Unwrap, "node-snapshot-install", "node-transfer-hand-over")]
+    [TestCase("java", "plain", BadNumber, "kv-node-install", "kv-node-handover")]
+    [TestCase("java", "cause", BadNumber, "kv-node-install", "kv-node-handover")]
+    [TestCase("java", "assert", "java-lang-assertionerror-no-entry", "kv-node-install", "kv-node-handover")]
+    [TestCase(
+        "dotnet", "plain", "system-formatexception-the-input-string-was-not-in-a-correct-format", "kv-node-install", "kv-node-handover")]
+    [TestCase(
+        "dotnet", "inner", "system-collections-generic-keynotfoundexception-the-given-key-was-not-present-in-the-dictionary",
+        "kv-node-installasync", "kv-node-handoverasync")]
+    [TestCase("dotnet", "fail-fast", "process-terminated-no-entry", "kv-node-install", "kv-node-handover")]
+    [TestCase("python", "plain", "keyerror", "node-install", "node-hand-over")]
+    [TestCase("python", "cause", "keyerror", "node-install", "node-hand-over")]
+    [TestCase("python", "assert", "assertionerror", "node-install", "node-hand-over")]
+    [TestCase("python", "library", "json-decoder-jsondecodeerror-expecting-value-line-column-char", "node-install", "node-hand-over")]
+    [TestCase("erlang", "boot", "process-crashed-badkey", "kv-install", "kv-hand-over")]
+    [TestCase("c", "assert", "assertion-entry-null-failed", "node-c-install", "node-c-hand-over")]
+    [TestCase("c", "c++", "assertion-entry-null-failed", "node-cpp-kv-install", "node-cpp-kv-hand-over")]
+    public void Two_places_have_two_ids_whatever_the_lines_and_values(string language, string kind, string error, string one, string other)
+    {
+        var crashes = Recorded(language, kind);
+        string[] ids = [$"crash-{error}-in-{one}", $"crash-{error}-in-{other}"];
+
+        Assert.That(crashes[2].Lines, Is.Not.EqualTo(crashes[0].Lines), "the second build has other lines");
+        Assert.That(crashes.Select(crash => IdOfExit(crash.ExitCode, crash.Lines)), Is.EqualTo([.. ids, .. ids]));
+        Assert.That(crashes.Select(crash => Logged(crash.Lines)).OfType<NodeFailure>().Select(LoggedError.IdOf).Except(ids), Is.Empty);
+    }
+
+    [TestCase("process")]
+    [TestCase("proc_lib")]
+    [TestCase("server")]
+    [TestCase("statem")]
+    [TestCase("one-line")]
+    public void An_Erlang_process_that_crashes_in_a_living_node_is_a_failure(string kind)
+    {
+        var crashes = Recorded("erlang", kind);
+        var check = LogsVerdict.CreateStreaming(new());
+        string[] ids = ["crash-process-crashed-badkey-in-kv-install", "crash-process-crashed-badkey-in-kv-hand-over"];
+
+        Assert.That(crashes.Select(crash => LoggedError.IdOf(Logged(crash.Lines)!)), Is.EqualTo([.. ids, .. ids]));
+        Assert.That(Numbered(crashes[0].Lines).Select(check), Has.Some.Not.Null);
+    }
+
+    [TestCase("stop")]
+    [TestCase("call")]
+    [TestCase("refused")]
+    public void An_Erlang_process_that_stops_or_loses_its_peer_is_none(string kind) =>
+        Assert.That(Recorded("erlang", kind).Select(crash => Logged(crash.Lines)), Is.Not.Empty.And.All.Null);
+
+    [Test]
+    public void The_first_report_counts()
+    {
+        var crashes = Recorded("rust", "plain");
+
+        Assert.That(IdOfExit(101, [.. crashes[1].Lines, "stopping", .. crashes[0].Lines]), Does.EndWith("-in-transfer-rs"));
+    }
+
+    [Test]
+    public void A_thread_that_died_long_before_or_of_a_lost_connection_does_not_name_the_exit()
+    {
+        var crashes = Recorded("rust", "plain");
+        string[] lost = ["thread 'peer' panicked at net.rs:7:9:", "Os { kind: BrokenPipe }"];
+
+        Assert.That(
+            IdOfExit(101, [.. crashes[1].Lines, .. Enumerable.Repeat("applied", 30), .. lost, .. crashes[0].Lines]),
+            Does.EndWith("-in-snapshot-rs"));
+    }
+
+    [Test]
+    public void Neither_a_long_message_nor_the_stacks_of_many_goroutines_cut_off_the_place()
+    {
+        var lines = Recorded("go", "goroutines")[0].Lines;
+        var message = $"panic: {string.Concat(Enumerable.Repeat("very long ", 1_000))}";
+        var others = Enumerable.Repeat(lines[^5..], 3_000).SelectMany(stack => stack.Prepend(""));
+
+        var id = IdOfExit(2, [message, .. lines[1..], .. others]);
+
+        Assert.That(id, Does.StartWith("crash-panic-very").And.EndWith("-in-main-node-install"));
+    }
+
+    [TestCase("'17-load'")]
+    [TestCase("412-mint-green amber-otter-17 rehearsal-twice")]
+    [TestCase("\"it's \\\"final\\\"\" 0xc000132000")]
+    [TestCase("b'v17xKqz")]
+    public void An_id_has_no_value(string value) =>
+        Assert.That(IdOfExit(2, $"panic: can't encode {value}"), Is.EqualTo("crash-panic-can-t-encode"));
+
+    [TestCase("[WARN] error while dialing n2")]
+    [TestCase("ERROR cannot reach n2")]
+    [TestCase("WARN a fatal error of the peer")]
+    [TestCase("Traceback (most recent call last):\n  File \"node.py\", line 7, in send\nValueError: no peer")]
+    public void A_silent_signal_is_not_named_after_an_earlier_warning(string warning)
+    {
+        Assert.That(IdOfExit(Segfault, warning.Split('\n')), Is.EqualTo("crash-sigsegv"));
+        Assert.That(IdOfExit(Abort, warning.Split('\n')), Is.EqualTo("crash-sigabrt"));
+    }
+
+    [Test]
+    public void An_abort_of_C_plus_plus_is_named_after_its_exception() => Assert.That(
+        IdOfExit(Abort, "terminate called after throwing an instance of 'std::runtime_error'", "  what():  no entry 7"),
+        Is.EqualTo("crash-terminate-called-after-throwing-an-instance-of-std-runtime-error-what-no-entry"));
+
+    [TestCase(NodeLog.EndOf + "7 ended with code 2")]
+    [TestCase("-- container 0123456789ab ended with code 2")]
+    public void The_crash_of_an_earlier_process_does_not_name_the_next(string end) =>
+        Assert.That(IdOfExit(Segfault, [.. Recorded("go", "nil")[0].Lines, end]), Is.EqualTo("crash-sigsegv"));
+
+    [Test]
+    public void A_sentence_names_the_function() => Assert.That(
+        LoggedError.Describe(Exit(2, Recorded("go", "log")[0].Lines)),
+        Is.EqualTo("A node ended by itself in main.(*Node).install: panic: cannot apply \"v17\""));
+
+    [Test]
+    public void The_former_id_is_that_of_the_last_error_line()
+    {
+        Assert.That(LoggedError.FormerIdOf(Exit(2, "panic: cannot encode '17-load'")), Is.EqualTo("crash-panic-cannot-encode-load"));
+        Assert.That(LoggedError.FormerIdOf(Exit(Segfault, "WARN error of n2")), Is.EqualTo("crash-warn-error-of"));
+        Assert.That(LoggedError.FormerIdOf(Exit(1, Recorded("python", "cause")[0].Lines)), Is.EqualTo("crash-runtimeerror-the-node-stops"));
+        Assert.That(LoggedError.FormerIdOf(Logged(Recorded("go", "nil")[0].Lines)!), Is.EqualTo($"crash-{Nil}"));
+    }
+
+    [Test]
+    public void A_node_that_hangs_at_its_restart_is_not_named_after_its_log()
+    {
+        var hang = new NodeFailure("n1", 0, IsAtStart: true) { Log = ["error: no peer"] };
+
+        Assert.That(LoggedError.IdOf(hang), Is.EqualTo("no-restart-hangs"));
+        Assert.That(LoggedError.Describe(hang), Is.EqualTo("A node did not start again: it ran, but did not become ready."));
+        Assert.That(LoggedError.IdOf(hang with { HasEnded = true }), Is.EqualTo("no-restart-error-no-peer"));
+    }
+
+    private static string IdOfExit(int code, params string[] lines) => LoggedError.IdOf(Exit(code, lines));
+
+    private static NodeFailure Exit(int code, params string[] lines)
+    {
+        var directory = Directory.CreateTempSubdirectory("raft-torture-log-");
+        try
+        {
+            using var log = new NodeLog(Path.Combine(directory.FullName, "node.log"));
+            foreach (var line in lines.Append($"{NodeLog.EndOf}7 ended with code {code}"))
+                log.Write(line);
+            var exit = new NodeExit("n1", code, "") { Log = log.LastLines, Crash = log.FindCrash(code) };
+            return ProcessesVerdict.Of([exit]).NodeFailures![0];
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    private static NodeFailure? Logged(string[] lines) => LogsVerdict.Check(new(), Numbered(lines))!.NodeFailure;
+
+    private static IEnumerable<LogLine> Numbered(string[] lines) => lines.Select((text, index) => new LogLine("n1", index + 1, 0, text));
+
+    /// <returns>The two places of the first build, then those of the second.</returns>
+    private static List<(int ExitCode, string[] Lines)> Recorded(string language, string kind) =>
+    [
+        .. from crash in $"\n{File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Nodes/Crashes", $"{language}.txt"))}".Split("\n=== ")
+           where crash.StartsWith($"{kind} ", StringComparison.Ordinal)
+           let lines = crash.TrimEnd('\n').Split('\n')
+           select (int.Parse(lines[0].Split(' ')[2]), lines[1..]),
+    ];
+}
