@@ -26,6 +26,9 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>Of a case with a method, as it is run; null before that.</summary>
     public int? TimeLimitSeconds { get; init; }
 
+    /// <summary>Whether it runs for a second time and alone, because the first was unresolved.</summary>
+    public bool IsRepeat { get; init; }
+
     /// <summary>Of a sweep of rules, as it is run: those that earlier ones have left undecided; null for all.</summary>
     public IReadOnlyList<string>? Rules { get; init; }
 
@@ -53,7 +56,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
             {
                 Turn = seed + kind.Index,
             };
-        var known = (plan.Known ?? []).Select(finding =>
+        var known = KnownFinding.InTurns(plan).Select(finding =>
             new CampaignCase(0, finding.World, finding.System, finding.Workload, finding.Nemesis, finding.Seed) { Known = finding });
         return [.. known.Concat(cases).Select((each, number) => each with { Number = number })];
     }

@@ -131,39 +131,3 @@ public sealed record CampaignPlan
             yield return $"unknown world '{world}': choose one of {SimulatedWorld}, {string.Join(", ", WorldCatalog.Names)}";
     }
 }
-
-/// <summary>How to run a finding again: the case that first showed it, and the shrunk plan of a real run.</summary>
-/// <param name="Signature">See <see cref="FoundBug.Id"/>.</param>
-public sealed record KnownFinding(string World, string System, string Signature, long Seed)
-{
-    public string? Workload { get; init; }
-
-    public string? Nemesis { get; init; }
-
-    /// <summary>See <see cref="CampaignCase.NodesIn"/>.</summary>
-    public int? Nodes { get; init; }
-
-    /// <summary>The text of the shrunk plan; null if the case itself runs again.</summary>
-    public string? Plan { get; init; }
-
-    /// <summary>See <see cref="Sighting.ReplayFlags"/>. Those of a shrunk plan are ignored, because the campaign has today's.</summary>
-    public IReadOnlyList<string> Flags { get; init; } = [];
-
-    /// <summary>See <see cref="CampaignCase.Method"/>.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public Method? Method { get; init; }
-
-    public static KnownFinding Create(FoundBug bug, CampaignPlan plan)
-    {
-        var (first, shrunk) = (bug.First, bug.Story is { Rate: not null } story ? story : null);
-        return new(first.World, first.System, bug.Id, first.Seed)
-        {
-            Workload = first.Workload,
-            Nemesis = first.Nemesis,
-            Nodes = first.NodesIn(plan),
-            Plan = shrunk?.Plan ?? bug.Result.Sighting?.ReplayPlan ?? first.Known?.Plan,
-            Flags = bug.Result.Sighting?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
-            Method = bug.Result.Sighting?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
-        };
-    }
-}

@@ -94,6 +94,23 @@ public sealed record ShrunkFailure(
 /// <summary>How many of some runs of a plan showed a failure.</summary>
 public sealed record FailureRate(int Failed, int Runs)
 {
+    /// <param name="runs">Those without a verdict do not count.</param>
+    public static FailureRate Of(IEnumerable<Validity?> runs) =>
+        new(runs.Count(run => run == Validity.Invalid), runs.Count(run => run is Validity.Invalid or Validity.Valid));
+
+    /// <summary>
+    /// So many runs must pass before a failure counts as gone: one that is still there passes them less than once in twenty times.
+    /// </summary>
+    /// <param name="rate">Null if it was not measured. It is taken for 3 of 10 then.</param>
+    public static int PassesToClear(FailureRate? rate)
+    {
+        const double falseShare = 0.05, maxPasses = 30;
+        var (failed, runs) = rate is { Runs: > 0 } ? rate : new(3, 10);
+
+        // The further run keeps a few failures in as many runs from counting as certain.
+        return (int)Math.Min(Math.Ceiling(Math.Log(falseShare) / Math.Log(1 - (Math.Max(failed, 0.5) / (runs + 1)))), maxPasses);
+    }
+
     /// <summary>Such as <c>7 of 10</c>.</summary>
     public override string ToString() => $"{Failed} of {Runs}";
 }

@@ -54,6 +54,10 @@ public sealed record CampaignSummary(
         : Reservations.Any() ? Validity.Unknown
         : Validity.Valid;
 
+    /// <summary>How many replays of a known finding came to a verdict, and how many of them were invalid.</summary>
+    public FailureRate ReplaysOf(KnownFinding known) => Answer?.ReplaysOf(known) ?? FailureRate.Of(
+        Cases.Where(each => each.Case.Known == known).Select(each => each.Result?.Validity));
+
     /// <summary>A number of runs in words.</summary>
     public static string Runs(int count) => count == 1 ? "1 run" : $"{count:N0} runs";
 

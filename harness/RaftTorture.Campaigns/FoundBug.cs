@@ -5,7 +5,7 @@ namespace RaftTorture.Campaigns;
 
 /// <summary>
 /// Failures of a system in a world that count as one bug: they have the same likely cause, or no cause and the same signature, or one run
-/// shows several of their signatures.
+/// shows several of their signatures. In a validation they have the same <see cref="Sighting.Id"/>.
 /// </summary>
 /// <param name="Seen">At least one, by signature, ordered by their first case.</param>
 /// <param name="Played">The number of cases of that system and world that have run.</param>
@@ -14,6 +14,9 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
 {
     /// <summary>Why the target file expects this finding of a validation; null if it does not.</summary>
     public string? Expected { get; init; }
+
+    /// <summary>The id of another finding of the validation that may have the same cause; null for none. That is a guess.</summary>
+    public string? LikelyFrom { get; init; }
 
     /// <summary>The worst that a validation has seen of it.</summary>
     public Harm Harm => Seen.SelectMany(seen => seen.Runs).Min(run => run.Result.Sighting?.Harm ?? Harm.Other);
@@ -33,8 +36,8 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     public IReadOnlyList<long> Seeds => [.. Seen.SelectMany(failureGroup => failureGroup.Seeds).Order()];
 
     /// <summary>The shortest result of shrinking; null if nothing was shrunk.</summary>
-    public ShrunkFailure? Story => Seen.Take(First.Method is null ? Seen.Count : 1) // A validation's others have another cause.
-        .Select(failureGroup => failureGroup.Story).OfType<ShrunkFailure>().MinBy(story => story.Lines.Count);
+    public ShrunkFailure? Story =>
+        Seen.Select(failureGroup => failureGroup.Story).OfType<ShrunkFailure>().MinBy(story => story.Lines.Count);
 
     public string SystemName => SystemCount.NameOf(First.World, First.System, IsControl);
 

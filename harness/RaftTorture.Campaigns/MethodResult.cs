@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -22,6 +23,13 @@ public sealed record MethodResult
     /// <summary>The first wrong step of the check that is no finding, or null. The validation is not valid then.</summary>
     public string? FailedStep { get; init; }
 
+    /// <summary>
+    /// What its trials have shown, for the verdict. Null if the other fields say all, as for the check, and in files of earlier versions.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LedgerEntry>? Ledger { get; init; }
+
+    /// <summary>At least one for each different failure.</summary>
     public IReadOnlyList<Sighting> Sightings { get; init; } = [];
 
     /// <summary>Its rules, activities or strikes; of the check of a description, the lines of its steps if one was wrong.</summary>
@@ -41,12 +49,8 @@ public sealed record MethodResult
 /// <param name="Why">The evidence, the failure, or why it was not tested.</param>
 public sealed record TestedItem(string Name, Validity Validity, string Why)
 {
-    /// <summary>Whether more time would not test it: it needs something that is missing, or a finding is in its way.</summary>
+    /// <summary>Whether it needs something that is missing, so that more time would not test it.</summary>
     public bool IsSkipped { get; init; }
-
-    /// <summary>Whether it was not tested although nothing is missing for that.</summary>
-    [JsonIgnore]
-    public bool IsUndecided => Validity == Validity.Unknown && !IsSkipped;
 
     /// <summary>Whether the time was up before it had all its attempts.</summary>
     public bool LackedTime { get; init; }
@@ -63,15 +67,25 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
 
 /// <summary>A failure as one method has met it.</summary>
 /// <param name="Where">The rule, the episode, the seed or the strike.</param>
-/// <param name="Cause">Sightings with the same id are one finding.</param>
+/// <param name="Cause">What it is called on the page. That may be a guess.</param>
 /// <param name="Story">Its last sentence is the failure.</param>
 /// <param name="Directory">Its run or trial, relative to the campaign's directory.</param>
 /// <param name="Repeat">The command that shows it again.</param>
 public sealed record Sighting(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
 {
+    /// <summary>Made from what was observed. Sightings with the same id are one finding.</summary>
+    public string Id { get => field ?? Cause.Id; init; }
+
+    /// <summary>The id that earlier versions gave it, which target files and trends may still have.</summary>
+    public string FormerId { get => field ?? Cause.Id; init; }
+
     public Harm Harm { get; init; } = Harm.Other;
 
-    /// <summary>The ids of causes that would have this effect. If one of them was found, this sighting belongs to its finding.</summary>
+    /// <summary>How often its trial failed when it was run again; null if that was not measured.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FailureRate? Rate { get; init; }
+
+    /// <summary>The ids of causes that would have this effect. The page points to one that was found. It excuses nothing.</summary>
     public IReadOnlyList<string> ExplainedBy { get; init; } = [];
 
     /// <summary>The file in that directory which shows the failure.</summary>

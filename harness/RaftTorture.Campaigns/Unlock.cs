@@ -26,6 +26,8 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     /// </summary>
     public const string EnvironmentName = "lacks";
 
+    private const int MaxUnresolved = 3;
+
     public static readonly Unlock
         Leader = new("leader", "Describe 'leader' in the target file")
         {
@@ -68,7 +70,8 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     internal static IReadOnlyList<Gap> Find(ValidationAnswer answer, IReadOnlyCollection<string> lacks)
     {
         var missing = All.Where(unlock => lacks.Contains(unlock.Id)).ToList();
-        var untested = Untested(answer).ToList();
+        var blocked = answer.Blocked.ToList();
+        var untested = Untested(answer).Where(item => !blocked.Exists(each => each.Name == item.Name)).ToList();
         Item[] late = [.. untested.Where(item => item.LackedTime && !missing.Exists(item.Needs))];
         var items = untested.Except(late).ToLookup(item => missing.Find(item.Needs));
         var pairs = answer.Activities.Where(item => item.LackedTime).Sum(item => Math.Max(0, item.Pairs - item.Tried.Count));
@@ -80,11 +83,20 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         [
             .. time.Gain == "" ? Array.Empty<Gap>() : [time with { IsMajor = true }],
             .. answer.LeftOut.Select(each => new Gap(each.Why, $"all of {each.Method.Word()}", []) { IsMajor = true }),
+            .. from each in blocked
+               group each.Name by string.Join(", ", each.Findings) into same
+               select new Gap($"Fix {same.Key}", $"what its failures cut short: {string.Join(", ", same)}", [.. same]) { IsMajor = true },
+            .. answer.UnresolvedTrials.Where(each => each.IsOpen).Take(MaxUnresolved)
+                .Select(each => new Gap("A trial stayed unresolved", each.Why, []) { IsMajor = true }),
             .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
                 .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
+            .. from each in answer.SkippedChecks
+               let trials = ValidationAnswer.Count(each.Count, "trial or episode", "trials and episodes")
+               select new Gap($"Not checked {each.Check.Check}", $"in {trials}, because {each.Check.Why}", []) { IsMajor = true },
             .. answer.HasPoints ? Array.Empty<Gap>()
                 : [new($"Give a budget of {Validation.MinutesForPoints} minutes", "a crash at each flush (points)", []) { IsMajor = true }],
             .. undecided.Count == 0 ? Array.Empty<Gap>() : [new(undecided[0].Sentence, ValidationAnswer.Count(undecided.Count, "run"), [])],
+            .. answer.UnresolvedTrials.Where(each => !each.IsOpen).Select(each => new Gap(each.Why, "resolved by a repeat", [])),
             .. items[null].GroupBy(item => item.Why).OrderByDescending(same => same.Count())
                 .Select(same => Create(same.Key, [.. same], null)),
         ];

@@ -31,9 +31,6 @@ public static class Validation
     /// <summary>Two of each size of cluster.</summary>
     private const int RunsOfRound = 6;
 
-    /// <summary>An episode may fail only in some of its runs.</summary>
-    private const int ReplaysOfEpisode = 3;
-
     /// <param name="world">That of the paced runs.</param>
     /// <param name="methods">Those that the system allows.</param>
     /// <exception cref="PlanException">The budget is out of range.</exception>
@@ -69,9 +66,8 @@ public static class Validation
     {
         var first = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, plan.FirstSeed);
         var known =
-            from finding in plan.Known ?? []
+            from finding in KnownFinding.InTurns(plan)
             where finding.Method != Method.Check
-            from _ in Enumerable.Range(0, finding.Method == Method.Fuzz ? ReplaysOfEpisode : 1)
             select first with
             {
                 Method = finding.Method,

@@ -16,6 +16,7 @@ public sealed class ValidationAnswer
     private readonly ILookup<Method, CaseResult> _results;
     private readonly ILookup<string, CaseResult> _replays;
     private readonly Expectations _expected;
+    private readonly ValidationLedger _ledger;
 
     /// <param name="cases">In the campaign's order. The result is null if the case has not run.</param>
     internal ValidationAnswer(
@@ -26,19 +27,23 @@ public sealed class ValidationAnswer
         _results = ended.Where(each => each.Case.Known is null).ToLookup(each => each.Case.Method!.Value, each => each.Result);
         _replays = ended.Where(each => each.Case is { Known: not null, Method: not Method.Points })
             .ToLookup(each => each.Case.Known!.Signature, each => each.Result);
+        var byNumber = ended.ToDictionary(each => each.Case.Number, each => each.Case);
+        _ledger = new([.. journal.Results.Where(line => byNumber.ContainsKey(line.Case)).Select(e => (byNumber[e.Case], e))], _expected);
         (Rules, Activities, Strikes) = (Merge(Method.Rules), Merge(Method.Fuzz), Merge(Method.Points));
         Findings =
         [
-            .. FindingGroups.Group(ended, journal).Select(finding => finding with { Expected = WhyExpected(finding) })
-                .OrderBy(finding => finding.Expected is not null).ThenBy(finding => finding.Harm).ThenBy(finding => finding.First.Number),
+            .. FindingGroups.Group(_ledger, journal.Stories, ended.Length).OrderBy(finding => finding.Expected is not null)
+                .ThenBy(finding => finding.Harm).ThenBy(finding => finding.LikelyFrom is not null).ThenBy(finding => finding.First.Number),
         ];
+        HasUnexpected = _ledger.HasUnexpected;
         Gaps = Unlock.Find(this, [.. _results[Method.Fuzz].SelectMany(result => result.Details?.Lacks ?? [])]);
     }
 
-    /// <summary>Each once, the worst first, and the expected ones last. The first sighting of each has its shortest story.</summary>
+    /// <summary>One for each id, the worst first, and the expected ones last. The first sighting of each has its shortest story.</summary>
     public IReadOnlyList<FoundBug> Findings { get; }
 
-    public bool HasUnexpected => Findings.Any(finding => finding.Expected is null);
+    /// <summary>Whether a trial has failed with an id that the target file does not list. The verdict is invalid then.</summary>
+    public bool HasUnexpected { get; }
 
     /// <summary>Each with the most that any sweep has shown of it.</summary>
     public IReadOnlyList<TestedItem> Rules { get; }
@@ -63,14 +68,26 @@ public sealed class ValidationAnswer
     /// <summary>Whether a finding has ended the validation, as the user had asked.</summary>
     public bool HasStopped => _plan.RunFlags.Contains(Validation.StopFlag) && HasUnexpected;
 
-    /// <summary>The ids of the known findings whose own replay was built and passed, and that did not show elsewhere.</summary>
+    /// <summary>The ids of the known findings of which a replay was built and passed, and that did not show anywhere.</summary>
     public IEnumerable<string> Passed =>
         from known in _plan.Known ?? []
-        let replays = known.Method == Method.Check ? _results[Method.Check] : _replays[known.Signature]
-        where replays.Any(replay => known.Method == Method.Check ? IsComplete(replay) : replay.Validity == Validity.Valid)
-            && (known.Method == Method.Check || replays.All(replay => replay.Validity != Validity.Invalid))
-            && !WasSeen(known.Signature)
+        where ReplaysOf(known) is { Runs: > 0, Failed: 0 } && !WasSeen(known.Signature)
         select known.Signature;
+
+    /// <summary>The known findings that have shown under another id than in the trend, with that id.</summary>
+    public IEnumerable<(string Former, string Id)> Renamed =>
+        from known in _plan.Known ?? []
+        let id = _ledger.NewIdOf(known.Signature)
+        where id is not null && Findings.All(finding => finding.Id != known.Signature)
+        select (known.Signature, id);
+
+    /// <summary>The rules that another sweep is to decide. Those that a finding blocks matter only if all are expected.</summary>
+    internal IEnumerable<string> OpenRules => _ledger.UnexpectedGaps(Method.Rules)
+        .Where(rule => rule != Ledger.WholeMethod && !(HasUnexpected && _ledger[Method.Rules].Blockers(rule).Any()));
+
+    /// <summary>Whether runs have ended, and the verdict still waits for one that passes.</summary>
+    internal bool LacksRun => !HasUnexpected && ResultsOf(Method.Run).Count > 0 && !_ledger[Method.Run].HasPass
+        && !_expected.Gaps.ContainsKey(NameOf(Method.Run));
 
     /// <summary>How many pairs of a step and an accident were seen to hit, and how many the activities have that were counted.</summary>
     public (int Tried, int All) Pairs =>
@@ -99,31 +116,66 @@ public sealed class ValidationAnswer
         {
             if (FailedCheck is { } check)
                 return [$"the check of the description has failed: {check.Sentence}"];
-            var reasons = MainMethods.Prepend(Method.Check).Where(method => !_expected.Gaps.ContainsKey(NameOf(method)))
-                .Select(method => WhyUndecided(method, IsExpected)).OfType<string>().ToList();
-            var hasTested = Rules.Concat(Activities).Any(item => item.Validity != Validity.Unknown)
-                || ResultsOf(Method.Run).Any(result => result.Validity != Validity.Unknown);
-            return hasTested || reasons.Count > 0 ? reasons : ["nothing was tested"];
+            var reasons = GapMethods.Where(method => !_expected.Gaps.ContainsKey(NameOf(method)))
+                .Select(method => WhyUndecided(method, _ledger.UnexpectedGaps(method))).OfType<string>().ToList();
+            return reasons.Count > 0 || MainMethods.Any(method => _ledger[method].HasPass) ? reasons : ["nothing was tested"];
         }
     }
 
     /// <summary>
-    /// A line for each expected gap, and for each expected finding that did not show. It says if one is no longer needed.
+    /// A line for each expected gap, and for each expected finding that did not show under that id. It says if one is no longer needed.
     /// </summary>
     public IEnumerable<string> ExpectationNotes => FailedCheck is not null || HasStopped ? [] :
     [
         .. from id in _expected.Findings.Keys
-           where !WasSeen(id) && !Findings.Any(finding => finding.Expected is not null && Explanations(finding).Contains(id))
-           select Passed.Contains(id) || IsHeld(id)
-               ? $"{id} was tried and did not show: remove it from the expected findings"
-               : $"{id} did not show, but it was not tried by itself",
+           where Findings.All(finding => finding.Id != id)
+           select _ledger.NewIdOf(id) is { } today ? $"{id} is now called {today}: list that id, which names only one failure"
+               : IsGone(id) ? $"{id} was tried and did not show: remove it from the expected findings"
+               : $"{id} did not show, but it was not tried often enough by itself",
         .. from gap in _expected.Gaps
-           let method = MainMethods.Prepend(Method.Check).Cast<Method?>().FirstOrDefault(each => NameOf(each!.Value) == gap.Key)
-           let items = Rules.Concat(Activities).Where(item => IsNamed(item, gap.Key)).ToList()
-           let isOpen = method is { } named ? WhyUndecided(named, _ => false) is not null
-               : items.Count == 0 || items.Exists(item => item.Validity == Validity.Unknown)
-           select isOpen ? $"{gap.Key} was not decided: {gap.Value}" : $"{gap.Key} was decided: remove it from the expected gaps",
+           select IsOpen(gap.Key)
+               ? $"{gap.Key} was not decided: {gap.Value}"
+               : $"{gap.Key} was decided: remove it from the expected gaps",
     ];
+
+    /// <summary>
+    /// What the target file must expect so that its findings, and what they keep from being tested, leave the verdict valid. Null if it
+    /// does already, or if there is no target file.
+    /// </summary>
+    public Expectations? ToExpect
+    {
+        get
+        {
+            var findings = Findings.Where(finding => finding.Expected is null).Select(finding => KeyValuePair.Create(
+                finding.Id, finding.LikelyFrom is { } other ? $"open, likely the same bug as {other}" : "open")).ToList();
+            var gaps = Blocked.Where(each => !_ledger.IsExpectedGap(each.Name) && !_expected.Gaps.ContainsKey(NameOf(each.Method)))
+                .Select(each => KeyValuePair.Create(each.Name, $"blocked by {string.Join(", ", each.Findings)}")).ToList();
+            return findings.Count + gaps.Count == 0 || !_plan.Methods!.Contains(Method.Check) ? null
+                : new(new OrderedDictionary<string, string>([.. _expected.Findings, .. findings]),
+                    new OrderedDictionary<string, string>([.. _expected.Gaps, .. gaps]));
+        }
+    }
+
+    /// <summary>The rules, activities and methods that are undecided because their trials fail, with the ids of those failures.</summary>
+    internal IEnumerable<(Method Method, string Name, string[] Findings)> Blocked =>
+        from method in MainMethods
+        let ledger = _ledger[method]
+        let open = ledger.OpenSubjects().Except([Ledger.WholeMethod]).Select(name => (Name: name, Ids: ledger.Blockers(name))).ToList()
+        from each in ledger.HasPass || !open.TrueForAll(each => each.Ids.Any())
+            ? open
+            : [(NameOf(method), ledger.Failures.Select(failure => failure.Id).Distinct())]
+        where each.Ids.Any() && !HasStopped
+        select (method, each.Name, each.Ids.ToArray());
+
+    /// <summary>The checks that trials and episodes have left out, and in how many they did.</summary>
+    internal IEnumerable<(TrialOutcome.Skipped Check, int Count)> SkippedChecks =>
+        new Ledger(MainMethods.SelectMany(method => _ledger[method].Entries)).SkippedChecks();
+
+    /// <summary>Each trial that was unresolved, and whether it still is.</summary>
+    internal IEnumerable<(string Why, bool IsOpen)> UnresolvedTrials =>
+        from ledger in MainMethods.Select(method => _ledger[method])
+        from entry in ledger.Entries.Where(each => each.Outcome is TrialOutcome.Unresolved).DistinctBy(each => (each.Subject, each.Trial))
+        select (((TrialOutcome.Unresolved)entry.Outcome).Why, ledger.UnresolvedOf(entry.Subject).Any(open => open.Trial == entry.Trial));
 
     /// <summary>Such as "1 finding; 17 rules held, 210 of 349 pairs tried, 6 runs valid".</summary>
     public string Summary
@@ -148,10 +200,13 @@ public sealed class ValidationAnswer
     /// <summary>The methods without which a validation is not valid.</summary>
     private static Method[] MainMethods => [Method.Rules, Method.Fuzz, Method.Run];
 
+    /// <summary>Those that a target file can list under <c>gaps</c>.</summary>
+    private static Method[] GapMethods => [Method.Check, .. MainMethods];
+
     /// <summary>All that a target file can list under <c>gaps</c>.</summary>
     public static IEnumerable<string> GapNames =>
     [
-        .. MainMethods.Prepend(Method.Check).Select(NameOf), .. Rule.All.Select(rule => rule.Name), .. Activity.Names,
+        .. GapMethods.Select(NameOf), .. Rule.All.Select(rule => rule.Name), .. Activity.Names,
         .. Activity.All.Select(activity => activity.Id),
     ];
 
@@ -160,11 +215,13 @@ public sealed class ValidationAnswer
     /// <summary>Without those of known findings, and those that were left out.</summary>
     public IReadOnlyList<CaseResult> ResultsOf(Method method) => [.. _results[method].Where(result => !IsLeftOut(result))];
 
-    /// <summary>Whether the target file expects that a rule or an activity stays undecided.</summary>
-    public bool IsExpected(TestedItem item) => _expected.Gaps.Keys.Any(name => IsNamed(item, name));
+    /// <summary>Whether a failure has this id, or had it in earlier versions.</summary>
+    public bool WasSeen(string id) => _ledger.NewIdOf(id) is not null || Findings.Any(finding => finding.Id == id);
 
-    /// <summary>Whether a finding has this id, or has taken in a failure with it.</summary>
-    public bool WasSeen(string id) => Findings.Any(finding => finding.Seen.Any(seen => seen.Signature == id));
+    /// <inheritdoc cref="CampaignSummary.ReplaysOf"/>
+    internal FailureRate ReplaysOf(KnownFinding known) => FailureRate.Of(known.Method == Method.Check
+        ? _results[Method.Check].Select(check => IsComplete(check) ? Validity.Valid : (Validity?)null)
+        : _replays[known.Signature].Select(replay => (Validity?)replay.Validity));
 
     private static bool IsLeftOut(CaseResult result) => result.Details is { IsLeftOut: true };
 
@@ -174,26 +231,35 @@ public sealed class ValidationAnswer
         check is { Validity: not Validity.Unknown, Details: null or { IsUnusable: false, IsInterrupted: false, FailedStep: null } }
         && check.Details?.Sightings.Any(seen => seen.Harm == Harm.NodeEnds) is not true;
 
-    private static bool IsNamed(TestedItem item, string name) => item.Name == name || item.Name.Split('/')[0] == name;
-
     private static string NameOf(Method method) => method == Method.Check ? CheckName : method.Word();
 
-    private bool IsHeld(string rule) => Rules.Any(item => item.Name == rule && IsValid(item));
+    private bool IsGone(string id) => _plan.Known?.FirstOrDefault(each => each.Signature == id) is { } known
+        ? Passed.Contains(id) && ReplaysOf(known).Runs >= (known.PassesLeft ?? 1)
+        : Rules.Any(item => item.Name == id && IsValid(item));
 
-    /// <summary>The causes that would explain all sightings of a finding, unless they are rules that have held.</summary>
-    private IEnumerable<string> Explanations(FoundBug finding) => finding.Seen[0].Runs.Select(run => run.Result.Sighting!.ExplainedBy)
-        .Aggregate<IEnumerable<string>>((some, others) => some.Intersect(others))
-        .Where(id => Rule.Find(id) is not null && !IsHeld(id));
+    private bool IsOpen(string gap)
+    {
+        if (GapMethods.Where(method => NameOf(method) == gap).ToList() is [var method])
+            return WhyUndecided(method, _ledger[method].OpenSubjects()) is not null;
+        var open = _ledger[Method.Rules].OpenSubjects(countsNeeds: true).Concat(_ledger[Method.Fuzz].OpenSubjects(countsNeeds: true));
+        return open.Any(IsNamed) || !Rules.Concat(Activities).Select(item => item.Name).Any(IsNamed);
 
-    /// <summary>The sweep of rules may miss an expected rule, whose other effects are expected all the same.</summary>
-    private string? WhyExpected(FoundBug finding) =>
-        Explanations(finding).Prepend(finding.Id).Select(_expected.Findings.GetValueOrDefault).FirstOrDefault(why => why is not null);
+        bool IsNamed(string subject) => ValidationLedger.IsNamed(subject, gap);
+    }
 
+    /// <summary>The words are those of the sweep that has shown most. Whether an item has passed is for the ledger to say.</summary>
     private TestedItem[] Merge(Method method) =>
     [
         .. _results[method].SelectMany(result => result.Details?.Items ?? []).GroupBy(item => item.Name).Select(same =>
         {
             var best = same.MaxBy(item => (item.Validity == Validity.Invalid, IsValid(item), item.IsSkipped, !item.LackedTime))!;
+            if (best.Validity != Validity.Invalid && method != Method.Points)
+            {
+                best = _ledger[method].UnresolvedOf(same.Key).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
+                    ? best with { Validity = Validity.Unknown, Why = open.Why, IsSkipped = false }
+                    : best with { Validity = _ledger[method].IsDecided(same.Key) ? Validity.Valid : Validity.Unknown };
+            }
+
             var hits = same.SelectMany(item => item.Accidents).AggregateBy(each => each.Key, 0, (sum, each) => sum + each.Value);
             var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
             return best with
@@ -207,31 +273,29 @@ public sealed class ValidationAnswer
         }),
     ];
 
-    /// <param name="isExcused">Whether an item may stay undecided.</param>
-    private string? WhyUndecided(Method method, Func<TestedItem, bool> isExcused)
+    /// <summary>Null unless a method has an open subject, or has no pass although it could have run.</summary>
+    /// <param name="open">Its open subjects that count.</param>
+    private string? WhyUndecided(Method method, IEnumerable<string> open)
     {
-        var results = ResultsOf(method);
-        if (method == Method.Check)
-            return results.Select(result => result.Details?.FailedStep).FirstOrDefault() is { } step
-                ? $"target check reported {step}"
-                : null;
-        if (!_results.Contains(method))
-            return _shard == Shard.Whole && _plan.Methods!.Contains(method) ? $"{method.Word()} has not run: the time was up" : null;
-        if (results.Count == 0 && _results[method].FirstOrDefault(result => result.Details is { IsUnusable: true }) is { } unusable)
-            return $"{method.Word()} could not run: {unusable.Sentence}";
-        var undecided = results.Where(result => result.Validity == Validity.Unknown).ToList();
-        var items = method == Method.Rules ? Rules : method == Method.Fuzz ? Activities : [];
-        if (items.Count == 0)
+        var (ledger, name, subjects) = (_ledger[method], method.Word(), open.ToList());
+        if (subjects.SelectMany(ledger.UnresolvedOf).FirstOrDefault() is { Outcome: TrialOutcome.Unresolved doubt } entry)
+            return method == Method.Check ? doubt.Why : $"{name} has an unresolved trial{Of(entry.Subject)}: {doubt.Why}";
+        if (subjects.Count > 0)
         {
-            return 2 * undecided.Count < Math.Max(1, results.Count) ? null
-                : $"{method.Word()} was undecided in {undecided.Count} of {results.Count}: {undecided[0].Sentence}";
+            var (names, items) = (string.Join(", ", subjects), method == Method.Rules ? Rules : Activities);
+            var first = items.Where(item => subjects.Contains(item.Name)).MinBy(item => item.LackedTime);
+            return first is null or { LackedTime: true }
+                ? $"the time was up before {name} had decided {names}: give a larger budget"
+                : $"{name} did not decide {names}. {first.Name}: {first.Why}";
         }
 
-        if (items.Where(item => item.IsUndecided && !isExcused(item)).OrderBy(item => item.LackedTime).ToList() is not [var first, ..] open)
+        if (method == Method.Check || ledger.HasPass || ledger.NeedsAll)
             return null;
-        var names = string.Join(", ", open.Select(item => item.Name));
-        return first.LackedTime
-            ? $"the time was up before {method.Word()} had decided {names}: give a larger budget"
-            : $"{method.Word()} did not decide {names}. {first.Name}: {first.Why}";
+        if (_results[method].ToList() is not [var result, ..] results)
+            return _shard == Shard.Whole && _plan.Methods!.Contains(method) ? $"{name} has not run: the time was up" : null;
+        return IsLeftOut(result) ? $"{name} could not run: {result.Sentence}"
+            : $"{name} has passed nothing in {Count(results.Count, "attempt")}: {result.Sentence}";
+
+        static string Of(string subject) => subject == Ledger.WholeMethod ? "" : $" of {subject}";
     }
 }

@@ -22,7 +22,8 @@ public interface ICaseSchedule
 /// <summary>Fits the cases of a <see cref="Validation"/> into its budget.</summary>
 /// <remarks>
 /// Sweeps use all cores, so they run one after the other. Paced runs mostly wait, and go beside them. With room for only one case, all
-/// come in the order of their numbers. The check and the points run alone.
+/// come in the order of their numbers. The check and the points run alone. So does the repeat of an unresolved run, for which the sweep
+/// leaves time at the end.
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
@@ -52,9 +53,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     private readonly TimeSpan _before;
     private readonly List<CaseResult> _results;
     private readonly List<CampaignCase> _open;
+    private readonly Queue<CampaignCase> _repeats = new();
     private readonly HashSet<int> _retried = [];
     private readonly HashSet<Method> _begun = [];
     private volatile CampaignSummary _summary;
+    private volatile int _secondsForRuns;
     private double _runOverheadSeconds = OverheadSeconds;
 
     /// <param name="results">Those of the journal. The budget goes on from there.</param>
@@ -74,6 +77,8 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>How much of the budget is used, also before an interruption.</summary>
     public TimeSpan Elapsed => _before + _clock();
 
+    private int RunSeconds => Validation.TimeLimitSeconds(_plan, Method.Run);
+
     private double BudgetSeconds => 60.0 * _plan.BudgetMinutes;
 
     /// <summary>Without the time that is kept for shrinking.</summary>
@@ -83,10 +88,13 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     /// <summary>Whether only paced runs have met a finding, and it is news.</summary>
     public static bool NeedsShrinking(FoundBug finding) =>
-        finding is { First: { Method: Method.Run, Known: null }, Expected: null, Story: null, Result.Sighting.IsSecondary: false };
+        finding is { First: { Method: Method.Run, Known: null }, Expected: null, Story: null, Result.Sighting.IsSecondary: false }
+        && finding.LikelyFrom is null;
 
     public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
     {
+        if (running.Count == 0 && _repeats.TryDequeue(out var repeat) && !MustEnd(repeat))
+            return repeat;
         while (Answer.FailedCheck is null && !running.Any(RunsAlone) && Choose(running, limit) is { } next)
         {
             _open.Remove(next);
@@ -98,38 +106,48 @@ public sealed class ValidationSchedule : ICaseSchedule
     }
 
     public bool MustEnd(CampaignCase each) => Elapsed.TotalSeconds > Overtime * BudgetSeconds
-        || (each.Known is null && (Answer.HasStopped || (IsSweep(each) && KeepsTimeToShrink && SecondsLeft < 0)));
+        || (each.Known is null && (Answer.HasStopped || (IsSweep(each) && LeavesNoTime())));
 
     public CaseResult? Add(CampaignCase each, CaseResult result)
     {
         var details = result.Details ?? new();
-        var isRetried = result.IsHarnessFailure && !details.IsInterrupted && _retried.Add(each.Number);
-        if (isRetried)
+        var isUnresolved = new Ledger(details.Ledger ?? []).Unresolved.Any();
+        var mayRepeat = result.IsHarnessFailure || (isUnresolved && (each.Method == Method.Run || each.Known is not null));
+        var isRetried = mayRepeat && !details.IsInterrupted && _retried.Add(each.Number);
+        if (isRetried && result.IsHarnessFailure)
             _open.Insert(0, each);
+        else if (isRetried)
+            _repeats.Enqueue(each with { IsRepeat = true });
         if (each is { Method: Method.Run, Known: null, TimeLimitSeconds: { } limit })
             _runOverheadSeconds = Math.Clamp(result.Seconds - limit, OverheadSeconds, LongOverheadSeconds);
 
-        // A run that was ended before its final reads has shown nothing, unless it is invalid.
-        if (details.IsInterrupted && result.Validity != Validity.Invalid && (each.Method == Method.Run || each.Known is not null))
+        // A run that was ended before its final reads has shown nothing, unless it is invalid or unresolved.
+        if (details.IsInterrupted && result.Validity != Validity.Invalid && !isUnresolved
+            && (each.Method == Method.Run || each.Known is not null))
             return null;
 
-        // What an earlier attempt has found need not show again.
+        // The last line of a case has the words for all its attempts. The ledger reads every line.
         var earlier = _results.FindLast(line => line.Case == result.Case)?.Details ?? new();
         details = details with
         {
-            Sightings = [.. details.Sightings.UnionBy(earlier.Sightings, seen => (seen.Where, seen.Cause.Id))],
+            Sightings = [.. details.Sightings.UnionBy(earlier.Sightings, seen => (seen.Where, seen.Id, seen.FormerId))],
             Items = IsSweep(each) ? [.. details.Items, .. earlier.Items] : details.Items,
             IsInterrupted = isRetried || (details.IsInterrupted && !MustEnd(each)),
             SpentSeconds = Elapsed.TotalSeconds,
         };
         _results.Add(result with { Validity = details.Sightings.Count > 0 ? Validity.Invalid : result.Validity, Details = details });
         _summary = Summarize();
+        int[] limits = [.. _repeats.Select(repeat => repeat.TimeLimitSeconds!.Value).DefaultIfEmpty(Answer.LacksRun ? RunSeconds : 0)];
+        _secondsForRuns = limits.Where(seconds => seconds > 0).Sum(seconds => seconds + (int)_runOverheadSeconds);
         return _results[^1];
     }
 
-    private static bool RunsAlone(CampaignCase each) => each.Method is Method.Check or Method.Points;
+    private static bool RunsAlone(CampaignCase each) => each.Method is Method.Check or Method.Points || each.IsRepeat;
 
     private static bool IsSweep(CampaignCase each) => each.Method is Method.Rules or Method.Fuzz;
+
+    /// <summary>Whether a sweep must end, so that there is time to shrink, or for the runs that the verdict waits for.</summary>
+    private bool LeavesNoTime() => (KeepsTimeToShrink || _secondsForRuns > 0) && SecondsLeft < _secondsForRuns;
 
     private CampaignSummary Summarize() => CampaignSummary.Of(_plan, _shard, new CampaignResults(_results, [], []));
 
@@ -138,6 +156,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         var ahead = _open.TakeWhile(each => !RunsAlone(each));
         if (running.Count == 0 && (limit == 1 || !ahead.Any()))
             return _open.FirstOrDefault();
+        if (_repeats.Count > 0 && !running.Any(IsSweep))
+            return null;
         var mayRun = WorldCatalog.Find(_plan.Worlds[0]).RunsSideBySide || running.All(IsSweep);
         return (running.Any(IsSweep) ? null : ahead.FirstOrDefault(IsSweep)) ?? ahead.FirstOrDefault(each => mayRun && !IsSweep(each));
     }
@@ -184,7 +204,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         };
     }
 
-    private string[] OpenRules() => [.. Answer.Rules.Where(rule => rule.IsUndecided && !Answer.IsExpected(rule)).Select(rule => rule.Name)];
+    private string[] OpenRules() => [.. Answer.OpenRules];
 
     /// <summary>
     /// Rules hardly depend on the seed. So they come again only to decide the rest, and all of them only in long validations.

@@ -8,6 +8,9 @@ namespace RaftTorture.Lockstep;
 /// <remarks>No node restarts, because that would repair its state machine from its log.</remarks>
 internal static class Audit
 {
+    /// <summary>The name of a check that may be skipped.</summary>
+    public const string EachMajority = "whether each majority serves";
+
     /// <summary>Every node must catch up and have the same state. Then each one leads in turn and is asked for the keys.</summary>
     /// <param name="isShort">
     /// Whether no node is asked twice, and equal digests stand in for a follower that cannot be asked. Each majority with the leader must
@@ -30,7 +33,30 @@ internal static class Audit
             : [first, .. c.Others(first)];
         c.Say(readers is [_] ? $"{first} is asked for the keys." : "Each node is made the leader in turn, and is asked for the keys.");
         var gaps = readers.Select(node => ReadAsLeader(c, node)).ToList();
+        if (isShort && areEqual && gaps.Skip(1).Any(gap => gap is not null))
+            c.Skip("what each node answers as the leader", "one did not become the leader, and equal digests stood in for its answers");
         return isShort && areEqual ? gaps[0] : gaps.Find(gap => gap is not null);
+    }
+
+    /// <summary>The checks that cannot run with this system. A digest or a command that its description lacks is named elsewhere.</summary>
+    /// <param name="isWhole">Whether the cluster was seen to need exactly a majority.</param>
+    public static IEnumerable<TrialOutcome.Skipped> SkippedByHabits(Conductor c, bool isWhole)
+    {
+        var habits = c.Habits;
+        if (!habits.HasTerms)
+            yield return new("whether a term has two leaders", "the nodes do not report their current term, or 'one-leader' is off");
+        if (!habits.IsAppliedComparable)
+            yield return new("whether each node applies all entries", "the followers report no applied index that reaches the leader's");
+        else if (c.WatchesApplied && !habits.AppliedOnlyRises)
+            yield return new("whether an applied index goes back", "it rises before a commit, it dips, or 'rising-applied' is off");
+        if (habits.DigestProblem is { } problem)
+            yield return new("whether the digests of the nodes agree", problem);
+        if (!habits.AreMembersComparable)
+            yield return new("whether the nodes list the same members", "at most one lists them, or they differ without any accident");
+        if (!isWhole)
+            yield return new(EachMajority, "the cluster was not seen to commit with exactly a majority");
+        if (habits.FailsAfterPowerCut)
+            yield return new("what a power cut loses", "a node did not start after one, so a kill stood in for it");
     }
 
     /// <summary>Each follower in turn is one of the few with which the leader must commit, while the rest hears nothing.</summary>
@@ -184,7 +210,7 @@ internal static class Audit
             }
 
             if (!read.IsOk)
-                return $"{leader} did not answer a read of {key}{Clients.ErrorOf(read)}";
+                return c.WhyUnresolved = $"{leader} did not answer a read of {key}{Clients.ErrorOf(read)}";
         }
 
         return null;

@@ -63,6 +63,14 @@ internal sealed class Conductor
     /// <summary>Whether an accident has happened to this cluster.</summary>
     public bool WasDisturbed { get; set; }
 
+    public bool HasBegunScenario { get; private set; }
+
+    /// <summary>The checks that were given up since the scenario began.</summary>
+    public List<TrialOutcome.Skipped> SkippedChecks { get; } = [];
+
+    /// <summary>Why nobody knows whether the cluster is right, although nothing has failed; null if there is no such doubt.</summary>
+    public string? WhyUnresolved { get; set; }
+
     public LockstepAbilities Abilities => Cluster.Abilities;
 
     /// <summary>How long a healthy cluster may take to serve, in the time of the nodes and also in real time.</summary>
@@ -87,12 +95,16 @@ internal sealed class Conductor
     /// <summary>Adds a sentence about the moves since the last one to the story.</summary>
     public void Say(string sentence) => Cluster.Record(new LockstepMove(MoveKind.Sentence) { Text = sentence });
 
+    /// <summary>Notes that a check was given up. The result names it as not tested.</summary>
+    public void Skip(string check, string why) => SkippedChecks.Add(new(check, why));
+
     /// <summary>Marks the start of a scenario. The nodes' clocks count from here.</summary>
     public void BeginScenario()
     {
         foreach (var node in All)
             (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot) = (0, 0, 0, false);
-        EarlierWrites = Clients.Writes;
+        (EarlierWrites, HasBegunScenario) = (Clients.Writes, true);
+        SkippedChecks.Clear();
         foreach (var burst in Held)
             burst.SentAtNs = 0;
         Cluster.Record(new LockstepMove(MoveKind.Scenario));
@@ -302,7 +314,7 @@ internal sealed class Conductor
         var failure = Cluster.Restart(node.Name, cutsPower, () => TickWhileStarting(node, talkers));
         Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.");
         if (failure is not null)
-            throw new RestartFailedException(failure) { IsAfterPowerCut = cutsPower };
+            throw new RestartFailedException(failure) { IsAfterPowerCut = cutsPower, Hanging = Hangs(node, failure) ? node : null };
         Started(node);
     }
 
@@ -389,6 +401,21 @@ internal sealed class Conductor
         foreach (var talker in talkers.Where(talker => talker != node))
             Tick(talker);
         this.Flow(talkers);
+    }
+
+    /// <summary>Waits once more for a node that runs and is not ready, with time and traffic for all: it may only need its peers.</summary>
+    private bool Hangs(Member node, string failure)
+    {
+        if (node.IsLeaving || !Cluster.IsStarting(node.Name))
+            return false;
+        (Watcher, WhyUnresolved) = (null, failure);
+        foreach (var other in Others(node))
+            Step(() => Cluster.Nodes.HoldDisk(other.Name, DiskHold.None));
+        LetGo();
+        var isReady = Cluster.AwaitStart(node.Name, () => TickWhileStarting(node, All));
+        Say($"All traffic is delivered, and time passes for all nodes. {node} {(isReady ? "becomes" : "is still not")} ready.");
+        WhyUnresolved = isReady ? null : failure;
+        return !isReady && Cluster.IsStarting(node.Name);
     }
 
     private void Started(Member node)

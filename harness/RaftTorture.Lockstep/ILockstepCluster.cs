@@ -97,6 +97,13 @@ internal interface ILockstepCluster
     /// <returns>Null, or what went wrong.</returns>
     string? Restart(string node, bool cutsPower, Action tick);
 
+    /// <summary>Whether the node of a restart that went wrong has a new process, which runs and has not been ready.</summary>
+    bool IsStarting(string node);
+
+    /// <summary>Waits for such a node for as long again.</summary>
+    /// <returns>Whether it has become ready.</returns>
+    bool AwaitStart(string node, Action tick);
+
     /// <summary>From now on it is no finding if the node ends, as a member may do when it is removed.</summary>
     void AllowExit(string node);
 

@@ -88,6 +88,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("figure-8", "Entries of earlier terms are not committed by counting.", "§5.4.2")
         {
             Violation = "A leader committed entries of an earlier term by counting their copies.",
+            Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.Figure8, DecisiveMove = "the loss of the leader", Needs = Applied, Cases = ["", "", "", "", ""],
         },
         new("old-reply", "Replies of an old term do not count.", "§5.1")

@@ -1,4 +1,6 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 
@@ -10,6 +12,12 @@ internal sealed class RuleTally(Rule rule)
 {
     /// <summary>Nodes draw their own timeouts, so a failure to build a situation is not final.</summary>
     private const int MaxAttempts = 6;
+
+    /// <summary>A case that none of these has built gets further attempts while there is time, up to so many.</summary>
+    private const int MaxAttemptsWithTime = 30;
+
+    /// <summary>Shares of the time limit: for building a situation a second time, and for those further attempts.</summary>
+    private const double ShareForRepeats = 0.15, ShareForAttempts = 0.9;
 
     /// <summary>How often a variant must lack something or crash before it is given up, and how often a case is built.</summary>
     private const int FewAttempts = 2;
@@ -30,6 +38,8 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>Whether its first trial has begun.</summary>
     public bool HasBegun => _variants.Any(variant => variant.Attempts > 0);
 
+    public int PassedTrials => _variants.Sum(variant => variant.Built);
+
     public int BuiltVariants => _variants.Count(variant => variant.Built > 0);
 
     /// <summary>Whether a failure is known, and no baseline of it is still to come.</summary>
@@ -42,8 +52,8 @@ internal sealed class RuleTally(Rule rule)
     public void Settle(RuleOutcome outcome) => _fixed = outcome;
 
     /// <summary>The trial that is most wanted, with its rank among those of all rules; null if none is.</summary>
-    /// <param name="mayRepeat">Whether there is time to build a situation for a second time.</param>
-    public (TrialChoice Choice, int Rank)? Next(bool mayRepeat)
+    /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
+    public (TrialChoice Choice, int Rank)? Next(double elapsedShare)
     {
         if (_suspicion is { } suspicion)
         {
@@ -53,8 +63,8 @@ internal sealed class RuleTally(Rule rule)
 
         var ranked =
             from variant in _variants
-            let rank = _fixed is null ? RankOf(variant) : null
-            where rank < RepeatRank || (mayRepeat && rank is not null)
+            let rank = _fixed is null ? RankOf(variant, elapsedShare < ShareForAttempts ? MaxAttemptsWithTime : MaxAttempts) : null
+            where rank < RepeatRank || (elapsedShare < ShareForRepeats && rank is not null)
             orderby rank
             select (new TrialChoice(variant.Number + (variant.Attempts * rule.Variants)), rank.Value);
         return ranked.Select(each => ((TrialChoice, int)?)each).FirstOrDefault();
@@ -81,6 +91,9 @@ internal sealed class RuleTally(Rule rule)
         variant.Built += outcome.State == RuleState.Held ? 1 : 0;
         variant.Untestable += outcome.State == RuleState.Untestable || outcome.HasCrashed ? 1 : 0;
         variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
+        variant.Unresolved += outcome.IsUnresolved ? 1 : 0;
+        foreach (var resolved in _variants.Where(each => each.Case == variant.Case && outcome.State == RuleState.Held))
+            resolved.Unresolved = 0;
         if (outcome.State <= RuleState.Held && !(outcome.State < variant.Outcome?.State))
             variant.Outcome = outcome;
         if (_suspicion is not null)
@@ -90,7 +103,7 @@ internal sealed class RuleTally(Rule rule)
         else if (outcome.State == RuleState.FailedEarlier && _failure is null)
             _failure = outcome;
         else
-            return _failure is null && outcome.State == RuleState.NotTested && Outcome?.State == RuleState.NotTested;
+            return _failure is null && outcome.State == RuleState.NotTested && (outcome.IsUnresolved || Outcome?.State == outcome.State);
         return true;
     }
 
@@ -110,13 +123,15 @@ internal sealed class RuleTally(Rule rule)
     private Variant VariantOf(TrialChoice choice) => _variants[choice.Number % rule.Variants];
 
     /// <summary>Each case comes first, then further guesses and attempts of those that were not built, and repetitions last.</summary>
-    private int? RankOf(Variant variant)
+    private int? RankOf(Variant variant, int maxAttempts)
     {
         var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
         if (ofCase.Any(each => each.Running > 0 || each.HasFailed))
             return null;
-        if (variant is { Untestable: >= FewAttempts } or { Attempts: >= MaxAttempts })
+        if (variant.Untestable >= FewAttempts || variant.Unresolved > FewAttempts || variant.Attempts >= maxAttempts)
             return null;
+        if (variant.Unresolved > 0)
+            return 1;
         if (variant.Case is null)
             return variant.Attempts == 0 ? 1 : null;
         if (ofCase.Sum(each => each.Built) is > 0 and var built)
@@ -174,6 +189,9 @@ internal sealed class RuleTally(Rule rule)
 
         public bool HasFailed { get; set; }
 
+        /// <summary>Its unresolved trials since the last that held its case.</summary>
+        public int Unresolved { get; set; }
+
         /// <summary>The best so far, and the latest of equal ones.</summary>
         public RuleOutcome? Outcome { get; set; }
     }
@@ -210,8 +228,14 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>The part that is present if the states of nodes differ. It has the same name as in a run.</summary>
     public const string Replicas = "replicas";
 
+    /// <summary>The part that is present if a node was started again, and runs, but does not become ready.</summary>
+    public const string Restart = "restart";
+
     /// <summary>Facts of the situation.</summary>
-    public const string Clocks = "clocks", Times = "times";
+    public const string Clocks = "clocks", Times = "times", NotChecked = "not checked";
+
+    /// <summary>The fact of a situation that says why nobody knows whether the cluster is right.</summary>
+    internal const string UnresolvedFact = "unresolved";
 
     /// <summary>The fact of a rule that needs something that the system, its description or the machine lacks.</summary>
     public static readonly KeyValuePair<string, string> Untestable = new("untestable", "yes");
@@ -222,6 +246,9 @@ public sealed record RuleOutcome(RuleState State, string Why)
 
     /// <summary>Whether the rule was not tested because a node ended. That is a finding by itself.</summary>
     public bool HasCrashed { get; init; }
+
+    /// <inheritdoc cref="TrialOutcome.Unresolved"/>
+    internal bool IsUnresolved { get; init; }
 
     /// <param name="rule">Null for a trial of episodes.</param>
     public static RuleOutcome From(Verdict trial, Rule? rule)
@@ -247,6 +274,16 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>Whether a trial is invalid because a node has ended at a restart. That is no fault of its rule.</summary>
     public static bool IsFailedRestart(Verdict trial) =>
         trial.Validity == Validity.Invalid && SituationOf(trial)?.Facts.Contains(NoRestart) is true;
+
+    /// <summary>Why a trial or a run that has disturbed its cluster does not show whether that is right.</summary>
+    /// <param name="isCutShort">Whether it was interrupted, which leaves some checks unknown by itself.</param>
+    /// <returns>Null if it does show that, or if it has only not reached what it was to test.</returns>
+    internal static string? WhyUnresolved(Verdict trial, bool isCutShort) => trial.Validity != Validity.Unknown ? null
+        : SituationOf(trial)?.Facts.FirstOrDefault(fact => fact.Key == UnresolvedFact).Value
+        ?? trial.Parts.FirstOrDefault(part => !isCutShort && part is
+        {
+            Validity: Validity.Unknown, WhyUntested: null, Checker: LivenessVerdict.Name or ProcessesVerdict.Name or "linearizable",
+        })?.Summary;
 
     /// <summary>Null if the cluster did not start.</summary>
     public static Verdict? SituationOf(Verdict trial) => trial.Parts.FirstOrDefault(part => part.Checker == Situation);

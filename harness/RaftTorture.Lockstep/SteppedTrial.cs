@@ -19,17 +19,30 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     /// <summary>Whether each move gets the lines that nodes have logged because of it. That takes time.</summary>
     public virtual bool KeepsLogLines => true;
 
+    /// <summary>The checks that habits have switched off, and those that the audit of the last scenario has given up.</summary>
+    public IEnumerable<TrialOutcome.Skipped> SkippedChecks => Audit.SkippedByHabits(Conductor, _isWhole).Union(Conductor.SkippedChecks);
+
     /// <summary>Whether the situation was built, with the evidence or the reason; null until that is known.</summary>
     protected Verdict? Situation { get; set; }
 
     /// <summary>Whether the situation is so far built that a failure is charged to it.</summary>
     protected bool HasBegun { get; set; }
 
+    /// <summary>
+    /// Whether a stall is a failure. A cluster that has never served is probably described wrongly, and in one that is not whole a majority
+    /// may lack the votes. Stopped processes disturb the timers of a sound one.
+    /// </summary>
+    private bool CanBlame => _isWhole && cluster.Abilities.OwnsClocks;
+
     /// <summary>The verdict of a trial that cannot test its rule, because that needs something that is missing.</summary>
     public static Verdict Untestable(string need) => NotBuilt(need) with { Facts = [RuleOutcome.Untestable] };
 
     /// <summary>What the trial needs and is known to be missing before a node has started; null for nothing.</summary>
     public abstract string? WhyUntestable();
+
+    /// <summary>Null if it has failed or passed, or has ended before its scenario. A cluster that never serves has shown nothing.</summary>
+    public string? WhyUnresolved(TrialEnd end) =>
+        Conductor.HasBegunScenario ? RuleOutcome.WhyUnresolved(end.Verdict, isCutShort: end.WhyStopped is not null) : null;
 
     /// <summary>What is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
     public IEnumerable<Verdict> Verdicts(string clockMethod)
@@ -40,6 +53,8 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             .. HasBegun ? [RuleOutcome.Reached] : Array.Empty<KeyValuePair<string, string>>(),
             new(RuleOutcome.Clocks, clockMethod),
             new(RuleOutcome.Times, Conductor.Habits.Times),
+            .. SkippedChecks.Select(each => KeyValuePair.Create(RuleOutcome.NotChecked, $"{each.Check}, because {each.Why}")),
+            .. Conductor.WhyUnresolved is { } why ? [new(RuleOutcome.UnresolvedFact, why)] : Array.Empty<KeyValuePair<string, string>>(),
         ];
         return new[] { situation with { Facts = [.. situation.Facts, .. _isCalibrated ? facts : []] }, _finding }.OfType<Verdict>();
     }
@@ -78,8 +93,16 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         catch (RestartFailedException failed)
         {
             HasBegun = false;
-            Conductor.Habits = Conductor.Habits with { FailsAfterPowerCut = Conductor.Habits.FailsAfterPowerCut || failed.IsAfterPowerCut };
             Situation = NotBuilt(failed.Message) with { Facts = [RuleOutcome.NoRestart] };
+            if (failed.Hanging is { } node)
+            {
+                if (!CanBlame || Conductor.All.Any(each => each.IsLeaving))
+                    return; // It is unresolved, and its repeat must cut the power again.
+                NodeFailure[] hang = [new(node.Name, cluster.ElapsedNs, IsAtStart: true)];
+                _finding = new Verdict(RuleOutcome.Restart, Validity.Invalid, failed.Message) { NodeFailures = hang };
+            }
+
+            Conductor.Habits = Conductor.Habits with { FailsAfterPowerCut = Conductor.Habits.FailsAfterPowerCut || failed.IsAfterPowerCut };
         }
     }
 
@@ -102,14 +125,11 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             return;
         }
 
-        // A cluster that has never served is probably described wrongly, and in one that is not whole a majority may lack the votes.
-        // Stopped processes disturb the timers of a sound one.
-        var isFinding = _isWhole && cluster.Abilities.OwnsClocks;
         var serves = finding.Symptom == Symptoms.StuckCommand;
         var why = serves ? finding.Message : WithConnections(finding.Message);
         HasBegun &= serves || !Conductor.NeverReconnected;
         Situation = NotBuilt(why);
-        _finding = new Verdict(LivenessVerdict.Name, isFinding ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
+        _finding = new Verdict(LivenessVerdict.Name, CanBlame ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
     }
 
     /// <summary>
@@ -180,7 +200,7 @@ public static class Symptoms
     public static Harm HarmOf(Verdict part) => part.Checker switch
     {
         RuleOutcome.Elections or StatusVerdict.Name => Harm.TwoLeaders,
-        ProcessesVerdict.Name or LogsVerdict.Name => Harm.NodeEnds,
+        ProcessesVerdict.Name or LogsVerdict.Name or RuleOutcome.Restart => Harm.NodeEnds,
         LivenessVerdict.Name or LivenessVerdict.ProgressName or AvailabilityVerdict.Name or "stats" => Harm.Stall,
         ResourcesVerdict.Name => Harm.Other,
         _ => Harm.WrongData,
@@ -213,9 +233,12 @@ internal sealed class AppliedFellException(Member node, long before, long after)
     public long Before => before;
 }
 
-/// <summary>A node did not become ready after a restart. It is a finding only if the node has ended.</summary>
+/// <summary>A node did not become ready after a restart. It is a finding only if the node has ended, or hangs.</summary>
 internal sealed class RestartFailedException(string message) : Exception(message)
 {
+    /// <summary>The node, if it runs, and has not become ready with time and traffic for all nodes either; otherwise null.</summary>
+    public Member? Hanging { get; init; }
+
     public bool IsAfterPowerCut { get; init; }
 }
 

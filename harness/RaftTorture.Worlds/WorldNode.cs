@@ -103,6 +103,7 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         throw new ClusterException($"node {Id} {why}; {Log.Tail}")
         {
             HasNodeEnded = !process.IsAlive,
+            IsStillStarting = process.IsAlive,
             Log = Log.LastLines,
             Crash = process.IsAlive ? null : Log.FindCrash(await process.Ended),
         };

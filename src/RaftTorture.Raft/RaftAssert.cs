@@ -3,9 +3,12 @@ namespace RaftTorture.Raft;
 /// <summary>Checks invariants of the core, also in release builds: a crash is visible, a silently wrong state is not.</summary>
 internal static class RaftAssert
 {
+    /// <summary>Only for tests of the harness, which must find a bug by its effects, as in a Raft that checks nothing itself.</summary>
+    public static AsyncLocal<bool> IsOff { get; } = new();
+
     public static void Kept(bool holds, [System.Runtime.CompilerServices.InterpolatedStringHandlerArgument("holds")] ref RaftAssertMessage broken)
     {
-        if (!holds)
+        if (!holds && !IsOff.Value)
             throw new BrokenPromiseException(broken.ToString());
     }
 }

@@ -133,7 +133,9 @@ public sealed partial class RaftCore
         _leaderState = new LeaderState
         {
             HeartbeatDueMs = NowMs + _config.HeartbeatMs,
-            UncommittedBytes = _log.BytesBetween(CommitIndex, _log.LastIndex),
+
+            // Only a mutant without assertions has committed more than its log holds. This count must not end it in their place.
+            UncommittedBytes = _log.BytesBetween(LogIndex.Min(CommitIndex, _log.LastIndex), _log.LastIndex),
         };
         FollowMembers(_leaderState);
         if (_config.NoOpOnElection)

@@ -20,16 +20,18 @@ public static class TrendFile
         try
         {
             TrendPoint[] before = [.. JsonLines.Read<TrendPoint>(path, notice: null).Where(campaign => campaign.Name == plan.Name)];
-            var untried = FindingLife.Of(before).Where(life => life.Stage == FindingTrend.NotTried).Select(life => life.Signature)
-                .ToHashSet();
+            var lives = FindingLife.Of(before).ToDictionary(life => (life.System, life.Signature));
 
-            // What was not tried comes first, and stays known until it is.
-            var known = before.Reverse().SelectMany(campaign => campaign.Replays).Where(finding => untried.Contains(finding.Signature))
+            // What was not tried comes first, and stays known until it is. One that is gone gets a single replay.
+            var known = before.Reverse().SelectMany(each => each.Replays).Where(each => LifeOf(each)?.Stage == FindingTrend.NotTried)
                 .Concat(before.TakeLast(ReplayedFor).Reverse().SelectMany(campaign => campaign.Replays))
-                .DistinctBy(finding => (finding.World, finding.System, finding.Signature));
+                .DistinctBy(finding => (finding.World, finding.System, finding.Signature))
+                .Select(each => each with { PassesLeft = LifeOf(each)?.Replays is var (passed, all) ? Math.Max(1, all - passed) : 1 });
             return before.Max(campaign => campaign.NextSeed) is { } seed
                 ? plan.ContinueAt(seed, known).ContinueAfter(before[^1].Tried)
                 : plan;
+
+            FindingLife? LifeOf(KnownFinding known) => lives.GetValueOrDefault((known.SystemName, known.Signature));
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
         {

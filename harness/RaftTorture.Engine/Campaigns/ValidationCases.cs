@@ -30,7 +30,7 @@ public sealed class ValidationCases(
     /// <summary>The counts of a sweep that is running, and the ids of its findings so far; null for any other case.</summary>
     public (string Counts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
         _running.TryGetValue(each.Number, out var files) && MethodRun.ReadReport(files) is { Progress: { } counts } report
-            ? (counts, report.Result.Details!.Sightings.Select(seen => seen.Cause.Id))
+            ? (counts, report.Result.Details!.Sightings.Select(seen => seen.Id))
             : null;
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)
@@ -57,14 +57,17 @@ public sealed class ValidationCases(
         var report = MethodRun.ReadReport(files);
         var result = report?.Result ?? new CaseResult(each.Number, Validity.Unknown);
         if (report is not { Progress: null } || (problem is not null && result.Validity != Validity.Invalid))
-            result = result with { Validity = Validity.Unknown, IsHarnessFailure = true, Sentence = problem ?? "it left no result" };
+        {
+            var hasFailed = !interrupt.IsCancellationRequested;
+            result = result with { Validity = Validity.Unknown, IsHarnessFailure = hasFailed, Sentence = problem ?? "it left no result" };
+        }
+
         var details = (result.Details ?? new()) with { IsInterrupted = interrupt.IsCancellationRequested };
         result = (result with { Seconds = watch.Elapsed.TotalSeconds, Details = details })
             .WithPaths(path => Path.GetRelativePath(directory.Path, Path.Combine(files.Path, path)));
 
-        // An interrupted run is not run again, so only a failure counts that no slow machine explains.
-        return !interrupt.IsCancellationRequested ? (result, report?.Overload ?? Overload.None)
-            : (report?.Overload == Overload.MayHaveDecided ? null : result, Overload.None);
+        // The pool must not drop a result that a slow machine may have decided. Its ledger says so, and the schedule repeats it.
+        return (result, report?.Overload is null or Overload.None ? Overload.None : Overload.Harmless);
     }
 
     public Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>

@@ -6,12 +6,14 @@ using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Methods;
@@ -77,6 +79,41 @@ public sealed class MethodRun
     internal static CaseResult LeftOut(CampaignCase each, string why, bool isUnusable = false) =>
         new(each.Number, Validity.Unknown) { Sentence = why, Details = new() { IsLeftOut = true, IsUnusable = isUnusable } };
 
+    /// <summary>The result of a single run or trial. A stall on an overloaded machine is unresolved until it is repeated alone.</summary>
+    internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Sighting[] sightings, bool isCutShort)
+    {
+        var (verdict, result, isRun) = (record.Verdict, RealCases.ResultOf(each, record, "."), each.Method == Method.Run);
+        var isLate = isRun && record.ToOverload() != Overload.None;
+        Sighting[] doubtful = [.. sightings.Where(seen => isLate && !each.IsRepeat && seen.Harm == Harm.Stall)];
+        Sighting[] certain = [.. sightings.Except(doubtful)];
+        var doubt = doubtful is [var stall, ..] ? $"the machine was overloaded. {stall.Story[^1]}"
+            : !isRun && !record.Moves.Any(move => move.Kind == MoveKind.Scenario) ? null
+            : RuleOutcome.WhyUnresolved(verdict, isCutShort) ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
+        var isComplete = each.Known is null && !isCutShort && verdict.Parts.All(part => part.Validity != Validity.Unknown);
+        List<TrialOutcome> outcomes =
+            [.. certain.Select(seen => new TrialOutcome.Failed(seen.Id, seen.Harm) { DecidesSubject = isComplete })];
+        if (doubt is not null)
+            outcomes.Add(new TrialOutcome.Unresolved($"{(each.Known is null ? $"seed {each.Seed}" : "a known finding")}: {doubt}"));
+        else if (verdict.Validity == Validity.Valid)
+            outcomes.Add(new TrialOutcome.Passed(isComplete));
+        else if (verdict.Validity == Validity.Unknown)
+            outcomes.Add(new TrialOutcome.Missed(result.Sentence));
+        return result with
+        {
+            Validity = doubt is not null && certain is [] ? Validity.Unknown : result.Validity,
+            Details = new()
+            {
+                Ledger = outcomes is [] ? null
+                    : [.. outcomes.Select(outcome => new LedgerEntry(Ledger.WholeMethod, outcome) { Trial = $"case {each.Number}" })],
+                Sightings = certain,
+                Nodes = isRun ? record.Plan.Nodes.Length : null,
+            },
+        };
+
+        static string? WhyNoProgress(Verdict run) =>
+            run.Parts.FirstOrDefault(part => part is { Checker: LivenessVerdict.ProgressName, Validity: Validity.Unknown })?.Summary;
+    }
+
     private static T? Read<T>(RunDirectory files, string name) where T : class =>
         Path.Combine(files.Path, name) is var path && File.Exists(path)
             ? JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), RunJson.Line)
@@ -110,8 +147,8 @@ public sealed class MethodRun
         IEnumerable<Sighting> sightings = record.Verdict.Validity != Validity.Invalid ? []
             : isRun ? Sightings.FromRun(record, Case.Known is null ? $"seed {Case.Seed}" : "a known finding", ".")
             : Sightings.FromEpisodes(record, ".", RepeatCommand.For(record));
-        var details = new MethodResult { Sightings = [.. sightings], Nodes = isRun ? record.Plan.Nodes.Length : null };
-        return new(RealCases.ResultOf(Case, record, ".") with { Details = details }) { Overload = isRun ? record.ToOverload() : default };
+        var result = ResultOf(Case, record, [.. sightings], isCutShort: interrupt.IsCancellationRequested);
+        return new(result) { Overload = isRun ? record.ToOverload() : default };
     }
 
     private async Task<CaseResult> CheckAsync(TestRun template, CancellationToken interrupt)

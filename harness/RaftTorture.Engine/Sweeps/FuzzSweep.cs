@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
@@ -6,61 +5,48 @@ using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Rules;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
 using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Sweeps;
 
-/// <summary>Tries accidents at the steps of activities until the time is up. For each finding it keeps the shortest trial.</summary>
+/// <summary>Tries accidents until the time is up, and makes rows and sightings of what its <see cref="FuzzSearch"/> has recorded.</summary>
 internal sealed class FuzzSweep : Sweep
 {
-    /// <summary>For the systems that take it from the plan. Some episodes then have a snapshot that nobody asked for.</summary>
-    private const int SnapshotThreshold = 100;
+    private readonly Lazy<FuzzSearch> _search;
 
-    private readonly Lazy<EpisodeSearch> _lazySearch;
-    private readonly Dictionary<Finding, TestRunResult> _kept = [];
-    private readonly HashSet<string> _stalls = [];
-    private LockstepAbilities? _abilities;
-    private int _trials;
-    private bool? _isCompose;
-
-    public FuzzSweep(TestRun template) : base(template) => _lazySearch = new(() =>
-        new EpisodeSearch(Activity.Select(Plan.Activities ?? []), Plan.Seed, Earlier.Tried)
+    public FuzzSweep(TestRun template) : base(template) => _search = new(() =>
+    {
+        var isCompose = (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
+        var episodes = new EpisodeSearch(Activity.Select(Plan.Activities ?? []), Plan.Seed, Earlier.Tried)
         {
             IsKnown = failure => failure.Ids.All(Earlier.Explained.Contains),
-            HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || IsCompose,
-            WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && IsCompose ? "the Compose file has three nodes" : null,
-        });
+            HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
+            WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
+        };
+        return new FuzzSearch(Plan, episodes, addsNodes: !isCompose);
+    });
 
-    private protected override bool HasFinding => Search.Findings.Any(finding => finding.IsDone);
+    private protected override FuzzSearch Search => _search.Value;
+
+    private protected override bool AreNamed => Plan.Activities?.Contains(Activity.Any) is false;
 
     private protected override string Tally =>
-        $"{Search.Episodes} {(Search.Episodes == 1 ? "episode" : "episodes")}, "
+        $"{Episodes.Episodes} {(Episodes.Episodes == 1 ? "episode" : "episodes")}, "
         + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
-        + $"{Search.Findings.Count} {(Search.Findings.Count == 1 ? "finding" : "findings")}";
+        + $"{Episodes.Findings.Count} {(Episodes.Findings.Count == 1 ? "finding" : "findings")}";
 
     private protected override IEnumerable<Sighting> Failures =>
-        _kept.SelectMany(each => Sightings.FromEpisodes(each.Value.Record, FolderOf(each.Value), RepeatOf(each.Key)));
-
-    private protected override IEnumerable<TestedItem> Items =>
-        from tally in Search.Tallies
-        let row = RowOf(tally)
-        let isBlocked = row.State == FuzzState.NotTested && !IsCutShort && _kept.Count > 0
-        select new TestedItem(row.Name, row.Validity, row.Why)
-        {
-            IsSkipped = row.IsSkipped || isBlocked,
-            LackedTime = IsCutShort && (row.IsPartial || tally.MayBeCounted),
-            Accidents = row.Accidents,
-            Pairs = tally.Accidents.Sum(each => each.Pairs),
-            Tried = [.. tally.TriedPairs.Select(episode => $"{episode}")],
-        };
+        from failed in Search.FailedTrials
+        let finding = Episodes.Findings.FirstOrDefault(each => Search.TrialOf(each) == failed.Trial)
+        from seen in Sightings.FromEpisodes(Kept(failed.Trial), FolderOf(failed.Trial), RepeatOf(failed.Begun), failed.Begun.Length)
+        select finding?.Repeated is ( > 0 and var runs, var failures) ? seen with { Rate = new(failures, runs) } : seen;
 
     private protected override IEnumerable<Unlock> Lacks
     {
         get
         {
-            if (_abilities is not { } has)
+            if (Search.Abilities is not { } has)
                 return [];
             var system = Template.System ?? SystemCatalog.Find(Plan);
             var (isDescribed, restarts) = (system?.Title is not null, has.WhyNoRestart is null);
@@ -82,124 +68,57 @@ internal sealed class FuzzSweep : Sweep
         }
     }
 
-    private bool IsCompose => _isCompose ??= (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
+    private EpisodeSearch Episodes => Search.Episodes;
 
-    private EpisodeSearch Search => _lazySearch.Value;
+    private IEnumerable<AccidentTally> Accidents => Episodes.Tallies.SelectMany(tally => tally.Accidents);
 
-    private IEnumerable<AccidentTally> Accidents => Search.Tallies.SelectMany(tally => tally.Accidents);
-
-    private protected override SweepTrial? Next()
-    {
-        if (Search.Next(isEnding: Plan.StopAtViolation) is not { } batch)
-            return null;
-        var (plan, stalls, trial) = (PlanOf(batch.Episodes), _stalls.ToArray(), (EpisodeTrial?)null);
-        return new SweepTrial($"{(batch.Shrinks is null ? "search" : "shrink")}-{++_trials}", plan, Create, AddResult);
-
-        SteppedTrial Create(ILockstepCluster cluster, Habits known)
+    private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
+        from tally in Episodes.Tallies
+        let row = RowOf(tally, ledger)
+        select new TestedItem(row.Name, row.Validity, row.Why)
         {
-            trial = new EpisodeTrial(plan, cluster, known);
-            trial.Conductor.KnownStalls = stalls;
-            return trial;
-        }
+            IsSkipped = row.IsSkipped,
+            LackedTime = IsCutShort && (row.IsPartial || tally.MayBeCounted),
+            Accidents = row.Accidents,
+            Pairs = tally.Accidents.Sum(each => each.Pairs),
+            Tried = [.. tally.TriedPairs.Select(episode => $"{episode}")],
+        };
 
-        string AddResult(TestRunResult result, string? whyStopped) => Add(batch, trial, result, isCutShort: whyStopped is not null);
-    }
-
-    private protected override Verdict Conclude()
+    private protected override Verdict Conclude(Ledger ledger)
     {
-        var rows = Search.Findings.Select(finding => RowOf(finding)).ToList();
+        var rows = Episodes.Findings.Select(RowOf).ToList();
         FuzzRow[] findings =
             [.. rows.Select((row, n) => rows.FindIndex(e => e.Id == row.Id) < n ? row with { Id = $"{row.Id}-{n + 1}" } : row)];
-        var verdict = FuzzRow.Compose(
-            findings, [.. Search.Tallies.Select(tally => RowOf(tally))], Tally,
-            areNamed: Plan.Activities?.Contains(Activity.Any) is false);
+        var verdict = FuzzRow.Compose(findings, [.. Episodes.Tallies.Select(tally => RowOf(tally, ledger))], Tally);
         return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
     }
 
-    /// <summary>The first part of a trial's verdict that leaves all its episodes undecided, such as a field that cannot be read.</summary>
-    private static Verdict? Doubt(Verdict trial) => trial.Parts.FirstOrDefault(part =>
-        part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) });
-
-    private Plan PlanOf(IEnumerable<Episode> episodes)
-    {
-        var plan = Plan with
-        {
-            Activities = null,
-            Episodes = [.. episodes.Select(episode => $"{episode}")],
-            SnapshotThreshold = Math.Min(Plan.SnapshotThreshold, SnapshotThreshold),
-            StopAtViolation = false,
-        };
-        return IsCompose ? plan : plan with { Nodes = Episode.NodesFor(plan) };
-    }
-
-    private string Add(EpisodeBatch batch, EpisodeTrial? trial, TestRunResult result, bool isCutShort)
-    {
-        var (verdict, outcomes) = (result.Record.Verdict, trial?.Outcomes ?? []);
-        var begun = Math.Max(1, trial?.Begun ?? 0);
-        _abilities ??= trial?.Conductor.Abilities;
-        if (_abilities?.Voters <= Episode.NodeCount)
-            Search.WhyNoBystander ??= $"'voters' is {_abilities.Voters}";
-        var failure = verdict.Validity == Validity.Invalid ? FailureOf(batch.Episodes[..begun], result.Record) : null;
-        var situation = RuleOutcome.From(verdict, rule: null);
-        if (failure is null && Doubt(verdict) is { } doubt)
-            outcomes = [.. outcomes.Select(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary })];
-        if (failure is null && !isCutShort && outcomes.Count < begun)
-        {
-            var isNeed = situation.State == RuleState.Untestable;
-            outcomes = [.. outcomes, .. batch.Episodes.Skip(outcomes.Count).Take(isNeed ? int.MaxValue : 1)
-                .Select(episode => new EpisodeOutcome(episode, situation.Why) { IsNeed = isNeed })];
-        }
-
-        if (failure is not null)
-            _stalls.Add(Symptoms.Find(verdict));
-        var explained = Search.Add(batch, outcomes, failure, isCutShort, result.Record.Phases[^1].TimeNs / 1e9);
-        foreach (var finding in _kept.Keys.Where(finding => finding == explained || !Search.Findings.Contains(finding)).ToList())
-        {
-            _kept.Remove(finding, out var replaced);
-            Discard(replaced);
-        }
-
-        if (explained is null)
-            Discard(result);
-        else
-            _kept[explained] = result;
-        return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {outcome.WhyNot ?? $"{outcome.Steps.Length} steps"}"))
-            + (failure is null ? "" : $"\n    {failure.Episodes[^1]}: failed, {Symptoms.FailedPart(verdict).Summary}");
-    }
-
-    private static EpisodeFailure FailureOf(ImmutableArray<Episode> episodes, RunRecord trial)
-    {
-        var cause = EpisodeCause.Find(trial.Verdict, episodes[^1]);
-        return new(episodes, $"{Symptoms.Find(trial.Verdict)} {cause.Error}", cause.Key)
-        {
-            Ids = [.. Sightings.FromEpisodes(trial, "", "").Select(seen => seen.Cause.Id)],
-        };
-    }
-
-    private string RepeatOf(Finding finding) =>
-        (Template with { Plan = PlanOf(finding.Failure.Episodes) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) } }).Repeat;
+    private string RepeatOf(IEnumerable<Episode> episodes) =>
+        (Template with { Plan = Search.PlanOf(episodes) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) } }).Repeat;
 
     private FuzzRow RowOf(Finding finding)
     {
-        var (kept, episodes, (runs, failures)) = (_kept[finding], finding.Failure.Episodes, finding.Repeated);
-        var cause = EpisodeCause.Find(kept.Record.Verdict, episodes[^1]);
+        var (trial, episodes, (runs, failures)) = (Search.TrialOf(finding), finding.Failure.Episodes, finding.Repeated);
+        var (kept, all) = (Kept(trial), TrialFailure.AllIn(Kept(trial).Verdict, episodes[^1]));
+        var cause = EpisodeCause.Describe(all[0]);
         var others = finding.Sightings.Select(episode => episode.Activity).Distinct().ToList();
-        return new FuzzRow(cause.Id, FuzzState.Finding, Story.FindingOf(kept.Record.Verdict))
+        return new FuzzRow(cause.Id, FuzzState.Finding, Story.Describe(all[0]))
         {
             Trials = finding.Sightings.Count,
             Episode = $"{episodes[^1]}{(episodes.Length > 1 ? $", after {episodes.Length - 1} more" : "")}",
             Cause = cause.Sentence,
+            OtherFailures = all.Length > 1 ? string.Join("; ", all.Skip(1).Select(Story.Describe)) : null,
             Repeated = (runs == 0 ? "the time was up before a second run" : $"failed again in {failures} of {runs} runs on a new cluster")
                 + $"; the search met it in {finding.Sightings.Count} {(finding.Sightings.Count == 1 ? "episode" : "episodes")} "
                 + $"of {string.Join(", ", others)}",
-            Directory = FolderOf(kept),
-            Repeat = RepeatOf(finding),
-            FoundBy = [.. kept.Record.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
-            Story = Story.Sentences(kept.Record),
+            Directory = FolderOf(trial),
+            Repeat = RepeatOf(episodes),
+            FoundBy = [.. kept.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
+            Story = Story.Sentences(kept),
         };
     }
 
-    private FuzzRow RowOf(ActivityTally tally)
+    private FuzzRow RowOf(ActivityTally tally, Ledger ledger)
     {
         var (tried, pairs) = (tally.Accidents.Sum(each => each.Tried.Count), tally.Accidents.Sum(each => each.Pairs));
         var earlier = tally.Accidents.Sum(each => each.Earlier);
@@ -210,20 +129,22 @@ internal sealed class FuzzSweep : Sweep
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without an accident")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
+            : ledger.UnresolvedOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
+                ? (FuzzState.NotTested, $"unresolved in {open.Why}")
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
-            : tried + earlier + (tally.Activity.IsWalk ? tally.Combinations : 0) > 0 ? (FuzzState.Passed, counts)
+            : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
             : (FuzzState.NotTested, tally.WhyNot ?? WhyNotRun);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
-            IsPartial = tally.Accidents.Any(each => each.HasOpenSteps && (Search.WhyNoBystander is null || each.Accident.MinNodes <= 3)),
+            IsPartial = tally.Accidents.Any(each => each.HasOpenSteps && (Episodes.WhyNoBystander is null || each.Accident.MinNodes <= 3)),
             Accidents = tally.Accidents.ToDictionary(each => each.Accident.Name, each => each.Tried.Count),
         };
     }
 
     private IEnumerable<string> Gaps()
     {
-        if (_abilities is not { ReportsLeader: true } abilities)
+        if (Search.Abilities is not { ReportsLeader: true } abilities)
             yield break;
         if (abilities.WhyNoRestart is { } why)
             yield return $"restarts, because {WorldCatalog.WithoutAdviceToOmit(why)}";
@@ -231,7 +152,7 @@ internal sealed class FuzzSweep : Sweep
             yield return "a missing fsync: a kill stood in for each power cut, which needs root, and unflushed data survive a kill";
         if (!abilities.OwnsClocks)
             yield return "accidents at disk calls, because this machine cannot trace the nodes";
-        if (Search.WhyNoBystander is { } size)
+        if (Episodes.WhyNoBystander is { } size)
             yield return $"accidents that hit a bystander, because {size}";
         if (!abilities.HasCas)
             yield return "most entries that a node skips or applies twice: that needs 'cas' in the target file";

@@ -16,7 +16,7 @@ namespace RaftTorture.Engine.Sweeps;
 /// <remarks>
 /// The trials run side by side in this process, because a new one would cost more than a trial. The first runs alone until it has
 /// measured the system, and all others take its measurements. The result is a run directory whose verdict has a part for each row of
-/// the table, and whose folder <c>trials</c> has the trials that explain them.
+/// the table, and whose folder <c>trials</c> has the trials that explain them. A <see cref="TrialSearch"/> decides all but the times.
 /// </remarks>
 public abstract class Sweep
 {
@@ -27,6 +27,7 @@ public abstract class Sweep
     private readonly Lazy<RunDirectory> _directory;
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Dictionary<string, TestRunResult> _kept = [];
     private Habits _habits = new();
     private TestRunResult? _first;
     private int _trials, _failedMeasurements;
@@ -50,27 +51,31 @@ public abstract class Sweep
     internal (IReadOnlyList<string> Tried, IReadOnlyList<string> Explained) Earlier { get; set; } = ([], []);
 
     /// <summary>What it has found and tested so far. The paths are relative to its directory.</summary>
-    internal MethodResult Result => new() { Sightings = [.. Failures], Items = [.. Items], Lacks = [.. Lacks.Select(each => each.Id)] };
+    internal MethodResult Result
+    {
+        get
+        {
+            var ledger = Search.Ledger;
+            string[] lacks = [.. Lacks.Select(each => each.Id)];
+            return new() { Ledger = ledger.Entries, Sightings = [.. Failures], Items = [.. Items(ledger)], Lacks = lacks };
+        }
+    }
 
     /// <summary>What each trial is a copy of. Its directory is that of the sweep.</summary>
     private protected TestRun Template { get; }
 
     private protected Plan Plan => Template.Plan;
 
-    /// <summary>The share of the time limit that has passed.</summary>
-    private protected double ElapsedShare => _watch.Elapsed.TotalSeconds / Plan.TimeLimitSeconds;
+    private protected abstract TrialSearch Search { get; }
 
-    /// <summary>Whether there is a finding, and no trial of it is still to come.</summary>
-    private protected abstract bool HasFinding { get; }
+    /// <summary>Whether the user has named its rules or activities. Otherwise one that cannot be tested here does not count.</summary>
+    private protected abstract bool AreNamed { get; }
 
     /// <summary>What has been found so far, in a few words.</summary>
     private protected abstract string Tally { get; }
 
-    /// <summary>The failures of the trials that were kept.</summary>
+    /// <summary>The failures of the trials that were kept, which have each id at least once.</summary>
     private protected abstract IEnumerable<Sighting> Failures { get; }
-
-    /// <summary>Its rules or activities.</summary>
-    private protected abstract IEnumerable<TestedItem> Items { get; }
 
     /// <summary>Why something has had no trial, if the sweep ends now.</summary>
     private protected string WhyNotRun { get; private set; } = "interrupted";
@@ -83,7 +88,7 @@ public abstract class Sweep
 
     private protected Habits Habits => _habits;
 
-    private bool IsStopped => Plan.StopAtViolation && HasFinding;
+    private bool IsStopped => Plan.StopAtViolation && Search.HasFinding;
 
     /// <summary>Whether a plan is one of many trials, and no single run.</summary>
     public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan is { Trial: null, Episodes: null };
@@ -107,7 +112,7 @@ public abstract class Sweep
         if (!_habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         (IsCutShort, WhyNotRun) = stop.IsCancellationRequested ? (true, WhyStopped()) : (false, "no trial got as far as its scenario");
-        return Finish(Conclude());
+        return Finish(Decide());
 
         string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
             : IsStopped ? "stopped at the first finding"
@@ -134,25 +139,34 @@ public abstract class Sweep
         }
     }
 
-    /// <summary>Deletes the files of a trial that explains nothing.</summary>
-    private protected static void Discard(TestRunResult? trial)
-    {
-        if (trial is not null)
-            Directory.Delete(trial.Directory.Path, recursive: true);
-    }
-
     /// <summary>The directory of a trial, relative to that of the sweep.</summary>
-    private protected static string FolderOf(TestRunResult trial) => $"trials/{Path.GetFileName(trial.Directory.Path)}";
+    private protected static string FolderOf(string trial) => $"trials/{trial}";
 
-    /// <summary>The trial that is most wanted; null if none is. This and <see cref="SweepTrial.Add"/> are called one at a time.</summary>
-    private protected abstract SweepTrial? Next();
+    /// <summary>The record of one of <see cref="TrialSearch.KeptTrials"/>.</summary>
+    private protected RunRecord Kept(string trial) => _kept[trial].Record;
 
-    private protected abstract Verdict Conclude();
+    /// <summary>Its rules or activities.</summary>
+    private protected abstract IEnumerable<TestedItem> Items(Ledger ledger);
+
+    /// <summary>The rows of the table as parts, and their summary.</summary>
+    private protected abstract Verdict Conclude(Ledger ledger);
+
+    private Verdict Decide()
+    {
+        var ledger = Search.Ledger;
+        var verdict = Conclude(ledger);
+        var skipped = ledger.SkippedChecks().Select(each => $"{each.Check.Check}, {each.Count:N0} times, because {each.Check.Why}");
+        KeyValuePair<string, string>[] facts = skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : [];
+        return verdict with { Validity = ledger.Decide(countsNeeds: AreNamed), Facts = [.. verdict.Facts, .. facts] };
+    }
 
     private SweepTrial? TakeNext()
     {
         lock (_gate)
-            return IsStopped || _failedMeasurements >= MaxFailedMeasurements ? null : Next();
+        {
+            var elapsedShare = _watch.Elapsed.TotalSeconds / Plan.TimeLimitSeconds;
+            return IsStopped || _failedMeasurements >= MaxFailedMeasurements ? null : Search.Next(elapsedShare);
+        }
     }
 
     private RunDirectory CreateDirectory()
@@ -170,7 +184,7 @@ public abstract class Sweep
         var known = _habits;
         var run = Template with
         {
-            Plan = trial.Plan with { StopAtViolation = false },
+            Plan = trial.Plan,
             CreateDirectory = () => RunDirectory.At(Path.Combine(_directory.Value.Path, "trials", trial.Name)),
             Observe = _ => new NoObserver(),
             WritesReport = validity => validity == Validity.Invalid && Template.WritesReport(validity),
@@ -186,7 +200,15 @@ public abstract class Sweep
                 _failedMeasurements += _habits.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
             }
 
-            var line = $"{trial.Name} after {result.Record.Phases[^1].TimeNs / 1e9:0.0} s: {trial.Add(result, whyStopped())}";
+            var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9);
+            var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
+            _kept[trial.Name] = result;
+            foreach (var name in _kept.Keys.Except(Search.KeptTrials).ToList())
+            {
+                Directory.Delete(_kept[name].Directory.Path, recursive: true);
+                _kept.Remove(name);
+            }
+
             var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
             File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n");
             Changed?.Invoke(Tally, Result);
@@ -222,12 +244,3 @@ public abstract class Sweep
         return new TestRunResult(record, directory, StartFailure: null);
     }
 }
-
-/// <summary>A trial that a sweep wants.</summary>
-/// <param name="Name">That of its folder.</param>
-/// <param name="Create">Takes the cluster, and what is known of the system.</param>
-/// <param name="Add">
-/// Takes the result, and why the trial was cut short if it was. It keeps or discards the files, and returns a line for the log.
-/// </param>
-internal sealed record SweepTrial(
-    string Name, Plan Plan, Func<ILockstepCluster, Habits, SteppedTrial> Create, Func<TestRunResult, string?, string> Add);

@@ -188,7 +188,7 @@ internal static class RunVerdict
     [
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or LivenessVerdict.ProgressName or LivenessVerdict.Name
             or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts or RunEvidence.Store
-            or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections
+            or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections or RuleOutcome.Restart
             || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),
     ];
 

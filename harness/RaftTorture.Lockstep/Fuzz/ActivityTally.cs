@@ -10,6 +10,9 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     /// <summary>Nodes draw their own timeouts, so a failure to build a starting state is not final.</summary>
     private const int MaxCountings = 4;
 
+    /// <summary>After those, it gets further attempts beside the search, up to so many.</summary>
+    private const int MaxCountingsWithTime = 30;
+
     private const int MaxUrgentPairs = 4;
 
     private readonly List<long> _elapsedNs = [];
@@ -46,7 +49,10 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     public long CostNs => _elapsedNs is [] ? 0 : _elapsedNs[(_elapsedNs.Count - 1) / 2];
 
     /// <summary>Whether none of its pairs has hit or is running, and only a few have missed.</summary>
-    public bool LacksPair => _misses < MaxUrgentPairs && Accidents.Sum(each => each.Taken.Count) == _misses;
+    public bool LacksPair => _misses < MaxUrgentPairs && Accidents.Sum(each => each.Taken.Count - each.Earlier) == _misses;
+
+    /// <summary>Whether an accident of this search was seen to hit it.</summary>
+    public bool HasHit => Combinations > 0 || Accidents.Any(each => each.Tried.Count > 0);
 
     /// <summary>The episodes of the pairs that were seen to hit.</summary>
     public IEnumerable<Episode> TriedPairs =>
@@ -57,7 +63,11 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
 
     public bool WantsCounting => !IsCounting && MayBeCounted;
 
-    public bool MayBeCounted => Steps.IsEmpty && !IsUntestable && _countings < MaxCountings && Failures < 2;
+    public bool MayBeCounted => IsUncounted && _countings < MaxCountings;
+
+    public bool WantsFurtherCounting => IsUncounted && !IsCounting && _countings is >= MaxCountings and < MaxCountingsWithTime;
+
+    private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < 2;
 
     public Episode BeginCounting()
     {
@@ -117,6 +127,13 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
         {
             single.Miss(episode.Accidents[0].Step);
             _misses++;
+        }
+
+        // Only an accident of this search passes the activity, and earlier ones may have left it only the pairs that miss.
+        if (!HasHit && (_misses > 1 || !Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= activity.MinNodes)))
+        {
+            foreach (var accident in Accidents)
+                accident.ReopenEarlier();
         }
     }
 
@@ -199,8 +216,8 @@ internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predi
 
     public int Pairs => steps.Count;
 
-    /// <summary>How many of them earlier searches have tried.</summary>
-    public int Earlier { get; } = steps.FindAll(isDone).Count;
+    /// <summary>How many of them are left out, because earlier searches have tried them.</summary>
+    public int Earlier { get; private set; } = steps.FindAll(isDone).Count;
 
     public IReadOnlyList<StepId> Open => _open;
 
@@ -232,6 +249,13 @@ internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predi
     {
         _open.Insert(0, step);
         _taken.Remove(step);
+    }
+
+    public void ReopenEarlier()
+    {
+        _open.InsertRange(0, _taken.Take(Earlier));
+        _taken.RemoveRange(0, Earlier);
+        Earlier = 0;
     }
 
     /// <summary>The steps of an activity vary a little, so a pair that has missed gets a second attempt.</summary>

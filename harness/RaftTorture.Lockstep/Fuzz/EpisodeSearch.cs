@@ -96,6 +96,11 @@ internal sealed class EpisodeSearch
             length = nodes > Episode.NodeCount ? Math.Min(length, EpisodesOfShortTrial) : length;
         }
 
+        // It comes last, because a starting state that is not built may spoil the cluster.
+        if (Tallies.FirstOrDefault(each => each.WantsFurtherCounting && each.Activity.MinNodes == (nodes ?? each.Activity.MinNodes))
+            is { } uncounted)
+            episodes.Add(uncounted.BeginCounting());
+
         // A job without work would end for good, although steps are still being counted.
         if (episodes.Count == 0)
             episodes.AddRange(Tallies.Where(tally => tally.MayBeCounted).TakeLast(1).Select(tally => new Episode(tally.Activity, [])));

@@ -64,7 +64,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var failed = Attempt(() => Build(run));
         string? gap = null;
         if ((failed is not null && run.Members.IsOpen && !c.WasDisturbed ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
+        {
+            c.WhyUnresolved ??= run.IsDisturbed && !stuck.IsNeed ? stuck.Message : null;
             return (new EpisodeOutcome(episode, (failed ?? stuck).Message), false);
+        }
 
         var whyNot = failed?.Message ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"));
         return (new EpisodeOutcome(episode, whyNot)
@@ -73,7 +76,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             Steps = [.. run.Steps],
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
             Accidents = [.. Accident.All.Where(each => each.IsPossible(c.Abilities) && each.Suits(episode.Activity))],
-        }, true);
+            SkippedChecks = [.. SkippedChecks],
+        }, c.WhyUnresolved is null);
     }
 
     private string? WhyUntestable(Episode episode)
@@ -168,6 +172,12 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 {
     /// <summary>Whether the system, its description or the machine lacks something, so that another attempt is useless.</summary>
     public bool IsNeed { get; init; }
+
+    /// <inheritdoc cref="TrialOutcome.Unresolved"/>
+    public bool IsUnresolved { get; init; }
+
+    /// <inheritdoc cref="SteppedTrial.SkippedChecks"/>
+    public ImmutableArray<TrialOutcome.Skipped> SkippedChecks { get; init; } = [];
 
     /// <inheritdoc cref="EpisodeRun.Steps"/>
     public ImmutableArray<SeenStep> Steps { get; init; } = [];

@@ -5,10 +5,10 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>How a trial has failed.</summary>
 /// <param name="Episodes">Those that it had begun. The last one has failed, unless that showed only when the cluster had ended.</param>
 /// <param name="Symptom">Equal for two trials that fail in the same way.</param>
-/// <param name="Cause">Equal for two failures that are likely to come from one mistake.</param>
+/// <param name="Cause">Equal for two failures that are one finding of the search.</param>
 internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, string Symptom, string Cause)
 {
-    /// <summary>Its names in the answer of a validation.</summary>
+    /// <summary>Those of all its <see cref="TrialFailure"/>s.</summary>
     public ImmutableArray<string> Ids { get; init; } = [];
 }
 

@@ -47,7 +47,8 @@ public static class CampaignJson
         foundBug.Cause,
         foundBug.Result.Sighting is null ? null : ValidationText.CommandOf(foundBug),
         foundBug.Result.Sighting is null ? null : foundBug.Harm,
-        foundBug.Expected);
+        foundBug.Expected,
+        foundBug.LikelyFrom);
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes,
@@ -73,5 +74,6 @@ public static class CampaignJson
         LikelyCause? Cause,
         string? Repeat,
         Harm? Harm,
-        string? Expected);
+        string? Expected,
+        string? LikelyFrom);
 }

@@ -24,7 +24,7 @@ public enum FindingTrend
     /// <summary>Found in the campaign before, too.</summary>
     Ongoing,
 
-    /// <summary>Not found by a validation, in which its own replay did not run, was not built, or failed in another way.</summary>
+    /// <summary>Not found, but too few of its replays have passed: they did not run, were not built, or failed in another way.</summary>
     NotTried,
 
     /// <summary>Not found any more.</summary>
@@ -45,6 +45,10 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
     /// <summary>Whether the latest campaign that ran its system found it, or was the first not to find it any more.</summary>
     [JsonIgnore]
     public bool IsNews { get; init; } = true;
+
+    /// <summary>How many of its replays have passed since it was last seen, and how many must before it is gone.</summary>
+    [JsonIgnore]
+    public (int Passed, int Needed) Replays { get; init; }
 
     /// <summary>The signature; in words if it only names a checker.</summary>
     [JsonIgnore]
@@ -71,12 +75,17 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
         _ => signature,
     };
 
-    public string Words => $"{Status}: {System}: {What}, first seen {FirstSeen:yyyy-MM-dd}, last seen {LastSeen:yyyy-MM-dd}";
+    public string Words => $"{Status}: {System}: {What}, first seen {FirstSeen:yyyy-MM-dd}, last seen {LastSeen:yyyy-MM-dd}"
+        + (Stage == FindingTrend.NotTried ? $", {ReplayWords}" : "");
+
+    /// <summary>Why it is gone, or not yet.</summary>
+    internal string ReplayWords => Stage == FindingTrend.Gone ? $"passed {ValidationAnswer.Count(Replays.Passed, "replay")}"
+        : $"has passed {Replays.Passed} of the {ValidationAnswer.Count(Replays.Needed, "replay")} that would show that it is gone";
 
     /// <param name="campaigns">In the order of time. Lines of earlier versions have no findings, and are skipped.</param>
     public static IReadOnlyList<FindingLife> Of(IReadOnlyList<TrendPoint> campaigns)
     {
-        TrendPoint[] known = [.. campaigns.Where(campaign => campaign.Findings is not null)];
+        var known = WithLatestIds([.. campaigns.Where(campaign => campaign.Findings is not null)]);
         var lives = known.SelectMany(campaign => campaign.Findings!).Distinct().Select(finding => Of(finding, known)).OfType<FindingLife>();
         return [.. lives.OrderBy(life => life.Stage).ThenByDescending(life => life.LastSeen)];
     }
@@ -118,6 +127,21 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
 
     private static int WidthOf(string text) => 12 + (text.Length * 7);
 
+    /// <summary>A finding that has got another id keeps its history.</summary>
+    private static TrendPoint[] WithLatestIds(TrendPoint[] campaigns)
+    {
+        var ids = new Dictionary<CampaignFinding, string>();
+        for (var n = campaigns.Length - 1; n >= 0; n--)
+        {
+            var findings = campaigns[n].Findings!.Select(each => each with { Signature = ids.GetValueOrDefault(each, each.Signature) });
+            campaigns[n] = campaigns[n] with { Findings = [.. findings] };
+            foreach (var renamed in campaigns[n].Renamed ?? [])
+                ids[renamed.Former] = renamed.Signature;
+        }
+
+        return campaigns;
+    }
+
     /// <returns>Null if it was last seen as a part of another finding, which stands for it.</returns>
     private static FindingLife? Of(CampaignFinding finding, TrendPoint[] campaigns)
     {
@@ -127,14 +151,29 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
         var last = Array.FindLastIndex(looked, IsIn);
         if (looked[last..].Any(campaign => campaign.Merged?.Contains(finding) is true))
             return null;
-        var cleared = Array.FindIndex(looked, last, campaign => campaign.Clears(finding));
+        var (cleared, passed, needed) = Clearing(last);
         var stage = last < looked.Length - 1 ? (cleared < 0 ? FindingTrend.NotTried : FindingTrend.Gone)
             : found.Length == 1 ? FindingTrend.New
-            : looked[Array.FindLastIndex(looked[..last], IsIn)..].Any(campaign => campaign.Clears(finding)) ? FindingTrend.Back
+            : Clearing(Array.FindLastIndex(looked[..last], IsIn)).Index >= 0 ? FindingTrend.Back
             : FindingTrend.Ongoing;
         return new FindingLife(finding.System, finding.Signature, stage, found[0].At, found[^1].At, found.Length)
         {
             IsNews = stage != FindingTrend.Gone || cleared == looked.Length - 1,
+            Replays = (passed, needed),
         };
+
+        // The campaign after the one that found it in which enough replays had passed; -1 if there is none before it showed again.
+        (int Index, int Passed, int Needed) Clearing(int seen)
+        {
+            var replay = looked[seen].Replays.FirstOrDefault(each => new CampaignFinding(each.SystemName, each.Signature) == finding);
+            var (sum, wanted) = (0, replay?.PassesToClear ?? 1);
+            for (var n = seen + 1; n < looked.Length && !IsIn(looked[n]); n++)
+            {
+                if ((sum += looked[n].PassesOf(finding, wanted)) >= wanted)
+                    return (n, sum, wanted);
+            }
+
+            return (-1, sum, wanted);
+        }
     }
 }

@@ -16,7 +16,7 @@ internal static class FindingsSection
                 .Select(bug => (Bug: bug, Life: lives.FirstOrDefault(life => life.IsOf(bug))))
                 .OrderBy(finding => finding.Life?.Stage)
                 .Select(finding => Finding(outcome.Plan, finding.Bug, finding.Life)),
-            .. Current(outcome, lives).Where(life => life.Stage == FindingTrend.Gone).Select(Gone),
+            .. Current(outcome, lives).Where(life => life.Stage >= FindingTrend.NotTried).Select(NotFound),
         ];
         Html[] controls = [.. outcome.Mistakes.Where(bug => bug.IsControl).Select(bug => Finding(outcome.Plan, bug, life: null))];
         return findings.Length + controls.Length == 0 ? Html.Empty : Html.Of(
@@ -98,11 +98,11 @@ internal static class FindingsSection
         <pre class="command" tabindex="0">{story.Plan.TrimEnd().Split('\n').Select(line => Html.Of($"{line.TrimEnd()}\n"))}</pre></details>
         """);
 
-    private static Html Gone(FindingLife life) => Html.Of(
+    private static Html NotFound(FindingLife life) => Html.Of(
         $"""
         <article class="finding">
           <h3>{Status(life)} {FindingLife.TitleOf(life.Signature)} <small>{life.System}</small></h3>
-          <p>Last seen {life.LastSeen:yyyy-MM-dd}. No run of this campaign showed it, which does not prove that it is fixed.</p>
+          <p>Last seen {life.LastSeen:yyyy-MM-dd}. No run of this campaign showed it, and it {life.ReplayWords}.</p>
         </article>
 
         """);

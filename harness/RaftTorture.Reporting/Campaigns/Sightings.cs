@@ -12,11 +12,8 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>Names all failures of a trial or a run, so that a validation can tell which of them are one finding.</summary>
-/// <remarks>
-/// A broken rule is named by that rule, a crash by the error that the node logged, and the rest by its likely cause or else by what was
-/// seen. A failure without a cause lists the mistakes that would explain it.
-/// </remarks>
+/// <summary>Gives each failure of a trial or a run its story, and the mistakes that would explain it.</summary>
+/// <remarks>The id of a sighting comes from <see cref="TrialFailure"/>. Its cause may be a guess, and only shapes the page.</remarks>
 public static class Sightings
 {
     private const string LostWrite = "lost-write", StaleRead = "stale-read";
@@ -31,19 +28,13 @@ public static class Sightings
     private static readonly string[] LogRules =
         [.. Rule.All.Where(rule => !rule.NeedsSnapshots).Select(rule => rule.Name).Except([.. ReadRules, "deposed-append"])];
 
-    /// <summary>The different ways in which nodes have ended in a trial, or logged a failure.</summary>
     /// <param name="place">Says where the trial is, and how it is run again.</param>
-    public static IEnumerable<Sighting> FromCrashes(RunRecord trial, Sighting place) =>
-        Failure.OfNodes(trial.Verdict).Select(crash => FromCrash(crash, Story.Sentences(trial).SkipLast(1), place));
-
-    /// <summary>The failure of a rule's trial that is no crash.</summary>
-    /// <param name="isBroken">Whether the rule is to blame.</param>
-    /// <inheritdoc cref="FromCrashes" path="/param"/>
-    public static Sighting FromRule(RunRecord trial, Rule rule, bool isBroken, Sighting place)
+    internal static Sighting FromRule(RunRecord trial, RuleFailure found, Sighting place)
     {
-        var part = Symptoms.FailedPart(trial.Verdict);
-        var seen = place with { Story = Story.Sentences(trial), Harm = Symptoms.HarmOf(part) };
-        if (isBroken)
+        var (rule, seen) = (found.Rule, InTrial(trial, found.Failure, place));
+        if (found.Failure.Part is not { } part)
+            return seen;
+        if (found.IsBroken)
         {
             var cause = new LikelyCause(rule.Name, rule.Violation, part.Summary, $"{rule.Statement.TrimEnd('.')} ({rule.Source}).");
             var origins = WithOrigins(rule.FollowsFrom).Where(origin => Rule.Find(origin)!.Prevents.Contains(seen.Harm));
@@ -51,22 +42,20 @@ public static class Sightings
         }
 
         // Any scenario may show the mistake of another rule.
-        var mistake = EpisodeCause.MistakeOf(trial.Verdict, episode: null);
-        var unexplained = Unexplained(part, part.Violations().FirstOrDefault(), seen);
-        if (!ReadRules.Contains(rule.Name)) // Only their scenarios ask a deposed leader.
-            unexplained = unexplained with { ExplainedBy = [.. unexplained.ExplainedBy.Except(["deposed-read", "read-quorum"])] };
-        return mistake is null ? unexplained : unexplained with
-        {
-            Cause = new Guess(mistake, 0, part.Summary).ToCause(trial),
-            ExplainedBy = mistake == Mistake.LostMembers ? [] : [.. WithOrigins([.. mistake.Rules, .. LogRules])],
-        };
+        if (EpisodeCause.MistakeOf(found.Failure) is { } mistake)
+            return seen with { ExplainedBy = mistake == Mistake.LostMembers ? [] : [.. WithOrigins([.. mistake.Rules, .. LogRules])] };
+
+        // Only the scenarios of the rules of reads ask a deposed leader.
+        return ReadRules.Contains(rule.Name) ? seen
+            : seen with { ExplainedBy = [.. seen.ExplainedBy.Except(["deposed-read", "read-quorum"])] };
     }
 
     /// <param name="trial">An invalid trial of episodes.</param>
-    public static IEnumerable<Sighting> FromEpisodes(RunRecord trial, string directory, string repeat)
+    /// <param name="begun">How many of them it has begun; null to count those whose scenario has.</param>
+    public static IEnumerable<Sighting> FromEpisodes(RunRecord trial, string directory, string repeat, int? begun = null)
     {
-        var episodes = trial.Plan.Episodes!.Value;
-        var last = episodes[Math.Clamp(trial.Moves.Count(move => move.Kind == MoveKind.Scenario), 1, episodes.Length) - 1];
+        string[] episodes = [.. trial.Plan.Episodes!.Value.Take(begun ?? Math.Max(1, trial.Moves.Count(e => e.Kind == MoveKind.Scenario)))];
+        var last = episodes[^1];
         var place = Sighting.At(last, directory, repeat) with
         {
             ReplayFlags =
@@ -75,45 +64,45 @@ public static class Sightings
                 "--snapshot-threshold", $"{trial.Plan.SnapshotThreshold}",
             ],
         };
-        if (Symptoms.WrongPart(trial.Verdict) is not { } part)
-            return FromCrashes(trial, place);
         var episode = Episode.Parse(last);
-        var cause = EpisodeCause.Find(trial.Verdict, episode);
-        var mistake = cause.HasEvidence ? Mistake.Find(cause.Id) : null;
-        return FromCrashes(trial, place).Prepend(place with
+        return TrialFailure.AllIn(trial.Verdict, episode).Select(failure =>
         {
-            Cause = mistake is null ? new(cause.Id, cause.Sentence, part.Summary, "") : new Guess(mistake, 0, part.Summary).ToCause(trial),
-            Story = Story.Sentences(trial) is [_, ..] story ? story : [part.Summary],
-            Harm = Symptoms.HarmOf(part),
-            ExplainedBy = [.. WithOrigins(mistake?.Rules ?? RulesIn(episode, part.Violations().FirstOrDefault()))],
+            var seen = InTrial(trial, failure, place);
+            return failure.Part is not { } part ? seen
+                : EpisodeCause.Circumstances(failure) is { } sentence ? seen with
+                {
+                    Cause = new(failure.Id, sentence, part.Summary, ""),
+                    ExplainedBy = [.. WithOrigins(RulesIn(episode, part.Violations().FirstOrDefault()))],
+                }
+                : seen with { ExplainedBy = [.. WithOrigins(EpisodeCause.MistakeOf(failure)?.Rules ?? [])] };
         });
     }
 
-    /// <summary>One for each crash and each likely cause, and one for each harm of the incidents without a cause.</summary>
+    /// <summary>One for each crash, and one for each other id with each of its likely causes.</summary>
     /// <param name="record">An invalid run in real time.</param>
     public static IReadOnlyList<Sighting> FromRun(RunRecord record, string where, string directory)
     {
         var (run, place) = (RunSummary.Of(record), Sighting.At(where, directory, RepeatCommand.For(record)));
-        var crashes = Failure.OfNodes(record.Verdict).Select(crash => FromCrash(crash, Diagnosis.StoryOf(crash, run), place)).ToList();
-        var incidents = Diagnosis.WithoutCrashes(run).Select(each => (each.Worst.Part, Seen: FromIncident(each.Worst, each.Incident)))
-            .OrderBy(each => each.Seen.Cause.Id != LostWrite)
-            .DistinctBy(each => each.Seen.Cause.Rule == "" ? $"{each.Seen.Harm}" : each.Seen.Cause.Id)
+        var crashes = TrialFailure.CrashesIn(record.Verdict).Select(each => FromCrash(each, Diagnosis.StoryOf(each, run), place)).ToList();
+        var incidents = Diagnosis.WithoutCrashes(run)
+            .Select(each => (each.First.Part, Seen: FromIncident(each.First, each.Incident, each.WorstId) with { Id = each.Id }))
+            .DistinctBy(each => (each.Seen.Id, each.Seen.Cause.Id))
             .ToList();
         var first = record.Verdict.Parts.First(part => part.Validity == Validity.Invalid);
         var primary = incidents.Find(each => each.Part == first).Seen ?? (first.NodeFailures is null ? null : crashes.FirstOrDefault());
         return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => seen with { IsSecondary = seen != primary })];
 
-        Sighting FromIncident(Failure worst, Incident incident)
+        Sighting FromIncident(Failure failure, Incident incident, string? worstId)
         {
-            var finding = $"Finding: {(worst.Violation?.Sentence ?? incident.Title).TrimEnd('.')}. {incident.Size}".TrimEnd();
-            var seen = place with { Story = [.. incident.Story, finding], Harm = Symptoms.HarmOf(worst.Part) };
+            var finding = $"Finding: {(failure.Violation?.Sentence ?? incident.Title).TrimEnd('.')}. {incident.Size}".TrimEnd();
+            var seen = place with { Story = [.. incident.Story, finding], Harm = Symptoms.HarmOf(failure.Part) };
             seen = incident.Cause is { } cause
                 ? seen with { Cause = cause, ExplainedBy = [.. WithOrigins(Mistake.Find(cause.Id)!.Rules)] }
-                : Unexplained(worst.Part, worst.Violation, seen);
+                : Unexplained(failure.Part, failure.Violation, seen);
 
-            // A cluster that has lost nodes need not recover.
-            return seen.Harm != Harm.Stall ? seen
-                : seen with { ExplainedBy = [.. crashes.Select(crash => crash.Cause.Id), .. seen.ExplainedBy] };
+            // A cluster that has lost nodes need not recover. Wrong answers at one moment mostly have one cause.
+            var beside = seen.Harm == Harm.Stall ? crashes.Select(crash => crash.Id) : worstId is null ? [] : [worstId];
+            return seen with { ExplainedBy = [.. beside, .. seen.ExplainedBy] };
         }
     }
 
@@ -131,11 +120,26 @@ public static class Sightings
     {
         Cause = new LikelyCause(LoggedError.IdOf(crash), LoggedError.Describe(crash), LoggedError.FindLine(crash.Log ?? []) ?? "", ""),
         Story = [.. story, $"Finding: {LoggedError.Describe(crash, crash.Node)}"],
+        FormerId = LoggedError.FormerIdOf(crash),
         Harm = Harm.NodeEnds,
         Log = crash.Log ?? [],
     };
 
-    /// <summary>Names a failure by what was seen.</summary>
+    /// <summary>The story of a trial ends with its worst failure. Any other takes that place in its own story.</summary>
+    private static Sighting InTrial(RunRecord trial, TrialFailure failure, Sighting place)
+    {
+        var story = Story.Sentences(trial);
+        if (failure.Part is not { } part)
+            return FromCrash(failure.Crash!, story.SkipLast(1), place);
+        var violation = part.Violations().FirstOrDefault();
+        var finding = $"Finding: {(violation?.Sentence ?? part.Summary).TrimEnd('.')}.";
+        var seen = place with { Id = failure.Id, Harm = failure.Harm, Story = [.. story.SkipLast(1), finding] };
+        return EpisodeCause.MistakeOf(failure) is { } mistake
+            ? seen with { Cause = new Guess(mistake, 0, part.Summary).ToCause(trial) }
+            : Unexplained(part, violation, seen);
+    }
+
+    /// <summary>Describes a failure by what was seen.</summary>
     private static Sighting Unexplained(Verdict part, Violation? violation, Sighting seen)
     {
         var signature = violation is { Class: not ViolationClass.Unexplained } ? $"{part.Checker} {violation.Class}" : part.Checker;

@@ -18,11 +18,19 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     /// <summary>How later campaigns run its findings again.</summary>
     public IReadOnlyList<KnownFinding> Replays { get; init; } = [];
 
-    /// <summary>Of a validation: the known findings whose own replay has passed. Only these are gone. Null for other campaigns.</summary>
+    /// <summary>Of a validation: the known findings whose own replay has passed; null for other campaigns.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CampaignFinding>? Passed { get; init; }
 
-    /// <summary>Of a validation: the failures that it has counted as a part of another finding; null for other campaigns.</summary>
+    /// <summary>How many replays of each known finding have passed; null if none was known, and in lines of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PassedReplays>? Passes { get; init; }
+
+    /// <summary>The known findings that have shown under another id; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RenamedFinding>? Renamed { get; init; }
+
+    /// <summary>Of a validation of an earlier version: the failures that it has counted as a part of another finding.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CampaignFinding>? Merged { get; init; }
 
@@ -43,23 +51,39 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
             Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl)
                 .Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
             NextSeed = outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
-            Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome.Plan))],
+            Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome))],
             Tried = TriedPairs.After(outcome),
             Passed = outcome.Answer?.Passed.Select(id => new CampaignFinding(outcome.Systems[0].Name, id)).ToList(),
-            Merged = outcome.Answer?.Findings
-                .SelectMany(bug => bug.Seen.Skip(1).Select(seen => new CampaignFinding(bug.SystemName, seen.Signature))).ToList(),
+            Merged = outcome.Answer is null ? null : [],
+            Passes = outcome.Plan.Known?.Select(known => new PassedReplays(
+                new(known.SystemName, known.Signature), outcome.ReplaysOf(known) is { Failed: 0 } rate ? rate.Runs : 0)).ToList(),
+            Renamed = outcome.Answer?.Renamed.Select(each => new RenamedFinding(new(outcome.Systems[0].Name, each.Former), each.Id))
+                .ToList() is [_, ..] renamed ? renamed : null,
         };
 
-    /// <summary>Whether it shows that a finding is gone.</summary>
-    internal bool Clears(CampaignFinding finding) => Findings?.Contains(finding) is false && (Passed?.Contains(finding) ?? true);
+    /// <summary>How much it adds to the passes after which a finding is gone. It must not have found it.</summary>
+    /// <param name="needed">Earlier versions took one campaign for enough, and what they have called gone stays so.</param>
+    internal int PassesOf(CampaignFinding finding, int needed) =>
+        Systems.FirstOrDefault(system => system.Name == finding.System)?.Valid is not { } valid
+            ? (Passed?.Contains(finding) ?? true) ? needed : 0
+        : Passes?.FirstOrDefault(each => each.Finding == finding) is { } replays ? replays.Count
+        : Passed is null && valid > 0 ? 1 // A campaign with fixed seeds replays nothing, but has the seed of the finding again.
+        : 0;
 
     /// <summary>Also compares durations: no two campaigns take the same time to the microsecond.</summary>
-    public bool IsOfSameCampaignAs(TrendPoint other) => Name == other.Name && Systems.SequenceEqual(other.Systems);
+    public bool IsOfSameCampaignAs(TrendPoint other) =>
+        Name == other.Name && Systems.Select(system => (system.Name, system.Runs, system.Seconds, system.OperationsPerSecond))
+            .SequenceEqual(other.Systems.Select(system => (system.Name, system.Runs, system.Seconds, system.OperationsPerSecond)));
 }
 
 /// <summary>A bug that a campaign found.</summary>
 /// <param name="Signature">Its <see cref="FoundBug.Id"/>.</param>
 public sealed record CampaignFinding(string System, string Signature);
+
+public sealed record PassedReplays(CampaignFinding Finding, int Count);
+
+/// <param name="Signature">The id that it has now.</param>
+public sealed record RenamedFinding(CampaignFinding Former, string Signature);
 
 /// <summary>The figures of a system in one campaign.</summary>
 /// <param name="OperationsPerSecond">Operations that clients started, for each second of the runs.</param>
@@ -69,6 +93,10 @@ public sealed record SystemTrendPoint(string Name, int Runs, double OperationsPe
     /// <summary>Total duration of the runs.</summary>
     public double Seconds { get; init; }
 
+    /// <summary>How many of the runs were valid; null in lines of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Valid { get; init; }
+
     internal static SystemTrendPoint Of(SystemCount system) =>
         new(
             system.Name,
@@ -77,5 +105,6 @@ public sealed record SystemTrendPoint(string Name, int Runs, double OperationsPe
             system.Detection is { } found ? Math.Round(found.Seconds, 3) : null)
         {
             Seconds = Math.Round(system.Seconds, 6),
+            Valid = system.Valid,
         };
 }

@@ -57,7 +57,7 @@ internal static class TrendSection
     private static Html Cell(FindingLife life, TrendPoint campaign) =>
         campaign.Findings?.Contains(new(life.System, life.Signature)) is true
             ? Html.Of($"""<i class="found" title="{campaign.Time}: found">✗</i>""")
-            : campaign.Systems.Any(system => system.Name == life.System) && campaign.Clears(new(life.System, life.Signature))
+            : campaign.Systems.Any(system => system.Name == life.System) && campaign.PassesOf(new(life.System, life.Signature), 1) > 0
             ? Html.Of($"""<i class="absent" title="{campaign.Time}: not found"></i>""")
             : Html.Of($"""<i class="skipped" title="{campaign.Time}: not tested"></i>""");
 }

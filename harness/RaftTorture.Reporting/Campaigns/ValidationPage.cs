@@ -30,6 +30,7 @@ internal static class ValidationPage
             {Section("Check of the description", Listing(answer.CheckLines))}
             {Section("Findings", [.. answer.Findings.Select(each => Finding(each, lives))])}
             {ValidationText.Remarks(answer, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
+            {(ValidationText.ToExpect(answer) is { } yaml ? ToExpect(yaml) : Html.Empty)}
             {Section("Tested", [.. ValidationText.Tested(answer).Select(each => Tested(outcome, each.Method, each.Text))])}
             {Section("Not tested, the largest gain first", Gaps(answer))}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
@@ -51,6 +52,10 @@ internal static class ValidationPage
     private static Html[] Listing(IReadOnlyList<string> lines) =>
         lines.Count == 0 ? [] : [Html.Of($"<pre class=\"tail\">{lines.Select(line => Html.Of($"{line}\n"))}</pre>")];
 
+    private static Html ToExpect(string[] yaml) => Fold(
+        Html.Of($"{ValidationText.ExpectHeading}"),
+        Html.Of($"<pre class=\"command\" tabindex=\"0\"><code>{yaml.Select(line => Html.Of($"{line}\n"))}</code></pre>"));
+
     private static Html Finding(FoundBug finding, IReadOnlyList<FindingLife> lives)
     {
         var (seen, all) = (finding.Result.Sighting!, finding.Seen.SelectMany(group => group.Runs).ToList());
@@ -61,9 +66,10 @@ internal static class ValidationPage
         var places =
             from each in all.DistinctBy(each => (each.Result.Sighting!.Where, each.Result.Signature))
             let place = each.Result.Sighting!
-            let other = place.Cause.Id == finding.Id ? "" : $" {place.Cause.Sentence}"
+            let other = place.Cause.Id == seen.Cause.Id ? "" : $" {place.Cause.Sentence}"
             select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report)}{other}</li>");
-        return Fold(Html.Of($"{status} <b class=\"invalid\">{ValidationText.Title(finding)}</b> <small>seen by {methods}</small>"), Html.Of(
+        var about = Html.Of($"<small>{finding.Id}, seen by {methods}</small>");
+        return Fold(Html.Of($"{status} <b class=\"invalid\">{ValidationText.Title(finding)}</b> {about}"), Html.Of(
             $"""
             <ol>{seen.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
             {Listing(seen.Log)}

@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
@@ -14,12 +16,17 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary>The answer of a validation in words: for the terminal, the summary of a CI job, and <c>junit.xml</c>.</summary>
 public static class ValidationText
 {
-    /// <summary>Further findings have only their last sentence on the terminal.</summary>
+    /// <summary>Further findings, and those that likely follow from another, have only their last sentence on the terminal.</summary>
     private const int MaxStories = 4;
 
     private const string Interruption = "It was interrupted. The same command resumes it.";
 
+    internal const string ExpectHeading = "To accept these findings while they are open, put this into the target file";
+
     private const int MaxPlaces = 3, MaxTitleLength = 160;
+
+    /// <summary>A string of JSON is one of YAML too.</summary>
+    private static readonly JsonSerializerOptions QuotedYaml = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>A line for each method that has run.</summary>
     public static IEnumerable<(Method Method, string Text)> Tested(ValidationAnswer answer)
@@ -66,7 +73,7 @@ public static class ValidationText
             var seen = finding.Result.Sighting!;
             var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
             console.Write(new Text($"\n✗ {Title(finding)}{Status(finding, lives)}\n", style));
-            if (n < MaxStories && finding.Expected is null)
+            if (n < MaxStories && finding is { Expected: null, LikelyFrom: null })
                 RulesSummary.WriteStory(console, seen.Story);
             else
                 WriteRows(console, [("…", seen.Story[^1])]);
@@ -74,8 +81,15 @@ public static class ValidationText
             WriteFact(console, "repeat", CommandOf(finding, directory));
         }
 
-        foreach (var (heading, lines) in Remarks(answer, lives))
-            WriteSection(console, heading, lines.Select(line => ("-", line)));
+        foreach (var (heading, remarks) in Remarks(answer, lives))
+            WriteSection(console, heading, remarks.Select(line => ("-", line)));
+        if (ToExpect(answer) is { } lines)
+        {
+            console.Write(new Text($"\n{ExpectHeading}\n", new Style(decoration: Decoration.Bold)));
+            foreach (var line in lines)
+                console.Profile.Out.Writer.WriteLine(line); // A wrapped line would not be YAML.
+        }
+
         WriteSection(console, "Tested", Tested(answer).Select(each => (each.Method.Word(), each.Text)));
         WriteSection(console, "Not tested, the largest gain first", GapLines(answer).Select(line => ("-", line)));
         var validity = CampaignPage.ValidityOf(outcome, isComplete);
@@ -103,6 +117,8 @@ public static class ValidationText
 
         foreach (var (heading, lines) in Remarks(answer, lives))
             Section(heading, lines);
+        if (ToExpect(answer) is { } yaml)
+            text.Append($"\n**{ExpectHeading}**\n\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}");
         Section("Tested", Tested(answer).Select(each => $"{each.Method.Word()}: {each.Text}"));
         Section("Not tested, the largest gain first", GapLines(answer));
         Section("Undecided", isComplete ? Undecided(outcome, isComplete) : [Interruption]);
@@ -143,6 +159,21 @@ public static class ValidationText
             new(group, test, validity, "undecided", message) { IsSkipped = validity == Validity.Unknown, File = CampaignFiles.Results };
     }
 
+    /// <summary>The lines of the whole section <c>expected</c>, with what it has already; null if nothing is to be added.</summary>
+    internal static string[]? ToExpect(ValidationAnswer answer)
+    {
+        return answer.ToExpect is { } all ? ["expected:", .. Lines("findings", all.Findings), .. Lines("gaps", all.Gaps)] : null;
+
+        static IEnumerable<string> Lines(string name, IReadOnlyDictionary<string, string> reasons) =>
+            reasons.Count == 0 ? [] : reasons.Select(each => $"    {Scalar(each.Key)}: {Scalar(each.Value)}").Prepend($"  {name}:");
+
+        static string Scalar(string text) =>
+            text is [>= 'a' and <= 'z', .., not ' '] and not "null"
+            && text.All(each => char.IsAsciiLetterOrDigit(each) || " ,-/".Contains(each))
+                ? text
+                : JsonSerializer.Serialize(text, QuotedYaml);
+    }
+
     internal static string Title(FoundBug finding) => VisibleText.Of(finding.Cause!.Sentence, MaxTitleLength);
 
     /// <summary>Such as "rules (durable-vote, own-vote); run (seed 3)".</summary>
@@ -166,11 +197,8 @@ public static class ValidationText
             yield return ("expected", reason);
         if (seen.SecondReading is { } advice)
             yield return ("or else", $"The description is wrong: {advice}.");
-        var worse = finding.Seen.Skip(1).Select(group => group.Runs[0].Result).Where(other => other.Sighting!.Harm < seen.Harm);
-        if (worse.MinBy(other => (other.Sighting!.Harm, other.Sentence.Length)) is { } worst)
-            yield return ("and worse", worst.Sentence);
-        if (finding.Seen.Count > 1)
-            yield return ("also as", string.Join(", ", finding.Seen.Skip(1).Select(group => group.Signature)));
+        if (finding.LikelyFrom is { } other)
+            yield return ("likely", $"the same bug as {other}");
         yield return ("id", finding.Id);
     }
 
@@ -178,8 +206,8 @@ public static class ValidationText
     internal static IEnumerable<(string Heading, IEnumerable<string> Lines)> Remarks(
         ValidationAnswer answer, IReadOnlyList<FindingLife> lives) =>
     [
-        ("Gone", InStage(lives, FindingTrend.Gone, "passed its own replay")),
-        ("Known, and not tried", InStage(lives, FindingTrend.NotTried, "has had no replay that passed")),
+        ("Gone", InStage(lives, FindingTrend.Gone)),
+        ("Known, and not tried enough", InStage(lives, FindingTrend.NotTried)),
         ("Expected", answer.ExpectationNotes),
         ("Notices", answer.Warnings),
     ];
@@ -190,9 +218,9 @@ public static class ValidationText
             ? outcome.Reservations
             : [];
 
-    private static IEnumerable<string> InStage(IReadOnlyList<FindingLife> lives, FindingTrend stage, string what) =>
+    private static IEnumerable<string> InStage(IReadOnlyList<FindingLife> lives, FindingTrend stage) =>
         lives.Where(life => life.IsNews && life.Stage == stage)
-            .Select(life => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, {what}");
+            .Select(life => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, {life.ReplayWords}");
 
     private static string Details(FoundBug finding) => string.Join('\n', [
         .. finding.Result.Sighting!.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),

@@ -42,15 +42,21 @@ public static class Diagnosis
         };
     }
 
-    /// <summary>The incidents of an invalid run without its crashes, each told by its worst failure, so that none hides another.</summary>
-    internal static IEnumerable<(Failure Worst, Incident Incident)> WithoutCrashes(RunSummary run)
+    /// <summary>Each different failure of each incident, without crashes, so that none hides another.</summary>
+    /// <returns>Only the worst failure of an incident has its likely cause. The others have the id of that failure.</returns>
+    internal static IEnumerable<(string Id, Failure First, Incident Incident, string? WorstId)> WithoutCrashes(RunSummary run)
     {
         var cluster = new ClusterTimeline(run);
         var causes = new CauseFinder(run, cluster);
         return
             from failures in Group(Failure.AllOf(run).FindAll(failure => !failure.IsCrash))
             let byHarm = failures.OrderBy(failure => Symptoms.HarmOf(failure.Part)).ToList()
-            select (byHarm[0], Explain(byHarm, causes.Find(byHarm), run, cluster));
+            from same in byHarm.GroupBy(IdOf)
+            let isWorst = same.Key == IdOf(byHarm[0])
+            let incident = Explain([.. same], isWorst ? causes.Find(byHarm) : null, run, cluster)
+            select (same.Key, same.First(), incident, isWorst ? null : IdOf(byHarm[0]));
+
+        static string IdOf(Failure failure) => TrialFailure.IdOf(failure.Part.Checker, failure.Violation);
     }
 
     /// <summary>What led to the end of a node, or to a failure that it logged.</summary>

@@ -44,17 +44,6 @@ internal sealed record Failure(Verdict Part, long SinceNs, long SeenNs, string? 
             .OrderBy(failure => failure.SeenNs),
     ];
 
-    /// <summary>The nodes that have ended by themselves or logged a failure in a run or a trial, each different error once.</summary>
-    /// <remarks>A failure that is logged just before an exit, or after it, is taken for a part of that exit.</remarks>
-    public static IEnumerable<NodeFailure> OfNodes(Verdict run)
-    {
-        const long lastWordsNs = 2_000_000_000;
-        var all = run.Parts.Where(part => part.Validity == Validity.Invalid).SelectMany(part => part.NodeFailures ?? []).ToList();
-        var exits = all.FindAll(failure => failure.ExitCode is not null);
-        return exits.Concat(all.Except(exits).Where(logged => exits.TrueForAll(exit => logged.TimeNs < exit.TimeNs - lastWordsNs)))
-            .DistinctBy(LoggedError.IdOf);
-    }
-
     /// <summary>Whether an operation was acknowledged and may have changed the state.</summary>
     public static bool IsAcknowledgedWrite(OperationSpan span) =>
         span.Outcome == Outcome.Ok && span.Invoke.F is not (Functions.Read or Functions.Watch);

@@ -9,13 +9,16 @@ namespace RaftTorture.Reporting.Rules;
 public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 {
     private const string Checker = "fuzz", EpisodeFact = "episode", CauseFact = "likely cause", RepeatedFact = "repeated";
-    private const string AccidentFact = "steps hit by ", PartialFact = "pairs left";
+    private const string AccidentFact = "steps hit by ", PartialFact = "pairs left", OthersFact = "other failures";
 
     /// <summary>Of a finding: the episode that fails.</summary>
     public string? Episode { get; init; }
 
     /// <summary>Of a finding: the mistake that fits it, as a sentence.</summary>
     public string? Cause { get; init; }
+
+    /// <summary>Of a finding: what else has failed in its trial; null for nothing.</summary>
+    public string? OtherFailures { get; init; }
 
     /// <summary>Of a finding: how often it was seen.</summary>
     public string? Repeated { get; init; }
@@ -61,24 +64,22 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         {
             if (State != FuzzState.Finding)
                 yield break;
+            if (OtherFailures is { } others)
+                yield return ("also", others);
             yield return ("cause", $"Likely: {Cause}");
             yield return ("seen", $"{Repeated}");
         }
     }
 
-    /// <summary>The verdict of a sweep. Its findings come first.</summary>
+    /// <inheritdoc cref="SweepRow.Compose"/>
     /// <param name="counts">How much was tried.</param>
-    /// <inheritdoc cref="SweepRow.ValidityOf" path="/param"/>
-    public static Verdict Compose(IReadOnlyList<FuzzRow> findings, IReadOnlyList<FuzzRow> activities, string counts, bool areNamed)
+    public static Verdict Compose(IReadOnlyList<FuzzRow> findings, IReadOnlyList<FuzzRow> activities, string counts)
     {
         var causes = findings.Count == 0 ? "" : $" ({string.Join(", ", findings.Select(row => row.Id))})";
         var words = activities.OrderByDescending(row => row.State).GroupBy(row => row.Word).Select(same => $"{same.Count()} {same.Key}");
         var summary = $"{counts}{causes}; of {activities.Count} {(activities.Count == 1 ? "activity" : "activities")}: ";
-        FuzzRow[] rows = [.. findings, .. activities];
-        return new Verdict(Checker, ValidityOf(rows, areNamed), summary + string.Join(", ", words))
-        {
-            Parts = [.. rows.Select(row => row.ToVerdict(row.State, row.OwnFacts()))],
-        };
+        var rows = findings.Concat(activities).Select(row => row.ToVerdict(row.State, row.OwnFacts()));
+        return Compose(Checker, summary + string.Join(", ", words), rows);
     }
 
     /// <summary>Empty if the run is no sweep of fuzzing.</summary>
@@ -88,6 +89,7 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
     {
         Episode = Fact(part, EpisodeFact),
         Cause = Fact(part, CauseFact),
+        OtherFailures = Fact(part, OthersFact),
         Repeated = Fact(part, RepeatedFact),
         IsPartial = Fact(part, PartialFact) is not null,
         Accidents = part.Facts.Where(fact => fact.Key.StartsWith(AccidentFact, StringComparison.Ordinal))
@@ -97,7 +99,7 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
     private (string, string?)[] OwnFacts() =>
     [
         (EpisodeFact, Episode), (CauseFact, Cause), (RepeatedFact, Repeated), (PartialFact, IsPartial ? "yes" : null),
-        .. Accidents.Select(accident => ($"{AccidentFact}{accident.Key}", $"{accident.Value}")),
+        (OthersFact, OtherFailures), .. Accidents.Select(accident => ($"{AccidentFact}{accident.Key}", $"{accident.Value}")),
     ];
 }
 

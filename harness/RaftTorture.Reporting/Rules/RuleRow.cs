@@ -46,9 +46,8 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
         _ => $"{Rule.Name} was not tested.",
     };
 
-    /// <summary>The verdict of all rules.</summary>
-    /// <inheritdoc cref="SweepRow.ValidityOf" path="/param"/>
-    public static Verdict Compose(IReadOnlyList<RuleRow> rows, bool areNamed)
+    /// <inheritdoc cref="SweepRow.Compose"/>
+    public static Verdict Compose(IReadOnlyList<RuleRow> rows)
     {
         var rules = rows.Where(row => row.Rule.HasScenario).ToList();
         var exits = rows.Except(rules).Select(row => row.Rule.IsCrash ? "a node ended or failed; " : "a node did not start again; ");
@@ -57,10 +56,7 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
                 ? $"{count} {group.Key} ({string.Join(", ", group.Select(row => row.Rule.Name))})"
                 : $"{count} {group.Key}"));
         var summary = $"{string.Concat(exits.Distinct())}of {rules.Count} {(rules.Count == 1 ? "rule" : "rules")} of Raft: {counts}";
-        return new Verdict(Checker, ValidityOf(rows, areNamed), summary)
-        {
-            Parts = [.. rows.Select(row => row.ToVerdict(row.Outcome.State, (VariantsFact, $"{row.BuiltVariants}")))],
-        };
+        return Compose(Checker, summary, rows.Select(row => row.ToVerdict(row.Outcome.State, (VariantsFact, $"{row.BuiltVariants}"))));
     }
 
     /// <summary>Empty if the run is no test of rules. A rule that this version does not know has only its name.</summary>

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
-using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -18,9 +17,12 @@ public static class Story
     public static IReadOnlyList<string> Sentences(RunRecord record) => [.. Steps(record).Select(step => step.Sentence)];
 
     /// <summary>The worst failure of an invalid trial in one line.</summary>
-    public static string FindingOf(Verdict trial) => Symptoms.WrongPart(trial)?.Summary
-        ?? Failure.OfNodes(trial).Select(failure => LoggedError.Describe(failure, failure.Node)).FirstOrDefault()
-        ?? trial.Summary;
+    public static string FindingOf(Verdict trial) =>
+        TrialFailure.AllIn(trial, episode: null).Select(Describe).FirstOrDefault(trial.Summary);
+
+    /// <summary>A failure in one line.</summary>
+    internal static string Describe(TrialFailure failure) =>
+        failure.Crash is { } crash ? LoggedError.Describe(crash, crash.Node) : failure.Part!.Summary;
 
     /// <summary>The moves before the scenario are left out, and those of the audit except for what its readers were told.</summary>
     internal static IEnumerable<(string Sentence, LockstepMove[] Moves)> Steps(RunRecord record)

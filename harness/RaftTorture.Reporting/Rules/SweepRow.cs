@@ -63,10 +63,9 @@ public abstract record SweepRow
         ]),
     };
 
-    /// <summary>The worst result of the rows.</summary>
-    /// <param name="areNamed">Whether the user has asked for these rows. Otherwise one that cannot be tested here does not count.</param>
-    private protected static Validity ValidityOf(IEnumerable<SweepRow> rows, bool areNamed) =>
-        rows.Where(row => areNamed || !row.IsSkipped).Select(row => row.Validity).DefaultIfEmpty(Validity.Unknown).Max();
+    /// <summary>The verdict with these rows as its parts. It is not valid before the ledger of its sweep says so.</summary>
+    private protected static Verdict Compose(string checker, string summary, IEnumerable<Verdict> rows) =>
+        new(checker, Validity.Unknown, summary) { Parts = [.. rows] };
 
     private protected static string? Fact(Verdict part, string name) => part.Facts.FirstOrDefault(fact => fact.Key == name).Value;
 

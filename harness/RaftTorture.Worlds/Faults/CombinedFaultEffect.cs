@@ -28,6 +28,7 @@ internal static class CombinedFaultEffect
         {
             TookMs = effects.Max(effect => effect.TookMs),
             ExitsAtStart = [.. effects.SelectMany(effect => effect.ExitsAtStart)],
+            IsStillStarting = effects.Any(effect => effect.IsStillStarting),
         };
     }
 }

@@ -50,7 +50,7 @@ internal sealed class KillInjector(
         }
         catch (ClusterException failed)
         {
-            return new FaultEffect(false, failed.Message);
+            return new FaultEffect(false, failed.Message) { IsStillStarting = failed.IsStillStarting };
         }
     }
 

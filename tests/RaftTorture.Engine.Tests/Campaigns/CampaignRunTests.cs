@@ -126,14 +126,31 @@ public class CampaignRunTests
         CampaignDirectory.At(In("next"), new(TrendFile.Continue(In("trend.jsonl"), Plan), "", Shard.Whole));
 
         var resumed = CampaignCase.Of(CampaignDirectory.At(In("next"), new(Plan, "", Shard.Whole)).Identity.Plan);
-        Assert.That(resumed.Select(each => each.Seed), Is.EqualTo(new long[] { 2, 5, 6, 7, 8 }));
-        Assert.That(resumed.Select(each => each.Known?.Plan), Is.EqualTo(new[] { "the plan", null, null, null, null }));
+        Assert.That(resumed.Select(each => each.Seed), Is.EqualTo(new long[] { 2, 2, 5, 6, 7, 8 }), "9 of 10 needs two passes");
+        Assert.That(resumed.Select(each => each.Known?.Plan), Is.EqualTo(new[] { "the plan", "the plan", null, null, null, null }));
         Assert.That(SeedsAfter(Plan with { FirstSeed = 1 }), Is.EqualTo(new long[] { 1, 2, 3, 4 }), "the file fixes them");
         Assert.That(SeedsAfter(Plan with { Name = "other" }), Is.EqualTo(new long[] { 1, 2, 3, 4 }));
         Assert.That(SeedsAfter(Plan with { Systems = ["etcd"] }), Is.EqualTo(new long[] { 5, 6, 7, 8 }));
 
         IEnumerable<long> SeedsAfter(CampaignPlan plan) =>
             CampaignCase.Of(TrendFile.Continue(In("trend.jsonl"), plan)).Select(each => each.Seed);
+    }
+
+    [TestCase(true, 9, FindingTrend.Gone)]
+    [TestCase(true, 3, FindingTrend.NotTried)]
+    [TestCase(false, 9, FindingTrend.NotTried)]
+    public async Task A_finding_is_gone_only_when_enough_of_its_replays_have_passed(bool starts, int failedOfTen, FindingTrend stage)
+    {
+        var shrunk = new ShrunkFailure(1, "1 fault", true, ["Kill."], "the plan", []) { Rate = new(failedOfTen, 10) };
+        var night = await PlayAsync(new ScriptedPlayer((each, _) => each.Seed == 2 ? Invalid(each) : Valid(each), () => shrunk));
+        TrendFile.Add(In("trend.jsonl"), TrendPoint.Of(night, DateTimeOffset.UnixEpoch), Assert.Fail);
+        var plan = TrendFile.Continue(In("trend.jsonl"), Plan);
+        var results = CampaignCase.Of(plan).Select(
+            each => starts ? Valid(each) : new(each.Number, Validity.Unknown) { IsHarnessFailure = true });
+
+        var next = TrendPoint.Of(CampaignSummary.Of(plan, Shard.Whole, new([.. results], [], [])), DateTimeOffset.UnixEpoch.AddDays(1));
+
+        Assert.That(FindingLife.Of(TrendFile.Add(In("trend.jsonl"), next, Assert.Fail)).Single().Stage, Is.EqualTo(stage));
     }
 
     private async Task<CampaignSummary> PlayAsync(ScriptedPlayer player, string name = "campaign", Action<string>? tell = null)

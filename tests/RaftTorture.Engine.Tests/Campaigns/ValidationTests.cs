@@ -3,40 +3,21 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Methods;
-using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Tests.Campaigns;
 
-/// <summary>A validation whose cases take their whole time limit on a clock of the test, and show what the test says.</summary>
-public class ValidationTests
+/// <summary>The schedule and the answer of a validation. <see cref="ValidationVerdictTests"/> has what decides its exit code.</summary>
+public class ValidationTests : ValidationFixture
 {
-    private static readonly TestedItem Held = new("one-vote", Validity.Valid, "seen");
-    private static readonly TestedItem Passed = new("catch-up/behind", Validity.Valid, "seen")
-    {
-        Pairs = 40,
-        Accidents = new Dictionary<string, int> { ["lost"] = 1 },
-        Tried = ["catch-up/behind: lost at message 1"],
-    };
-
-    private DirectoryInfo _folder = null!;
-    private List<CampaignCase> _played = null!;
-    private CampaignPlan _plan = null!;
-
-    [SetUp]
-    public void Create() => (_folder, _played, _plan) = (Directory.CreateTempSubdirectory("raft-torture-validation-"), [], PlanOf(10));
-
-    [TearDown]
-    public void Remove() => _folder.Delete(recursive: true);
-
     [Test]
     public async Task A_sound_system_gets_each_method_within_the_budget_and_is_valid()
     {
         var outcome = await PlayAsync(_ => null);
 
-        Assert.That(_played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
-        Assert.That(_played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
+        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(@"^no finding; 1 rule held, \d of 40 accidents tried, \d runs? valid$"));
     }
@@ -44,20 +25,20 @@ public class ValidationTests
     [Test]
     public async Task Hours_bring_new_seeds_other_sizes_and_points()
     {
-        _plan = PlanOf(240);
+        Campaign = PlanOf(240);
 
         await PlayAsync(_ => null);
 
-        var runs = _played.FindAll(each => each.Method == Method.Run);
+        var runs = Played.FindAll(each => each.Method == Method.Run);
         Assert.That(runs.Select(each => each.Seed), Is.Unique);
-        Assert.That(runs.Select(each => each.NodesIn(_plan)).Distinct(), Is.EquivalentTo([3, 4, 5]));
+        Assert.That(runs.Select(each => each.NodesIn(Campaign)).Distinct(), Is.EquivalentTo([3, 4, 5]));
         Assert.That(
-            _played.Where(each => each.Method == Method.Fuzz).Select(each => each.Seed).ToList(), Is.Unique.And.Count.GreaterThan(3));
-        Assert.That(_played.Count(each => each.Method == Method.Points), Is.EqualTo(1));
+            Played.Where(each => each.Method == Method.Fuzz).Select(each => each.Seed).ToList(), Is.Unique.And.Count.GreaterThan(3));
+        Assert.That(Played.Count(each => each.Method == Method.Points), Is.EqualTo(1));
     }
 
     [Test]
-    public async Task A_mistake_that_three_methods_meet_is_one_finding_with_the_shortest_story()
+    public async Task A_mistake_that_three_methods_meet_has_a_finding_for_each_id_which_point_to_one()
     {
         var outcome = await PlayAsync(each => each.Method switch
         {
@@ -67,22 +48,36 @@ public class ValidationTests
             _ => null,
         });
 
-        var finding = outcome.Mistakes.Single();
-        Assert.That((outcome.Validity, finding.Id), Is.EqualTo((Validity.Invalid, "durable-vote")));
+        var finding = outcome.Mistakes[0];
+        Assert.That((outcome.Validity, finding.Id, finding.LikelyFrom), Is.EqualTo((Validity.Invalid, "durable-vote", (string?)null)));
         Assert.That(finding.Result.Sighting!.Story, Is.EqualTo(["c", "d", "e"]));
-        Assert.That(XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(1));
+        Assert.That(outcome.Mistakes.Skip(1).Select(each => each.LikelyFrom), Is.EqualTo(Enumerable.Repeat("durable-vote", 3)));
+        Assert.That(XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(4));
+    }
+
+    [Test]
+    public async Task An_id_that_three_methods_meet_is_one_finding_with_the_shortest_story_of_a_trial()
+    {
+        string[][] stories = [[], ["a", "b", "c"], ["d", "e"], ["f"]];
+
+        var outcome = await PlayAsync(
+            each => each.Method == Method.Check ? null : Found(each, Seen("crash") with { Story = stories[(int)each.Method!] }));
+
+        Assert.That(outcome.Mistakes.Single().Result.Sighting!.Story, Is.EqualTo(["d", "e"]));
         Assert.That(FileOf(outcome, "report.html"), Does.Contain("seen by rules, fuzz, run"));
     }
 
     [Test]
-    public async Task Different_mistakes_are_different_findings_and_an_early_failure_joins_one()
+    public async Task Different_mistakes_are_different_findings_and_an_early_failure_points_to_one()
     {
         var early = Seen("no-recovery", explainedBy: "durable-vote");
 
         var outcome = await PlayAsync(each =>
             each.Method == Method.Rules ? Found(each, early, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
 
-        Assert.That(outcome.Mistakes.Select(finding => finding.Id), Is.EquivalentTo(["durable-vote", "deposed-read"]));
+        Assert.That(
+            outcome.Mistakes.Select(finding => $"{finding.Id} {finding.LikelyFrom}"),
+            Is.EquivalentTo(["durable-vote ", "deposed-read ", "no-recovery durable-vote"]));
     }
 
     [Test]
@@ -121,7 +116,7 @@ public class ValidationTests
     {
         var outcome = await PlayAsync(each => each.Method == Method.Check ? Found(each, Seen("follower-read")) : null);
 
-        Assert.That(_played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
         Assert.That((outcome.Validity, outcome.Mistakes.Single().Id), Is.EqualTo((Validity.Invalid, "follower-read")));
     }
 
@@ -133,7 +128,7 @@ public class ValidationTests
             ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "its process failed" }
             : null);
 
-        Assert.That(_played.Count(each => each.Number == _played[1].Number), Is.EqualTo(2));
+        Assert.That(Played.Count(each => each.Number == Played[1].Number), Is.EqualTo(2));
         Assert.That(outcome.Validity, Is.EqualTo(expected));
     }
 
@@ -150,12 +145,12 @@ public class ValidationTests
     [Test]
     public async Task A_later_search_knows_what_was_tried_and_found()
     {
-        _plan = PlanOf(240);
+        Campaign = PlanOf(240);
 
         await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
 
-        var second = _played.Where(each => each.Method == Method.Fuzz).ElementAt(1);
-        Assert.That(second.Tried, Is.EqualTo(Passed.Tried));
+        var second = Played.Where(each => each.Method == Method.Fuzz).ElementAt(1);
+        Assert.That(second.Tried, Is.EqualTo(Hit.Tried));
         Assert.That(second.Explained, Is.EqualTo(["durable-vote"]));
     }
 
@@ -164,34 +159,34 @@ public class ValidationTests
     public async Task The_next_night_leaves_out_what_was_tried_until_all_pairs_have_had_their_turn(bool lackedTime)
     {
         string[] pairs = ["lost at message 12", "lost at repeat 1", "power-cut at disk 2", "power-cut at end"];
-        string[] tried = [.. pairs.Select(pair => $"{Passed.Name}: {pair}")];
-        var trend = Path.Combine(_folder.FullName, "trend.jsonl");
-        var item = Passed with { Tried = tried, LackedTime = lackedTime };
+        string[] tried = [.. pairs.Select(pair => $"{Hit.Name}: {pair}")];
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
+        var item = Hit with { Tried = tried, LackedTime = lackedTime };
         var first = await PlayAsync(each => each.Method == Method.Fuzz ? Tested(each, item) : null);
         TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
-        (_plan, _played) = (TrendFile.Continue(trend, _plan), []);
+        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
 
         await PlayAsync(_ => null, "second");
 
-        Assert.That(_played.First(each => each.Method == Method.Fuzz).Tried, Is.EqualTo(lackedTime ? tried : []));
+        Assert.That(Played.First(each => each.Method == Method.Fuzz).Tried, Is.EqualTo(lackedTime ? tried : []));
     }
 
     [Test]
     public async Task The_runs_take_turns_with_all_that_the_description_has()
     {
-        _plan = PlanOf(240) with { Loads = [new(null, "paced,membership"), new("txn-append", null)] };
+        Campaign = PlanOf(240) with { Loads = [new(null, "paced,membership"), new("txn-append", null)] };
 
         await PlayAsync(_ => null);
 
         Assert.That(
-            _played.Where(each => each.Method == Method.Run).Take(3).Select(each => new RunLoad(each.Workload, each.Nemesis)),
-            Is.EqualTo(_plan.Loads.Prepend(new(null, null))));
+            Played.Where(each => each.Method == Method.Run).Take(3).Select(each => new RunLoad(each.Workload, each.Nemesis)),
+            Is.EqualTo(Campaign.Loads.Prepend(new(null, null))));
     }
 
     [Test]
     public void Runs_go_beside_one_sweep_but_not_beside_the_check()
     {
-        var schedule = new ValidationSchedule(_plan, Shard.Whole, [], () => TimeSpan.Zero);
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
         var check = schedule.TakeNext([], limit: 2)!;
         Assert.That(schedule.TakeNext([check], limit: 2), Is.Null);
         schedule.Add(check, ScriptedPlayer.Valid(check));
@@ -208,7 +203,7 @@ public class ValidationTests
     public void One_search_gets_all_the_time_that_undecided_rules_leave(Validity rule, int seconds)
     {
         var now = TimeSpan.Zero;
-        var schedule = new ValidationSchedule(_plan, Shard.Whole, [], () => now);
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
         var check = schedule.TakeNext([], limit: 2)!;
         schedule.Add(check, ScriptedPlayer.Valid(check));
         var rules = schedule.TakeNext([], limit: 2)!;
@@ -225,7 +220,7 @@ public class ValidationTests
     public void A_case_is_ended_soon_after_the_budget(int seconds, bool mustEnd)
     {
         var now = TimeSpan.Zero;
-        var schedule = new ValidationSchedule(_plan, Shard.Whole, [], () => now);
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
         var first = schedule.TakeNext([], limit: 1)!;
 
         now = TimeSpan.FromSeconds(seconds);
@@ -237,12 +232,12 @@ public class ValidationTests
     [TestCase("figure-8", Validity.Invalid)]
     public async Task An_expected_finding_is_shown_and_only_another_one_decides_the_verdict(string second, Validity validity)
     {
-        _plan = _plan with { Expected = new(new Dictionary<string, string> { ["durable-vote"] = "ticket 7" }, Expectations.None.Gaps) };
+        Campaign = Expecting("durable-vote");
 
         var outcome = await PlayAsync(each => each.Method switch
         {
             Method.Rules => Found(each, Broken("durable-vote", "a")),
-            Method.Fuzz => Found(each, Broken(second, "b")),
+            Method.Run => Found(each, Broken(second, "b")),
             _ => null,
         });
 
@@ -256,7 +251,7 @@ public class ValidationTests
     [TestCase(Validity.Valid, "figure-8 was decided: remove it from the expected gaps")]
     public async Task An_expected_gap_keeps_the_verdict_valid_and_the_answer_says_what_is_no_longer_needed(Validity rule, string note)
     {
-        _plan = _plan with
+        Campaign = Campaign with
         {
             Expected = new(
                 new Dictionary<string, string> { ["one-vote"] = "ticket 7" },
@@ -276,7 +271,7 @@ public class ValidationTests
     {
         var outcome = await PlayAsync(each => new(each.Number, Validity.Unknown) { Sentence = "no node starts" });
 
-        Assert.That(_played.Select(each => each.Method), Is.EqualTo([Method.Check]));
+        Assert.That(Played.Select(each => each.Method), Is.EqualTo([Method.Check]));
         Assert.That(
             (outcome.Validity, outcome.Reservations.Single()),
             Is.EqualTo((Validity.Unknown, "the check of the description has failed: no node starts")));
@@ -287,7 +282,7 @@ public class ValidationTests
     {
         var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? MethodRun.LeftOut(each, "needs 3 nodes") : null);
 
-        Assert.That(_played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
+        Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
         Assert.That((outcome.Validity, outcome.Answer!.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
         Assert.That(outcome.Summary, Does.EndWith("left out: fuzz"));
     }
@@ -295,11 +290,11 @@ public class ValidationTests
     [Test]
     public async Task A_stop_at_the_first_finding_is_the_first_reason_for_what_was_not_tested()
     {
-        _plan = _plan with { RunFlags = [Validation.StopFlag] };
+        Campaign = Campaign with { RunFlags = [Validation.StopFlag] };
 
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
 
-        Assert.That(_played.Select(each => each.Method), Is.EqualTo([Method.Check, Method.Rules]));
+        Assert.That(Played.Select(each => each.Method), Is.EqualTo([Method.Check, Method.Rules]));
         Assert.That(outcome.Answer!.Gaps[0].Title, Is.EqualTo("Leave out --stop-at-violation"));
     }
 
@@ -315,12 +310,12 @@ public class ValidationTests
     [TestCase(false, Validity.Unknown)]
     public async Task An_undecided_rule_is_tried_again_alone_and_decides_the_verdict(bool holdsThen, Validity expected)
     {
-        _plan = PlanOf(60);
+        Campaign = PlanOf(60);
 
         var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Tested(
             each, Held, new("figure-8", holdsThen && each.Rules is not null ? Validity.Valid : Validity.Unknown, "the time was up")));
 
-        var again = _played.Where(each => each.Method == Method.Rules).ElementAt(1);
+        var again = Played.Where(each => each.Method == Method.Rules).ElementAt(1);
         Assert.That(again.Rules, Is.EqualTo(["figure-8"]));
         Assert.That(again.TimeLimitSeconds, Is.EqualTo(60));
         Assert.That(outcome.Validity, Is.EqualTo(expected));
@@ -333,7 +328,8 @@ public class ValidationTests
             each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Sentence = "no kill" } : null);
 
         Assert.That(
-            (outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "run was undecided in 2 of 2: no kill")));
+            (outcome.Validity, outcome.Reservations.Single()),
+            Is.EqualTo((Validity.Unknown, "run has passed nothing in 2 attempts: no kill")));
     }
 
     [Test]
@@ -344,7 +340,7 @@ public class ValidationTests
             Method.Rules => Tested(each, Held, Needs("durable-entry"), Needs("old-reply")),
             Method.Fuzz => new(each.Number, Validity.Valid)
             {
-                Details = new() { Items = [Passed, Needs("transfer/equal"), Needs("transfer/behind")], Lacks = ["transfer", "root"] },
+                Details = new() { Items = [Hit, Needs("transfer/equal"), Needs("transfer/behind")], Lacks = ["transfer", "root"] },
             },
             _ => null,
         });
@@ -364,12 +360,12 @@ public class ValidationTests
     public async Task A_resumed_validation_repeats_nothing_and_has_only_the_rest_of_its_budget()
     {
         Assert.That(() => PlayAsync(each => each.Method == Method.Fuzz ? throw new OperationCanceledException() : null), Throws.Exception);
-        _played.Clear();
+        Played.Clear();
 
         await PlayAsync(_ => null);
 
-        Assert.That(_played[0].Method, Is.EqualTo(Method.Fuzz));
-        Assert.That(_played.Sum(each => each.TimeLimitSeconds), Is.InRange(360, 390));
+        Assert.That(Played[0].Method, Is.EqualTo(Method.Fuzz));
+        Assert.That(Played.Sum(each => each.TimeLimitSeconds), Is.InRange(360, 390));
     }
 
     [Test]
@@ -377,11 +373,11 @@ public class ValidationTests
     {
         using var interrupt = new CancellationTokenSource();
         await PlayAsync(each => each.Method == Method.Rules ? Interrupted(each) : null, interrupt: interrupt.Token);
-        _played.Clear();
+        Played.Clear();
 
         var outcome = await PlayAsync(_ => null);
 
-        Assert.That(_played[0].Method, Is.EqualTo(Method.Rules));
+        Assert.That(Played[0].Method, Is.EqualTo(Method.Rules));
         Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule held"));
 
         CaseResult Interrupted(CampaignCase each)
@@ -397,11 +393,12 @@ public class ValidationTests
     [TestCase(Validity.Unknown, FindingTrend.NotTried)]
     public async Task The_next_night_has_new_seeds_and_tries_the_finding_first(Validity replay, FindingTrend expected)
     {
-        var trend = Path.Combine(_folder.FullName, "trend.jsonl");
-        var first = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
+        var always = Broken("durable-vote", "a") with { Rate = new(20, 20) };
+        var first = await PlayAsync(each => each.Method == Method.Rules ? Found(each, always) : null);
         TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
-        var seeds = _played.ConvertAll(each => each.Seed);
-        (_plan, _played) = (TrendFile.Continue(trend, _plan), []);
+        var seeds = Played.ConvertAll(each => each.Seed);
+        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
 
         var second = await PlayAsync(
             each => each.Known is null ? null
@@ -409,8 +406,8 @@ public class ValidationTests
                 : new CaseResult(each.Number, replay),
             "second");
 
-        Assert.That(_played[1].Known!.Flags, Is.EqualTo(["--rule", "durable-vote"]));
-        Assert.That(_played.Where(each => each.Known is null).Select(each => each.Seed), Has.All.GreaterThan(seeds.Max()));
+        Assert.That(Played[1].Known!.Flags, Is.EqualTo(["--rule", "durable-vote"]));
+        Assert.That(Played.Where(each => each.Known is null).Select(each => each.Seed), Has.All.GreaterThan(seeds.Max()));
         var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
         Assert.That(FindingLife.Of(nights).Single().Stage, Is.EqualTo(expected));
     }
@@ -418,17 +415,17 @@ public class ValidationTests
     [Test]
     public async Task A_stop_at_the_first_finding_still_tries_every_known_one()
     {
-        var trend = Path.Combine(_folder.FullName, "trend.jsonl");
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
         var first = await PlayAsync(
             each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
         TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
-        (_plan, _played) = (TrendFile.Continue(trend, _plan with { RunFlags = [Validation.StopFlag] }), []);
+        (Campaign, Played) = (TrendFile.Continue(trend, Campaign with { RunFlags = [Validation.StopFlag] }), []);
 
         var second = await PlayAsync(each => each.Known is { } known ? Found(each, Broken(known.Flags[1], "a")) : null, "second");
 
         var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
         Assert.That(FindingLife.Of(nights).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing, FindingTrend.Ongoing]));
-        Assert.That(_played.Where(each => each.Known is null).Select(each => each.Method), Is.EqualTo([Method.Check]));
+        Assert.That(Played.Where(each => each.Known is null).Select(each => each.Method), Is.EqualTo([Method.Check]));
     }
 
     [Test]
@@ -437,13 +434,13 @@ public class ValidationTests
         foreach (var index in new[] { 1, 2 })
         {
             var part = await PlayAsync(_ => null, $"part-{index}", new Shard(index, 2));
-            File.WriteAllText(Path.Combine(_folder.FullName, $"part-{index}", "results.json"), FileOf(part, "results.json"));
+            File.WriteAllText(Path.Combine(Folder.FullName, $"part-{index}", "results.json"), FileOf(part, "results.json"));
         }
 
-        var merged = ShardMerger.Merge([.. _folder.GetDirectories().Select(part => part.FullName)], _folder.FullName, Assert.Fail);
+        var merged = ShardMerger.Merge([.. Folder.GetDirectories().Select(part => part.FullName)], Folder.FullName, Assert.Fail);
 
-        Assert.That(_played.Count(each => each.Method == Method.Check), Is.EqualTo(2));
-        Assert.That(_played.Where(each => each.Method != Method.Check).Select(each => each.Number), Is.Unique);
+        Assert.That(Played.Count(each => each.Method == Method.Check), Is.EqualTo(2));
+        Assert.That(Played.Where(each => each.Method != Method.Check).Select(each => each.Number), Is.Unique);
         Assert.That(merged.Validity, Is.EqualTo(Validity.Valid));
     }
 
@@ -461,8 +458,8 @@ public class ValidationTests
     public async Task A_shrunk_plan_runs_again_with_the_flags_that_describe_the_nodes_today()
     {
         var plan = new CampaignPlan { RunFlags = ["--time-limit=30", "--node-arg", "--rate", "--nemesis", "kill", "--node-arg=cured"] };
-        var directory = CampaignDirectory.At(_folder.FullName, new(plan, "", Shard.Whole));
-        var seen = Path.Combine(_folder.FullName, "seen");
+        var directory = CampaignDirectory.At(Folder.FullName, new(plan, "", Shard.Whole));
+        var seen = Path.Combine(Folder.FullName, "seen");
         string[] program = ["sh", "-c", """echo "$@" > "$0"; for last; do :; done; cat "$last" >> "$0" """, seen];
         const string shrunk = "seed: 1\nnode-arguments: [broken]\nscenario: [kill leader]";
         var known = new KnownFinding("local", "my.yaml", "stale read", 1) { Plan = shrunk };
@@ -477,7 +474,7 @@ public class ValidationTests
     [Test]
     public async Task A_case_whose_process_leaves_no_result_is_a_failure_of_the_harness([Values(null, "it was killed")] string? problem)
     {
-        var directory = CampaignDirectory.At(_folder.FullName, new(_plan, "", Shard.Whole));
+        var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
         var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan);
         var cases = new ValidationCases(subject, directory, (_, _, _) => Task.FromResult(problem));
 
@@ -495,55 +492,8 @@ public class ValidationTests
         var outcome = await PlayAsync(each => each.Method != Method.Check ? null
             : new(each.Number, Validity.Valid) { Details = new() { FailedStep = "large value: no answer" } });
 
-        Assert.That(_played.Select(each => each.Method), Does.Contain(Method.Run));
+        Assert.That(Played.Select(each => each.Method), Does.Contain(Method.Run));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
         Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
-    }
-
-    private static CampaignPlan PlanOf(int minutes) => Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>());
-
-    private static string FileOf(CampaignSummary outcome, string name) =>
-        CampaignFiles.Of(outcome, []).Single(file => file.Name == name).Text;
-
-    private static Sighting Broken(string rule, params string[] story) =>
-        new(rule, new LikelyCause(rule, Rule.Find(rule)!.Violation, "", ""), story, "sweep", "again")
-        {
-            ExplainedBy = Rule.Find(rule)!.FollowsFrom,
-            ReplayFlags = ["--rule", rule],
-        };
-
-    private static Sighting Seen(string cause, params string[] explainedBy) =>
-        new("seed 1", new LikelyCause(cause, "A guess.", "", ""), ["seen"], "run", "again") { ExplainedBy = explainedBy };
-
-    private static CaseResult Found(CampaignCase each, params Sighting[] sightings) =>
-        new(each.Number, Validity.Invalid) { Details = new() { Sightings = sightings } };
-
-    private static CaseResult Tested(CampaignCase each, params TestedItem[] items) =>
-        new(each.Number, items.Max(item => item.Validity)) { Details = new() { Items = items } };
-
-    /// <param name="play">Returns null for a case that finds nothing.</param>
-    private async Task<CampaignSummary> PlayAsync(
-        Func<CampaignCase, CaseResult?> play, string name = "first", Shard? shard = null, CancellationToken interrupt = default)
-    {
-        var directory = CampaignDirectory.At(Path.Combine(_folder.FullName, name), new(_plan, "", shard ?? Shard.Whole));
-        var seconds = 0;
-        var player = new ScriptedPlayer((each, _) =>
-        {
-            _played.Add(each);
-            var result = play(each) ?? each.Method switch
-            {
-                Method.Rules => Tested(each, Held),
-                Method.Fuzz => Tested(each, Passed),
-                _ => ScriptedPlayer.Valid(each),
-            };
-            seconds += each.Method == Method.Check ? 0 : each.TimeLimitSeconds!.Value;
-            return result with { Seconds = seconds };
-        });
-        var run = new CampaignRun(directory.Identity.Plan, directory.Identity.Shard, directory, _ => player, _ => { })
-        {
-            Clock = () => TimeSpan.FromSeconds(seconds),
-        };
-        await run.PlayAsync(interrupt);
-        return CampaignSummary.Of(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
     }
 }

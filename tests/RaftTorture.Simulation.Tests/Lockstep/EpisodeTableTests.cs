@@ -95,7 +95,7 @@ internal sealed class EpisodeTableTests
     [TestCase("S13", "install-snapshot/large: power-cut at disk 1", Symptoms.Behind)]
     [TestCase("M05", "members/deposed", Symptoms.Members)]
     [TestCase("R11", "install-snapshot/behind", Symptoms.State)]
-    [TestCase("D02", "take-snapshot/follower", "processes")]
+    [TestCase("D02", "take-snapshot/follower", "crash-exit-code-1")]
     [TestCase("Q06", "failover/replicated", Symptoms.State)]
     public void The_search_finds_a_mutant_and_the_finding_is_shrunk_and_repeats(string mutant, string episode, string symptom)
     {
@@ -367,24 +367,19 @@ internal sealed class EpisodeTableTests
         return (cluster.Run(trial), trial, cluster.Story);
     }
 
-    /// <summary>Runs trials as a sweep does, until a finding is shrunk or so many episodes have ended.</summary>
+    /// <summary>Runs the trials of a sweep, until a finding is shrunk or so many episodes have ended.</summary>
     /// <param name="measured">The same system without its bug.</param>
     private static EpisodeSearch Search(
         MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null)
     {
-        var (search, habits) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), measured.Measure());
-        for (var seed = 2UL; IsWanted() && search.Next(isEnding: true) is { } batch; seed++)
+        var (search, trials) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), 0);
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"], StopAtViolation = true };
+        MemoryCluster.Sweep(new FuzzSearch(plan, search), _ => system, measured.Measure(), (trial, _) =>
         {
-            Assert.That(seed, Is.LessThan(episodes + 50), "the trials end without episodes");
-            given?.AddRange(batch.Episodes);
-            var (verdict, trial, _) = Play(system, habits, batch.Episodes, seed);
-            habits = habits.Merge(habits, trial.Conductor.Habits);
-            var failure = verdict.Validity == Validity.Invalid
-                ? new EpisodeFailure(batch.Episodes[..Math.Max(1, trial.Begun)], Symptoms.Find(verdict), Symptoms.Find(verdict))
-                : null;
-            search.Add(batch, trial.Outcomes, failure, isCutShort: false);
-        }
-
+            Assert.That(++trials, Is.LessThan(episodes + 50), "the trials end without episodes");
+            given?.AddRange(trial.Plan.Episodes!.Value.Select(Episode.Parse));
+            return !IsWanted();
+        });
         return search;
 
         bool IsWanted() => search.Findings.Count == 0 ? search.Episodes < episodes : !search.Findings.Any(finding => finding.IsDone);

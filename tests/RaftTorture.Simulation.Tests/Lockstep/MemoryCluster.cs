@@ -24,7 +24,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     private readonly List<HistoryEvent> _history = [];
     private readonly Dictionary<Request, HistoryEvent> _invocations = [];
     private (Request Request, bool WasLeader)? _slow;
-    private string? _crash;
+    private string? _crash, _starting;
     private int _step, _removals;
     private long? _snapshotMs;
 
@@ -63,6 +63,26 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public IReadOnlyList<HistoryEvent> History => _history;
 
     public List<string> Story { get; } = [];
+
+    /// <summary>Gives a search its trials one after the other, each on a new cluster, as a sweep does.</summary>
+    /// <param name="systemOf">The system of the n-th trial, from 0.</param>
+    /// <param name="elapsedShare">By default the time is nearly up, so nothing is built twice or attempted many times.</param>
+    /// <param name="isOver">Takes each trial when it has ended; null to go on for as long as the search has any.</param>
+    public static void Sweep(
+        TrialSearch search, Func<int, MemorySystem> systemOf, Habits habits, Func<SweepTrial, Verdict, bool>? isOver = null,
+        double elapsedShare = 1)
+    {
+        for (var number = 0; search.Next(elapsedShare) is { } next; number++)
+        {
+            var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2);
+            var trial = next.Create(cluster, habits);
+            var verdict = cluster.Run(trial);
+            habits = habits.Merge(habits, trial.Conductor.Habits);
+            next.Add(new TrialEnd(verdict));
+            if (isOver?.Invoke(next, verdict) is true)
+                return;
+        }
+    }
 
     /// <summary>Runs a trial, and judges it as a run with real processes is judged.</summary>
     public Verdict Run(SteppedTrial trial)
@@ -202,6 +222,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         CloseAll(node);
         if (cutsPower && _system.FailsAfterPowerCut)
             return _crash = $"{node} does not start again: its id is empty";
+        if (cutsPower && (_system.HangsAfterPowerCut || _system.StartsOnlyWithPeers))
+            return $"{_starting = node} did not serve within 20 s";
         try
         {
             Step(_nodes[node].Start);
@@ -211,6 +233,18 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         {
             return _crash = crash.Message;
         }
+    }
+
+    public bool IsStarting(string node) => _starting == node;
+
+    public bool AwaitStart(string node, Action tick)
+    {
+        if (_system.HangsAfterPowerCut)
+            return false;
+        _starting = null;
+        Step(_nodes[node].Start);
+        tick();
+        return true;
     }
 
     public void AllowExit(string node)

@@ -159,6 +159,12 @@ internal sealed record MemorySystem(string Name)
     /// <summary>Another one: a node exits at every start after a power cut.</summary>
     public bool FailsAfterPowerCut { get; init; }
 
+    /// <summary>Another one: a node runs after a power cut, and never becomes ready.</summary>
+    public bool HangsAfterPowerCut { get; init; }
+
+    /// <summary>No bug: after a power cut, a node becomes ready only when it hears its peers.</summary>
+    public bool StartsOnlyWithPeers { get; init; }
+
     /// <summary>Another one: a node that starts from a snapshot lists only the members that founded the cluster.</summary>
     public bool ForgetsJoinedMembers { get; init; }
 

@@ -39,9 +39,6 @@ internal sealed class RuleTableTests
         ("snapshot-conflict", "a longer log is kept", system => system with { IgnoresSnapshotWithinLog = true }),
     ];
 
-    /// <summary>With these, the replica stops at one of its own assertions. That is a finding, but it breaks no rule.</summary>
-    private static readonly string[] Crashing = ["E06", "E07a", "E15", "R03", "R08", "C01", "old replies count"];
-
     /// <summary>Where a habit rules out the situation of a rule.</summary>
     private static readonly (string Rule, string Habit)[] NotTested =
     [
@@ -76,10 +73,10 @@ internal sealed class RuleTableTests
     {
         var plant = Bugs.Single(each => (each.Rule, each.Bug) == (rule, bug)).Plant;
 
-        var outcomes = Correct.Select(system => (System: system, Outcome: Test(rule, plant(system), system))).ToList();
+        var outcomes = WithoutAssertions(() => Correct.Select(each => (System: each, Outcome: Test(rule, plant(each), each))).ToList());
 
         var plain = outcomes.Single(each => each.System == Plain).Outcome;
-        Assert.That(Crashing.Contains(bug) ? plain.HasCrashed : plain.State == RuleState.Broken, Is.True, $"{plain}");
+        Assert.That(plain.State, Is.EqualTo(RuleState.Broken), $"{plain}");
         Assert.That(string.Join('\n', outcomes.Where(each => each.Outcome.State == RuleState.Held)), Is.Empty);
     }
 
@@ -246,7 +243,7 @@ internal sealed class RuleTableTests
     public void A_rule_is_not_held_while_one_of_its_cases_was_not_built()
     {
         var tally = new RuleTally(Rule.Find("up-to-date")!);
-        while (tally.Next(mayRepeat: false) is var (choice, _))
+        while (tally.Next(elapsedShare: 1) is var (choice, _))
         {
             tally.Begin(choice);
             tally.Add(choice, choice.Number % 2 == 0 ? new(RuleState.Held, "seen") : new(RuleState.NotTested, "n2 did not win"));
@@ -261,34 +258,41 @@ internal sealed class RuleTableTests
     public void The_times_of_a_system_are_measured(string name, string times) =>
         Assert.That(Correct.Single(system => system.Name == name).Measure().Times, Does.Contain(times));
 
+    /// <summary>With some bugs the replica would stop at an assertion of its own, before the harness can see the harm.</summary>
+    private static T WithoutAssertions<T>(Func<T> run)
+    {
+        RaftAssert.IsOff.Value = true;
+        try
+        {
+            return run();
+        }
+        finally
+        {
+            RaftAssert.IsOff.Value = false;
+        }
+    }
+
     private static void AssertOutcome(RuleOutcome outcome, RuleState state, string why) =>
         Assert.That(outcome, Has.Property("State").EqualTo(state).And.Property("Why").Contains(why));
 
     private static (string, string, Func<MemorySystem, MemorySystem>) Mutant(string rule, string id) =>
         (rule, id, system => system.With(id));
 
-    private static Plan PlanOf(Rule rule, int trial) =>
-        new() { Seed = 1, Nodes = [.. Enumerable.Range(1, rule.NodeCount).Select(n => $"n{n}")], Trial = trial, LivenessSeconds = 1 };
-
     /// <param name="measured">The same system without its bug, whose habits are known; null to measure this one.</param>
     private static RuleOutcome Test(string rule, MemorySystem system, MemorySystem? measured = null) =>
         Test(Rule.Find(rule)!, system, (measured ?? system).Measure(), _ => { });
 
-    /// <summary>Runs trials as a sweep does, until the rule is held or wants no more.</summary>
+    /// <summary>Runs the trials of a sweep, until the rule is held or wants no more.</summary>
     private static RuleOutcome Test(Rule rule, MemorySystem system, Habits habits, Action<Verdict> ended)
     {
-        var tally = new RuleTally(rule);
-        while (tally.Next(mayRepeat: false) is var (choice, _))
+        var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [rule]);
+        MemoryCluster.Sweep(search, _ => system, habits, (_, verdict) =>
         {
-            tally.Begin(choice);
-            var cluster = new MemoryCluster(system, rule.NodeCount, (ulong)tally.Trials + 2);
-            var trial = new RuleTrial(rule, PlanOf(rule, choice.Number), cluster, habits, choice.IsBaseline);
-            var verdict = cluster.Run(trial);
             ended(verdict);
-            habits = habits.Merge(habits, trial.Conductor.Habits);
-            tally.Add(choice, RuleOutcome.From(verdict, rule));
-        }
-
-        return tally.Outcome!;
+            return false;
+        });
+        var outcome = search.Tallies[0].Outcome!;
+        Assert.That(search.Ledger.IsDecided(rule.Name), Is.EqualTo(outcome.State is RuleState.Held or RuleState.Broken), $"{outcome}");
+        return outcome;
     }
 }

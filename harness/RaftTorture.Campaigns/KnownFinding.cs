@@ -1,0 +1,76 @@
+using System.Text.Json.Serialization;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>How to run a finding again: the case that first showed it, and the shrunk plan of a real run.</summary>
+/// <param name="Signature">See <see cref="FoundBug.Id"/>.</param>
+public sealed record KnownFinding(string World, string System, string Signature, long Seed)
+{
+    /// <summary>A run takes a minute, and a trial seconds. What is left of the replays comes in the next nights.</summary>
+    private const int MaxRunsOfNight = 3, MaxTrialsOfNight = 10;
+
+    public string? Workload { get; init; }
+
+    public string? Nemesis { get; init; }
+
+    /// <summary>See <see cref="CampaignCase.NodesIn"/>.</summary>
+    public int? Nodes { get; init; }
+
+    /// <summary>The text of the shrunk plan; null if the case itself runs again.</summary>
+    public string? Plan { get; init; }
+
+    /// <summary>See <see cref="Sighting.ReplayFlags"/>. Those of a shrunk plan are ignored, because the campaign has today's.</summary>
+    public IReadOnlyList<string> Flags { get; init; } = [];
+
+    /// <summary>See <see cref="CampaignCase.Method"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Method? Method { get; init; }
+
+    /// <summary>How often it has shown when it was run again; null if that was not measured.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FailureRate? Rate { get; init; }
+
+    /// <summary>In a plan: how many more replays must pass before it is gone; null in the plans of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? PassesLeft { get; init; }
+
+    [JsonIgnore]
+    public string SystemName => SystemCount.NameOf(World, System, isControl: false);
+
+    /// <summary>How many replays must pass in all. A simulated run is the same each time, and the check runs only once a night.</summary>
+    [JsonIgnore]
+    public int PassesToClear => World == CampaignPlan.SimulatedWorld ? 1
+        : Method == Campaigns.Method.Check ? MaxRunsOfNight
+        : FailureRate.PassesToClear(Rate);
+
+    /// <summary>Earlier versions replayed an episode three times and all else once, and their campaigns must resume.</summary>
+    private int ReplaysOfNight => Method is Campaigns.Method.Rules or Campaigns.Method.Fuzz
+        ? Math.Min(PassesLeft ?? (Method == Campaigns.Method.Fuzz ? 3 : 1), MaxTrialsOfNight)
+        : Math.Min(PassesLeft ?? 1, MaxRunsOfNight);
+
+    /// <summary>The known findings of a plan, each as often as it is replayed. Each has a turn before any has a second.</summary>
+    internal static IEnumerable<KnownFinding> InTurns(CampaignPlan plan) =>
+        from finding in plan.Known ?? []
+        from turn in Enumerable.Range(0, finding.ReplaysOfNight)
+        orderby finding.PassesLeft is null ? 0 : turn
+        select finding;
+
+    public static KnownFinding Create(FoundBug bug, CampaignSummary outcome)
+    {
+        var (plan, first, shrunk) = (outcome.Plan, bug.First, bug.Story is { Rate: not null } story ? story : null);
+        var before = plan.Known?.FirstOrDefault(each => (each.SystemName, each.Signature) == (bug.SystemName, bug.Id));
+        var reruns = bug.Seen[0] is { Reruns.Count: > 0 } group ? new FailureRate(group.Repeated, group.Reruns.Count) : null;
+        return new(first.World, first.System, bug.Id, first.Seed)
+        {
+            Rate = before is not null && outcome.ReplaysOf(before) is { Failed: > 0 } replays
+                ? new(replays.Failed + (before.Rate?.Failed ?? 0), replays.Runs + (before.Rate?.Runs ?? 0))
+                : shrunk?.Rate ?? bug.Result.Sighting?.Rate ?? reruns ?? before?.Rate,
+            Workload = first.Workload,
+            Nemesis = first.Nemesis,
+            Nodes = first.NodesIn(plan),
+            Plan = shrunk?.Plan ?? bug.Result.Sighting?.ReplayPlan ?? first.Known?.Plan,
+            Flags = bug.Result.Sighting?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
+            Method = bug.Result.Sighting?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
+        };
+    }
+}

@@ -1,0 +1,117 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Gives each rule its trials, and records what they show.</summary>
+/// <remarks>For each rule it keeps the trial that explains the outcome, and the first trial of any other failure.</remarks>
+internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules) : TrialSearch
+{
+    /// <summary>For the systems that take it from the plan. A snapshot is then due after a few batches of writes.</summary>
+    private const int SnapshotThreshold = 50;
+
+    /// <summary>The entries of the ledger, each with its failure if it is one.</summary>
+    private readonly List<(LedgerEntry Entry, RuleFailure? Failure)> _entries = [];
+
+    private readonly Dictionary<Rule, string> _explaining = [];
+    private readonly HashSet<Rule> _cutShort = [];
+    private int _baselines;
+
+    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => new RuleTally(rule))];
+
+    /// <remarks>A failure gets the name of its rule only here, because the baselines after it decide whether that is to blame.</remarks>
+    public override Ledger Ledger => new([
+        .. Tallies.Where(tally => tally.Outcome?.State is null or RuleState.Untestable).Select(tally => new LedgerEntry(
+            tally.Rule.Name, tally.Outcome is { } need ? new TrialOutcome.Needs(need.Why) : new TrialOutcome.Missed("it had no trial"))),
+        .. _entries.Select(each => each.Failure is { } failure && Blame(failure) is { IsBroken: true, Failure: var broken }
+            ? each.Entry with { Outcome = new TrialOutcome.Failed(broken.Id, broken.Harm) { DecidesSubject = true } }
+            : each.Entry),
+    ]);
+
+    /// <summary>Each different failure of each rule, and each different crash once.</summary>
+    public IEnumerable<RuleFailure> Failures => _entries.Select(each => each.Failure).OfType<RuleFailure>().Select(Blame)
+        .OrderBy(each => each.Failure.Crash is not null || each.Trial != ExplainingTrial(each.Rule))
+        .DistinctBy(each => (each.Failure.Crash is null ? each.Rule : null, each.Failure.Id));
+
+    public override bool HasFinding => Failures.Any(each => each.Failure.Crash is not null) || Tallies.Any(tally => tally.HasFinding);
+
+    public override IEnumerable<string> KeptTrials => _explaining.Values.Union(Failures.Select(each => each.Trial));
+
+    /// <summary>The trial that failed, or the last one that was not built; null if there is none.</summary>
+    public string? ExplainingTrial(Rule rule) => _explaining.GetValueOrDefault(rule);
+
+    /// <summary>Whether a rule was cut short, or has not had its first attempts.</summary>
+    public bool LacksTime(RuleTally tally) => _cutShort.Contains(tally.Rule) || tally.Next(elapsedShare: 1) is not null;
+
+    public override SweepTrial? Next(double elapsedShare)
+    {
+        // Every rule has a trial before any has a second. Only a sweep that is to stop at a finding first confirms that.
+        var wanted =
+            from each in Tallies
+            let next = each.Next(elapsedShare)
+            where next is not null
+            orderby !(plan.StopAtViolation && next.Value.Choice.IsBaseline), each.HasBegun, next.Value.Rank
+            select (each, next.Value.Choice);
+        if (wanted.FirstOrDefault() is not ({ } tally, { } choice))
+            return null;
+        tally.Begin(choice);
+        var (rule, trial) = (tally.Rule, (RuleTrial?)null);
+        var name = $"{rule.Name}-{choice.Number}{(choice.IsBaseline ? $"-baseline-{++_baselines}" : "")}";
+        var own = plan with
+        {
+            Rules = [rule.Name],
+            Trial = choice.Number,
+            Nodes = [.. plan.Nodes.Take(rule.NodeCount)],
+            SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
+            StopAtViolation = false,
+        };
+        return new SweepTrial(
+            name, own, (cluster, known) => trial = new RuleTrial(rule, own, cluster, known, choice.IsBaseline),
+            end => Add(tally, choice, name, trial, end));
+    }
+
+    /// <param name="trial">Null if its cluster was never made.</param>
+    private string Add(RuleTally tally, TrialChoice choice, string name, RuleTrial? trial, TrialEnd end)
+    {
+        var (rule, outcome) = (tally.Rule, RuleOutcome.From(end.Verdict, tally.Rule));
+        var isCutShort = end.WhyStopped is not null && outcome is { State: RuleState.NotTested, HasCrashed: false };
+        if (!choice.IsBaseline && trial?.WhyUnresolved(end) is { } doubt)
+        {
+            outcome = new RuleOutcome(RuleState.NotTested, doubt) { IsUnresolved = true };
+        }
+        else if (isCutShort)
+        {
+            _cutShort.Add(rule);
+            outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}" };
+        }
+
+        var own = new LedgerEntry(rule.Name, new TrialOutcome.Passed()) { Trial = rule.Cases[choice.Number % rule.Variants] ?? "optional" };
+        foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
+        {
+            var isBroken = n == 0 && outcome.State == RuleState.Broken && !choice.IsBaseline;
+            _entries.Add((own with { Outcome = new TrialOutcome.Failed(failure.Id, failure.Harm) }, new(rule, name, failure, isBroken)));
+        }
+
+        // One guess may find something missing that another does not. So only the tally can say that a rule needs something.
+        TrialOutcome[] others = choice.IsBaseline || end.Verdict.Validity == Validity.Invalid ? []
+            : outcome.State == RuleState.Held ? [own.Outcome, .. trial!.SkippedChecks]
+            : [outcome.IsUnresolved ? new TrialOutcome.Unresolved(outcome.Why) : new TrialOutcome.Missed(outcome.Why)];
+        _entries.AddRange(others.Select(each => (own with { Outcome = each }, (RuleFailure?)null)));
+        if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome) && !outcome.HasCrashed)
+            _explaining[rule] = name;
+        else if (tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
+            _explaining.Remove(rule);
+        return $"{outcome.State}, {(outcome.HasCrashed ? end.Verdict.Summary : outcome.Why)}";
+    }
+
+    /// <summary>Names a failure after its rule, unless a baseline has failed too.</summary>
+    private RuleFailure Blame(RuleFailure each) =>
+        each.IsBroken && Tallies.First(tally => tally.Rule == each.Rule).Outcome?.State == RuleState.Broken
+            ? each with { Failure = each.Failure.Breaking(each.Rule) }
+            : each with { IsBroken = false };
+}
+
+/// <param name="Trial">The name of the trial that has it.</param>
+/// <param name="IsBroken">Whether the rule is to blame.</param>
+internal sealed record RuleFailure(Rule Rule, string Trial, TrialFailure Failure, bool IsBroken);

@@ -1,0 +1,30 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The bookkeeping of a sweep: which trial comes next, what all have shown, and whose files are worth keeping.</summary>
+/// <remarks>It has no clock and no files, so tests run it on clusters in memory. Its members are called one at a time.</remarks>
+internal abstract class TrialSearch
+{
+    public abstract Ledger Ledger { get; }
+
+    /// <summary>Whether there is a finding, and no trial of it is still to come.</summary>
+    public abstract bool HasFinding { get; }
+
+    /// <summary>The names of the trials that explain something.</summary>
+    public abstract IEnumerable<string> KeptTrials { get; }
+
+    /// <summary>The trial that is most wanted; null if none is.</summary>
+    /// <param name="elapsedShare">The share of the time limit that has passed.</param>
+    public abstract SweepTrial? Next(double elapsedShare);
+}
+
+/// <summary>A trial that a sweep wants.</summary>
+/// <param name="Name">That of its folder.</param>
+/// <param name="Create">Takes the cluster, and what is known of the system.</param>
+/// <param name="Add">Records how it has ended, and returns a line for the log.</param>
+internal sealed record SweepTrial(string Name, Plan Plan, Func<ILockstepCluster, Habits, SteppedTrial> Create, Func<TrialEnd, string> Add);
+
+/// <param name="WhyStopped">Why the sweep has cut the trial short; null if it has not.</param>
+internal sealed record TrialEnd(Verdict Verdict, string? WhyStopped = null, double Seconds = 0);
