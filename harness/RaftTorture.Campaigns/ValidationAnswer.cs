@@ -146,8 +146,7 @@ public sealed class ValidationAnswer
     {
         get
         {
-            var findings = Findings.Where(finding => finding.Expected is null).Select(finding => KeyValuePair.Create(
-                finding.Id, finding.LikelyFrom is { } other ? $"open, likely the same bug as {other}" : "open")).ToList();
+            var findings = Findings.Where(each => each.Expected is null).Select(each => KeyValuePair.Create(each.Id, "open")).ToList();
             var gaps = Blocked.Where(each => !_ledger.IsExpectedGap(each.Name) && !_expected.Gaps.ContainsKey(NameOf(each.Method)))
                 .Select(each => KeyValuePair.Create(each.Name, $"blocked by {string.Join(", ", each.Findings)}")).ToList();
             return findings.Count + gaps.Count == 0 || !_plan.Methods!.Contains(Method.Check) ? null

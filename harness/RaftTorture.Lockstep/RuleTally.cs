@@ -232,7 +232,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
     public const string Restart = "restart";
 
     /// <summary>Facts of the situation.</summary>
-    public const string Clocks = "clocks", Times = "times", NotChecked = "not checked";
+    public const string Clocks = "clocks", Times = "times", NotChecked = "skipped";
 
     /// <summary>The fact of a situation that says why nobody knows whether the cluster is right.</summary>
     internal const string UnresolvedFact = "unresolved";

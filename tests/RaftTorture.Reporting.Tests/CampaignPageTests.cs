@@ -33,7 +33,11 @@ public partial class CampaignPageTests
             Night(["processes", "logs", "set LostElement"], story),
         ];
         var start = new DateTimeOffset(2026, 1, 1, 3, 0, 0, TimeSpan.Zero);
-        return CampaignPage.Render(nights[^1], [.. nights.Select((night, day) => TrendPoint.Of(night, start.AddDays(day)))]);
+        var trend = nights.Select((night, day) => TrendPoint.Of(night, start.AddDays(day)));
+
+        // One night without it clears a finding that has always shown.
+        return CampaignPage.Render(
+            nights[^1], [.. trend.Select(night => night with { Replays = [.. night.Replays.Select(e => e with { Rate = new(30, 30) })] })]);
     }
 
     [Test]

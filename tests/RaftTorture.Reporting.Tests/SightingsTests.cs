@@ -1,3 +1,4 @@
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Plans;
 
@@ -17,6 +18,21 @@ public class SightingsTests
         Assert.That(sightings.Select(seen => seen.Harm), Is.EquivalentTo([Harm.WrongData, Harm.TwoLeaders, Harm.NodeEnds]));
         Assert.That(sightings.Count(seen => !seen.IsSecondary), Is.EqualTo(1));
         Assert.That(sightings.Single(seen => seen.Harm == Harm.WrongData).Story[^1], Does.Contain("key k"));
+    }
+
+    [Test]
+    public void An_outage_beside_a_stale_read_is_a_failure_of_its_own_and_no_guess_is_an_id()
+    {
+        var run = new ScriptedRun().Leads("n1", term: 1, from: 0)
+            .Write("n1", "k", 1, at: 10).Write("n1", "k", 2, at: 11).Read("n2", "k", 1, at: 12)
+            .With(new("liveness", Validity.Invalid, "n3 did not catch up; the last error was: out of order"));
+
+        var sightings = Sightings.FromRun(run.Diagnosed(), "seed 1", "run");
+
+        Assert.That(
+            sightings.Select(seen => (seen.Id, seen.FormerId)),
+            Is.EqualTo([("stale-read", "follower-read"), ("the-cluster-did-not-recover", "the-cluster-did-not-recover")]));
+        Assert.That(sightings.Select(seen => seen.Story[^1].Contains("out of order", StringComparison.Ordinal)), Is.EqualTo([false, true]));
     }
 
     [Test]

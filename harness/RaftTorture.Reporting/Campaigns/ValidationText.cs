@@ -16,7 +16,7 @@ namespace RaftTorture.Reporting.Campaigns;
 /// <summary>The answer of a validation in words: for the terminal, the summary of a CI job, and <c>junit.xml</c>.</summary>
 public static class ValidationText
 {
-    /// <summary>Further findings, and those that likely follow from another, have only their last sentence on the terminal.</summary>
+    /// <summary>Further findings have only their last sentence on the terminal.</summary>
     private const int MaxStories = 4;
 
     private const string Interruption = "It was interrupted. The same command resumes it.";
@@ -73,7 +73,7 @@ public static class ValidationText
             var seen = finding.Result.Sighting!;
             var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
             console.Write(new Text($"\n✗ {Title(finding)}{Status(finding, lives)}\n", style));
-            if (n < MaxStories && finding is { Expected: null, LikelyFrom: null })
+            if (n < MaxStories && finding.Expected is null)
                 RulesSummary.WriteStory(console, seen.Story);
             else
                 WriteRows(console, [("…", seen.Story[^1])]);
@@ -198,7 +198,7 @@ public static class ValidationText
         if (seen.SecondReading is { } advice)
             yield return ("or else", $"The description is wrong: {advice}.");
         if (finding.LikelyFrom is { } other)
-            yield return ("likely", $"the same bug as {other}");
+            yield return ("maybe", $"a result of {other}, or another bug");
         yield return ("id", finding.Id);
     }
 
