@@ -45,6 +45,9 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>Shares of the budget: no known finding begins after the first, and all that still runs is ended after the second.</summary>
     private const double KnownShare = 0.5, Overtime = 1.03;
 
+    /// <summary>The share in which a known finding that has had a replay gets further ones. The methods need the rest.</summary>
+    private const double FurtherReplayShare = 0.2;
+
     private const double ShrinkShare = 0.2;
 
     private readonly CampaignPlan _plan;
@@ -55,6 +58,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     private readonly List<CampaignCase> _open;
     private readonly Queue<CampaignCase> _repeats = new();
     private readonly HashSet<int> _retried = [];
+    private readonly HashSet<string> _replayed = [];
     private readonly HashSet<Method> _begun = [];
     private volatile CampaignSummary _summary;
     private volatile int _secondsForRuns;
@@ -171,7 +175,9 @@ public sealed class ValidationSchedule : ICaseSchedule
             return null;
         if (each.Known is { } known)
         {
-            var isLate = Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped;
+            var isLate = _replayed.Add(known.Signature)
+                ? Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped
+                : Elapsed.TotalSeconds > FurtherReplayShare * BudgetSeconds || Answer.HasStopped;
             return isLate || Answer.WasSeen(known.Signature) ? null : each with { TimeLimitSeconds = seconds };
         }
 
