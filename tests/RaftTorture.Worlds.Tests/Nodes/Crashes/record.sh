@@ -205,5 +205,5 @@ for language in "$@"; do
     "record_$language"
     padding='\n\n\n\n\n\n\n\n\n\n\n' value=load-203
     "record_$language"
-  } | sed "s,$work,/src/kv,g" > "$here/$language.txt"
+  } | tr -d '\r' | sed "s,$work,/src/kv,g" > "$here/$language.txt"
 done
