@@ -219,8 +219,8 @@ public sealed class MethodRun
         IEnumerable<Sighting> sightings = !RunVerdict.IsFailedStart(record.Verdict) ? Sightings.FromRun(record, strike.Trigger, directory) :
         [
             Sightings.FromCrash(
-                record.Verdict.Parts[0].NodeFailures?[0] ?? new("a node", 0, IsAtStart: true), [$"The strike: {strike.Trigger}."],
-                Sighting.At(strike.Trigger, directory, strike.Repeat)),
+                record.Verdict.Parts[0].NodeFailures?[0] ?? new("a node", 0, IsAtStart: true) { HasEnded = true },
+                [$"The strike: {strike.Trigger}."], Sighting.At(strike.Trigger, directory, strike.Repeat)),
         ];
         return sightings.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) });
     }

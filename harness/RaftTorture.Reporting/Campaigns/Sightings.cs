@@ -118,7 +118,7 @@ public static class Sightings
     /// <summary>Methods guess different causes for one crash, but the node logs the same error.</summary>
     internal static Sighting FromCrash(NodeFailure crash, IEnumerable<string> story, Sighting place) => place with
     {
-        Cause = new LikelyCause(LoggedError.IdOf(crash), LoggedError.Describe(crash), LoggedError.FindLine(crash.Log ?? []) ?? "", ""),
+        Cause = new(LoggedError.IdOf(crash), LoggedError.Describe(crash), crash.Error ?? LoggedError.FindLine(crash.Log ?? []) ?? "", ""),
         Story = [.. story, $"Finding: {LoggedError.Describe(crash, crash.Node)}"],
         FormerId = LoggedError.FormerIdOf(crash),
         Harm = Harm.NodeEnds,

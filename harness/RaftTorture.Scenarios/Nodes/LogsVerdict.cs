@@ -14,6 +14,11 @@ public static partial class LogsVerdict
     /// <summary>The default patterns see only this much of a line, because they backtrack.</summary>
     private const int MaxSearched = 2_000;
 
+    /// <summary>A node that lives on may log a further failure. What follows a match within this time belongs to the same report.</summary>
+    private const long ReportGapNs = 2_000_000_000;
+
+    private const int MaxReportsOfNode = 20;
+
     /// <param name="lines">Of one node after the other. After a failure they are read again, for its stack.</param>
     /// <returns>Null if there is no pattern, or if there are only the default ones and no node logged anything.</returns>
     /// <exception cref="Plans.PlanException">A pattern is malformed.</exception>
@@ -39,7 +44,8 @@ public static partial class LogsVerdict
             return null;
         var (count, matches, excused, lostConnections) = (0L, 0L, 0L, 0L);
         LogLine? firstLostConnection = null;
-        var firstOfNode = new SortedDictionary<string, LogLine>(StringComparer.Ordinal);
+        var reports = new List<LogLine>();
+        var ofNode = new Dictionary<string, (int Reports, long LastMatchNs)>();
         foreach (var read in JoinRustPanics(lines))
         {
             count++;
@@ -64,11 +70,15 @@ public static partial class LogsVerdict
             }
 
             matches++;
-            firstOfNode.TryAdd(line.Node, line);
+            var (earlier, lastNs) = ofNode.GetValueOrDefault(line.Node);
+            var isNew = earlier == 0 || (earlier < MaxReportsOfNode && line.TimeNs - lastNs > ReportGapNs);
+            ofNode[line.Node] = (earlier + (isNew ? 1 : 0), line.TimeNs);
+            if (isNew)
+                reports.Add(line);
         }
 
         if (matches > 0)
-            return Invalid([.. firstOfNode.Values.OrderBy(line => line.TimeNs)], matches, lines);
+            return Invalid([.. reports.OrderBy(line => line.TimeNs).ThenBy(line => line.Node, StringComparer.Ordinal)], matches, lines);
         var doubt = firstLostConnection is { } first
             ? $"; a failure in {Lines(lostConnections)} was taken for a lost connection, first at {Place(first)}"
             : "";
@@ -83,15 +93,16 @@ public static partial class LogsVerdict
     public static (string Node, long AtNs)? FirstMatch(Verdict run) =>
         run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
 
-    private static Verdict Invalid(IReadOnlyList<LogLine> firstOfEachNode, long matches, IEnumerable<LogLine> lines)
+    /// <param name="reports">The first match of each, the earliest first.</param>
+    private static Verdict Invalid(IReadOnlyList<LogLine> reports, long matches, IEnumerable<LogLine> lines)
     {
-        var first = firstOfEachNode[0];
-        var nearby = lines.Where(line => firstOfEachNode.Any(match => IsNear(line, match))).ToLookup(line => line.Node);
-        var failures = firstOfEachNode.Select(line => ToFailure(line, [.. nearby[line.Node]])).ToList();
+        var first = reports[0];
+        var nearby = lines.Where(line => reports.Any(match => IsNear(line, match))).ToList();
+        var failures = reports.Select(match => ToFailure(match, nearby.FindAll(line => IsNear(line, match)))).ToList();
         var more = matches > 1 ? $" (the first of {Lines(matches)})" : "";
         return new Verdict(Name, Validity.Invalid, $"{first.Node} logged a failure{more} at {Place(first)}")
         {
-            Facts = [.. firstOfEachNode.Select(line => KeyValuePair.Create(line.Node, Place(line)))],
+            Facts = [.. reports.DistinctBy(line => line.Node).Select(line => KeyValuePair.Create(line.Node, Place(line)))],
             NodeFailure = failures[0],
             NodeFailures = [.. failures.DistinctBy(LoggedError.IdOf)],
         };

@@ -80,6 +80,22 @@ public sealed class RecordedFilesTests
     }
 
     [Test]
+    public void A_validation_of_ec39e7e8_keeps_every_field_resumes_and_still_expects_its_crash()
+    {
+        var directory = CampaignDirectory.Open(In("small/validation/interrupted"));
+        var (plan, journal) = (directory.Identity.Plan, directory.Journal(notice => Assert.Fail(notice)));
+        var trend = JsonLines.Read<TrendPoint>(In("small/validation/trend.jsonl"), notice: null);
+
+        var schedule = new ValidationSchedule(plan, Shard.Whole, journal.Results, () => TimeSpan.Zero);
+
+        Assert.That(schedule.TakeNext([], limit: 1), Has.Property("Number").EqualTo(1).And.Property("Method").EqualTo(Method.Rules));
+        Assert.That(schedule.Answer.Findings.Select(finding => finding.Expected), Is.EqualTo(["ticket 18"]));
+        Assert.That(FindingLife.Of(trend).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing]));
+        AssertKept("validation/interrupted/cases.jsonl", Written(journal.Results));
+        AssertKept("validation/trend.jsonl", Written(trend));
+    }
+
+    [Test]
     public async Task What_check_tells_programs_has_every_field()
     {
         var answer = await Invocation.OfAsync("check", In("small/histories"), "--json");

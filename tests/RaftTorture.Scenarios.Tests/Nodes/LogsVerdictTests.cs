@@ -71,6 +71,20 @@ public sealed class LogsVerdictTests
     }
 
     [Test]
+    public void A_later_failure_of_a_node_that_lives_on_is_named_too()
+    {
+        LogLine[] log =
+        [
+            new("n1", 1, 0, "AssertionError: two leaders"), new("n1", 2, 1_000_000, "AssertionError: because of that"),
+            new("n1", 900, 9_000_000_000, "AssertionError: no such entry"),
+        ];
+
+        var errors = LogsVerdict.Check(new(), log)!.NodeFailures!.Select(failure => failure.Error);
+
+        Assert.That(errors, Is.EqualTo(["AssertionError: two leaders", "AssertionError: no such entry"]));
+    }
+
+    [Test]
     public void Empty_logs_are_never_called_clean()
     {
         Assert.That(LogsVerdict.Check(new(), []), Is.Null);
