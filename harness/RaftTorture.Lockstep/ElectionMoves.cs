@@ -10,6 +10,9 @@ internal static class ElectionMoves
     /// <summary>A system need never fall silent, because each reply may cause another message.</summary>
     public const int MaxRoundTrips = 4;
 
+    /// <summary>Three timeouts: TCP takes the first write to an ended connection, and fails the second. The third may arrive.</summary>
+    public const double RedialElections = 3 * LongestTimeout;
+
     /// <summary>Round trips between one node and some peers, in which no time passes.</summary>
     public static bool Exchange(this Conductor c, Member node, Member[] peers, Func<bool>? until = null, int rounds = MaxRoundTrips)
     {
@@ -129,7 +132,11 @@ internal static class ElectionMoves
         {
             var startNs = node.TickedNs;
             var peersAfter = !votersGetTime ? elections : c.Habits.VotersNeedTime ? 0 : LongestTimeout;
-            c.Drive(node, voters, () => HasWon() || node.IsClaimDoubtful, elections, peersAfter);
+
+            // Each timeout of a voter ends its connection, and may cost its next answers. So at last its clock stands.
+            var isDecided = c.Drive(node, voters, IsDecided, elections, peersAfter);
+            if (!isDecided && votersGetTime && c.Habits.HasPreVotes && !voters.Any(voter => voter.Leads))
+                c.Drive(node, voters, IsDecided, RedialElections, peersAfter: RedialElections);
             if (HasWon() && votersGetTime && node.TickedNs - startNs > LongestTimeout * c.Habits.ElectionNs)
                 c.Habits = c.Habits with { VotersNeedTime = true };
             if (!node.IsClaimDoubtful)
@@ -146,6 +153,8 @@ internal static class ElectionMoves
         else
             c.Presume(node);
         return node.Leads;
+
+        bool IsDecided() => HasWon() || node.IsClaimDoubtful;
 
         bool HasWon() => node.Leads && voters.All(voter => voter.Term <= node.Term);
     }

@@ -300,7 +300,7 @@ internal static class VoteScenarios
         var (c, sinceNs) = (trial.Conductor, voter.TickedNs);
         Prepare(c, candidate, voter, term, sinceNs, isCandidate: race == Race.BothFirst);
         if (race == Race.HoldPreVoteAndRedial)
-            c.Drive(candidate, [], () => false, elections: 2);
+            Redial(c, candidate, voter);
         if (race == Race.AskAfterRestart)
             c.Drive(candidate, [voter], () => candidate.Term >= term, 4 * LongestTimeout, peersAfter: 4 * LongestTimeout);
         c.Release(preVotes ?? [], () => candidate.Term >= term);
@@ -326,6 +326,13 @@ internal static class VoteScenarios
         if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
             c.Habits = c.Habits with { VoterWaitNs = voter.TickedNs - sinceNs };
         return false;
+    }
+
+    /// <summary>Lets a node ask for pre-votes until one request gets on its way to the voter, so that the next one does too.</summary>
+    private static void Redial(Conductor c, Member candidate, Member voter)
+    {
+        c.Drive(candidate, [], () => false, elections: 2);
+        c.Drive(candidate, [], () => c.Waiting([candidate], [voter]).Any(burst => burst.Bytes > 0), ElectionMoves.RedialElections);
     }
 
     /// <summary>Lets candidate and voter connect again, and gives the voter the time that it is known to need before it votes.</summary>
@@ -379,7 +386,7 @@ internal static class VoteScenarios
         /// <summary>One pre-vote for it is held, and the other is refused by a node that still knows its leader.</summary>
         HoldPreVote,
 
-        /// <summary>The same, with one more timeout after the restart: it may find a connection ended only by using it.</summary>
+        /// <summary>The same, with more timeouts after the restart: it may find a connection ended only by using it.</summary>
         HoldPreVoteAndRedial,
 
         /// <summary>It asks for pre-votes only after the restart. That needs <see cref="Habits.PreVotesKeepTerm"/>.</summary>

@@ -88,6 +88,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
         (conductor, leader, second, third) = (c, Leader, Second, Third);
 
+    /// <summary>Swaps the roles of two followers. They are alike until a script has used them.</summary>
+    public void MakeThird(Member follower) => (nodes[Array.IndexOf(nodes, follower)], nodes[2]) = (nodes[2], follower);
+
     /// <summary>Makes the moves of the activity, with the accidents at their steps.</summary>
     /// <param name="beginning">A sentence for the story, without its full stop.</param>
     /// <param name="move">Makes moves until its argument says to stop, or for a limited time.</param>

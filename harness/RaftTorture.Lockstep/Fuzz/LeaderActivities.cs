@@ -48,18 +48,16 @@ internal static class LeaderActivities
     /// <summary>Only the node with the lower term can win, and it learns of the higher one only from refusals.</summary>
     public static void ElectWithHigherTerm(EpisodeRun run)
     {
+        if (run.Conductor.Habits.HasPreVotes)
+            run.MakeThird(AwaitCandidate(run.Conductor, run.Leader));
         var (c, leader, ahead, behind) = run;
-        var preVoters = c.Habits.HasPreVotes ? c.Others(leader, behind) : [];
-        foreach (var voter in preVoters)
+        if (!c.Habits.HasPreVotes)
         {
-            c.TimeOut(voter); // It may refuse pre-votes for as long as it knows a leader.
-            c.Lose([voter], c.All);
+            c.Campaign(behind);
+            c.TimeOut(behind);
         }
 
-        c.Campaign(behind, preVoters);
-        if (!c.Habits.HasPreVotes)
-            c.TimeOut(behind);
-        c.Lose([behind], c.All);
+        c.Lose(c.Others(leader), c.All);
         c.Say($"{behind} becomes a candidate for term {behind.Term}, and its requests are lost.");
         c.Commit(leader, c.Others(leader, behind));
         run.Observe(behind.Term > ahead.Term, $"{behind} did not keep a higher term than {ahead}");
@@ -102,6 +100,19 @@ internal static class LeaderActivities
         c.Elect(successor, c.Others(old, successor));
         c.Commit(successor, c.Others(old, successor));
         HearOfSuccessor(run);
+    }
+
+    /// <summary>Time passes for the followers, until one of them has the pre-votes of the others. Its requests are held.</summary>
+    /// <remarks>
+    /// A follower may refuse pre-votes until it has timed out itself. To choose the candidate, the requests of the others would have to be
+    /// lost with their connections, and then some of their answers would be too.
+    /// </remarks>
+    private static Member AwaitCandidate(Conductor c, Member leader)
+    {
+        c.Awaited = "a follower to become a candidate";
+        var (followers, term) = (c.Others(leader), leader.Term);
+        c.Elapse(followers, 4 * LongestTimeout, () => followers.Any(node => node.Term > term));
+        return Array.Find(followers, node => node.Term > term) ?? throw new NotBuiltException("no follower became a candidate");
     }
 
     private static void HearOfSuccessor(EpisodeRun run)
