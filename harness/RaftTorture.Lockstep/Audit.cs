@@ -24,21 +24,26 @@ internal static class Audit
         if (isShort)
             first = RequireMajoritiesWith(c, first, c.All);
 
+        // SKIP: reads at each node, and catch-up of a removed one: the system has demoted or removed a node, which has not come back
+        var followers = Voters.Among(c, c.Others(first));
+
         // The first one leads twice, because its first answers may come from a state that it has had since before the scenario.
-        Member[] readers = !isShort ? [first, .. c.Others(first), first]
+        Member[] readers = !isShort ? [first, .. followers, first]
             : areEqual && trustsDigests ? [first]
-            : [first, .. c.Others(first)];
+            : [first, .. followers];
         c.Say(readers is [_] ? $"{first} is asked for the keys." : "Each node is made the leader in turn, and is asked for the keys.");
         var gaps = readers.Select(node => ReadAsLeader(c, node)).ToList();
         return isShort && areEqual ? gaps[0] : gaps.Find(gap => gap is not null);
     }
 
     /// <summary>Each follower in turn is one of the few with which the leader must commit, while the rest hears nothing.</summary>
+    /// <param name="voters">Those that the system has demoted or removed by itself are left out.</param>
     /// <param name="isOutdated">Whether these are no longer the voters.</param>
     /// <returns>The leader afterwards.</returns>
     /// <exception cref="FindingException">A majority does not serve.</exception>
     public static Member RequireMajoritiesWith(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
     {
+        voters = Voters.Among(c, voters);
         Member[] followers = [.. voters.Except([leader])];
         foreach (var first in Enumerable.Range(0, followers.Length > 1 ? followers.Length : 0))
             RequireMajority(c, [leader, .. followers.Concat(followers).Skip(first).Take(voters.Length / 2)], voters, isOutdated);
@@ -50,6 +55,9 @@ internal static class Audit
     /// <inheritdoc cref="RequireMajoritiesWith"/>
     public static Member RequireMajorityWithout(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
     {
+        voters = Voters.Among(c, voters);
+
+        // SKIP: majority without the leader: if the line above has left only two of three or more voters
         if (voters.Length > 2)
             RequireMajority(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, isOutdated);
         c.Elapse(voters, Habits.LongestTimeout, () => voters.Count(node => node.Leads) == 1 && Service.LeaderAmong(voters) is not null);
@@ -94,12 +102,9 @@ internal static class Audit
     /// <summary>Nothing is demanded of a system in which a majority has not sufficed before anything was disturbed.</summary>
     private static void RequireMajority(Conductor c, Member[] majority, Member[] voters, Func<bool>? isOutdated)
     {
-        if (c.Habits.IsNeverWhole)
-            return;
-        c.Awaited = $"{Names(majority)} to serve";
-        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
-        while (!write.IsOkAt(majority) && isOutdated?.Invoke() is not true)
-            deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority of the voters {Names(voters)}");
+        // SKIP: majority serves: a majority has not sufficed on the undisturbed cluster (IsNeverWhole)
+        if (!c.Habits.IsNeverWhole)
+            c.TryAwaitService(majority, voters, isOutdated);
     }
 
     /// <summary>Lets go of all that is held, and waits for every node. No leader is deposed: that would cure a stuck follower.</summary>
@@ -111,6 +116,13 @@ internal static class Audit
         c.LetGo();
         var leader = c.Stabilize();
         c.Clients.AbandonAll();
+        leader = AwaitFollowers(c, leader);
+        return Voters.AwaitReturn(c) ? c.Stabilize() : leader;
+    }
+
+    /// <returns>The leader afterwards.</returns>
+    private static Member AwaitFollowers(Conductor c, Member leader)
+    {
         if (c.Habits.IsAppliedComparable)
         {
             c.AwaitApplied(leader.Applied);
@@ -122,7 +134,7 @@ internal static class Audit
 
         // Without an applied index, a follower has caught up when the leader commits with it alone.
         foreach (var follower in c.Others(leader))
-            c.AwaitService(leader, follower);
+            c.TryAwaitService([leader, follower]);
         return c.Stabilize();
     }
 
@@ -163,7 +175,7 @@ internal static class Audit
         {
             // One node need not be able to win, but those without the leader must elect somebody.
             c.Say($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");
-            c.AwaitService(c.Others(leader));
+            c.TryAwaitService(c.Others(leader));
             leader = c.Stabilize();
         }
 

@@ -42,6 +42,8 @@ internal static class Calibration
             MeasureRoles(c);
         MeasureReconnect(c);
         MeasureDigests(c);
+        c.Stabilize();
+        Voters.AwaitReturn(c); // Nodes were silent during the measurements.
         var listsMembers = c.All.Count(node => c.Cluster.AskMembers(node.Name) is not null) > 1;
         c.Habits = c.Habits with { AreMembersComparable = listsMembers && Audit.FindDifferentMembers(c, c.All) is null };
     }
@@ -54,7 +56,9 @@ internal static class Calibration
     {
         for (var (waitedNs, pauseNs) = (0L, c.Habits.ElectionNs); ; waitedNs += pauseNs, pauseNs *= 2)
         {
-            if (IsWhole(c, c.Stabilize()))
+            var leader = c.Stabilize();
+            Voters.NoteFirstList(c, leader);
+            if (IsWhole(c, leader))
                 return true;
             if (waitedNs > Math.Max(MaxPromotionNs, 15 * c.Habits.ElectionNs) || c.Abilities.Voters < c.All.Length)
                 return false;

@@ -8,17 +8,18 @@ internal static class CommandMoves
     /// <summary>A node may accept a command, and carry it out so much later.</summary>
     public const long MaxDelayNs = 10_000 * MsNs;
 
-    /// <summary>Tries a command until it has worked twice, because a system may grant it only now and then.</summary>
+    /// <summary>Tries a command until it has worked twice at the same node, because each node may grant it only now and then.</summary>
+    /// <remarks>For a transfer that takes three: there, back, and there again.</remarks>
     public static void Learn(Conductor c, string command)
     {
-        const int maxAttempts = 4;
-        var times = new List<long>();
-        for (var attempt = 0; attempt < maxAttempts && times.Count < 2 && attempt - times.Count < 3; attempt++)
+        const int maxAttempts = 6, maxFailures = 3;
+        var successes = new List<(Member Asked, Member Node, long Ns)>();
+        for (var attempt = 0; attempt < maxAttempts && !HasRepeated() && attempt - successes.Count < maxFailures; attempt++)
         {
             var (leader, ns) = (c.Stabilize(), 0L);
-            var node = c.Others(leader)[attempt % 2];
+            var node = successes is not [var first, ..] ? c.Others(leader)[attempt % 2] : first.Asked == leader ? first.Node : first.Asked;
             if (TryOnce(c, command, leader, node, Math.Max(MaxDelayNs, (long)(LongestTimeout * c.Habits.ElectionNs)), Tick))
-                times.Add(ns);
+                successes.Add((command == Commands.Snapshot ? node : leader, node, ns));
 
             void Tick(Func<bool> until)
             {
@@ -27,7 +28,10 @@ internal static class CommandMoves
             }
         }
 
-        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(command, times.Count < 2 ? null : times.Max()) };
+        long? longestNs = HasRepeated() ? successes.Max(each => each.Ns) : null;
+        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(command, longestNs) };
+
+        bool HasRepeated() => successes.DistinctBy(each => (each.Asked, each.Node)).Count() < successes.Count;
     }
 
     /// <summary>Repeats a command that has worked undisturbed until it works again. Nothing is demanded of any other.</summary>
@@ -35,7 +39,12 @@ internal static class CommandMoves
     /// <exception cref="FindingException">It never does.</exception>
     public static void Require(Conductor c, string command, Member node)
     {
+        // SKIP: command works again: it has not worked twice at one node of an undisturbed cluster
         if (c.Habits.CommandNs.GetValueOrDefault(command) is null)
+            return;
+
+        // SKIP: command works again: the system has demoted or removed a node, which has not come back
+        if (c.All.Any(each => each.Membership != Membership.Voter))
             return;
         var limitNs = (long)(c.Habits.ElectionsFor(command) * c.Habits.ElectionNs);
         var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = Math.Max(2 * MaxDelayNs, 6 * limitNs) };

@@ -299,6 +299,8 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
         (node.LastReport, node.HighestApplied) = (node.LastReport with { Leads = false }, null);
         _hanging.RemoveAll(each => each == node);
+        foreach (var leader in All.Where(each => each.LastReport.Leads))
+            leader.Miss(node.Name); // It may wait for a while before it connects again.
         var failure = Cluster.Restart(node.Name, cutsPower, () => TickWhileStarting(node, talkers));
         Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.");
         if (failure is not null)
@@ -411,6 +413,7 @@ internal sealed class Conductor
     private void Cut(Burst burst, Member node)
     {
         node.ReconnectTicks = ReconnectTicks;
+        node.Miss(burst.PeerOf(node.Name));
         _hasLostConnection |= !burst.IsDatagram;
         Step(() => Cluster.Nodes.Cut(burst.Connection, node.Name));
     }
@@ -420,6 +423,20 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(kind, node.Name) { Amount = ns });
         node.TickedNs += ns;
         node.CausalNs += ns;
+        NoteSilence(node, ns);
+    }
+
+    /// <summary>A peer is silent if the moves have kept it from being heard, and time has passed for the node since then.</summary>
+    private void NoteSilence(Member node, long ns)
+    {
+        foreach (var burst in Held.Where(burst => burst.From == node.Name || burst.To == node.Name))
+            node.Miss(burst.PeerOf(node.Name));
+        foreach (var peer in All.Where(peer => peer != node))
+        {
+            if (Cluster.Nodes.HeldDiskCall(peer.Name) is not null)
+                node.Miss(peer.Name);
+            peer.WasSilent |= node.GoOnMissing(peer.Name, ns) > Habits.ElectionNs / 2;
+        }
     }
 
     private void Record(MoveKind kind, Burst burst, int bytes) =>

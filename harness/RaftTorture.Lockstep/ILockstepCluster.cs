@@ -204,6 +204,8 @@ internal abstract class Burst(int connection, string from, string to)
 
     /// <summary>The <see cref="Member.CausalNs"/> of the sender; null until the conductor has seen it.</summary>
     public long? SentAtNs { get; set; }
+
+    public string PeerOf(string node) => node == from ? to : from;
 }
 
 /// <summary>An operation that a client has sent to one node.</summary>

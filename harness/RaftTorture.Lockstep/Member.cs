@@ -6,6 +6,9 @@ internal sealed class Member(string name, Action<Member> askRole)
     private readonly Dictionary<string, long> _received = [];
     private readonly List<(string Sender, int Bytes)> _bursts = [];
 
+    /// <summary>For each peer that it has not heard since their traffic was held or lost, its time since then.</summary>
+    private readonly Dictionary<string, long> _missedNs = [];
+
     public string Name => name;
 
     public bool Leads => Report.Leads && !IsClaimDoubtful;
@@ -49,6 +52,24 @@ internal sealed class Member(string name, Action<Member> askRole)
 
     /// <summary>Whether its removal was asked for. It may then end, and its status may say anything.</summary>
     public bool IsLeaving { get; set; }
+
+    /// <summary>Whether the operator replaces it, and its addition is not yet committed. Lists need not have it then.</summary>
+    public bool IsBeingReplaced { get; set; }
+
+    /// <summary>Whether the leader has listed all nodes as voters at the start. Otherwise its absence from a list means nothing.</summary>
+    public bool BeganAsVoter { get; set; }
+
+    /// <summary>Whether a node has missed it for half an election time, since it was last seen to be a voter that has caught up.</summary>
+    public bool WasSilent { get; set; }
+
+    /// <summary>The <see cref="Commands"/> about it that have had no clear answer. They may take effect at any time.</summary>
+    public HashSet<string> UnansweredCommands { get; } = [];
+
+    /// <summary>Whether a sound system may take its vote, or remove it, although the operator does not ask for that now.</summary>
+    public bool MayBeDropped => BeganAsVoter && !IsBeingReplaced && (WasSilent || UnansweredCommands.Contains(Commands.Remove));
+
+    /// <summary>As of the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.</summary>
+    public Membership Membership { get; set; }
 
     /// <summary>The highest applied index that its present process has reported.</summary>
     public long? HighestApplied { get; set; }
@@ -95,7 +116,26 @@ internal sealed class Member(string name, Action<Member> askRole)
     {
         _received[sender] = _received.GetValueOrDefault(sender) + bytes;
         _bursts.Add((sender, bytes));
+        if (bytes > 0)
+            StopMissing(sender);
     }
 
+    /// <summary>Notes that a move keeps it from hearing a peer.</summary>
+    public void Miss(string peer) => _missedNs.TryAdd(peer, 0);
+
+    public void StopMissing(string peer) => _missedNs.Remove(peer);
+
+    /// <summary>Counts time that passes for this node.</summary>
+    /// <returns>For how long it now misses the peer; 0 if it does not.</returns>
+    public long GoOnMissing(string peer, long ns) => _missedNs.ContainsKey(peer) ? _missedNs[peer] += ns : 0;
+
     public override string ToString() => name;
+}
+
+/// <summary>What the leader lists a node as.</summary>
+internal enum Membership
+{
+    Voter,
+    Learner,
+    Removed,
 }

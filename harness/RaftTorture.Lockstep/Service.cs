@@ -11,7 +11,8 @@ internal static class Service
     /// <summary>The node that leads the latest term of those that are present; null if there is none.</summary>
     /// <remarks>A removed node may campaign in later terms for ever, while the members ignore it (thesis, section 4.2.3).</remarks>
     public static Member? LeaderAmong(Member[] nodes) => nodes.FirstOrDefault(node => node.IsPresent && node.Leads
-        && nodes.All(other => !other.IsPresent || other.Term <= node.Term || other is { IsLeaving: true, Leads: false }));
+        && nodes.All(other => !other.IsPresent || other.Term <= node.Term
+            || other is { IsLeaving: true, Leads: false } or { Membership: Membership.Removed, Leads: false }));
 
     /// <summary>Delivers the traffic among some nodes, and the replies to it. No time passes.</summary>
     public static bool Flow(this Conductor c, Member[] nodes, Func<bool>? until = null)
@@ -40,13 +41,44 @@ internal static class Service
     /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
     /// <returns>The node that acknowledged it.</returns>
     /// <exception cref="FindingException">None does.</exception>
-    public static Member AwaitService(this Conductor c, params Member[] majority)
+    /// <exception cref="NotBuiltException">They are no majority of the voters that the system lists.</exception>
+    public static Member AwaitService(this Conductor c, params Member[] majority) => c.TryAwaitService(majority)
+        ?? throw new NotBuiltException($"{Names(majority)} are no majority, because the system has taken the vote of one of them");
+
+    /// <summary>Like <see cref="AwaitService"/>, but null if they are no majority of the voters that the system lists.</summary>
+    /// <param name="voters">Those of which they are taken to be a majority, for the finding; null for all nodes.</param>
+    /// <param name="isOutdated">Whether the operator's change has made others the voters.</param>
+    public static Member? TryAwaitService(this Conductor c, Member[] majority, Member[]? voters = null, Func<bool>? isOutdated = null)
     {
         c.Awaited = $"{Names(majority)} to serve";
         var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
-        while (!write.IsOkAt(majority))
-            deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority");
-        return write.Node;
+        var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
+        try
+        {
+            while (!write.IsOkAt(majority))
+            {
+                // SKIP: majority serves: the system lists other voters, of which these nodes are no majority
+                if (isOutdated?.Invoke() is true || (deadline.HasPassedElection && HasLostMajority()))
+                    return null;
+                deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority{ofVoters}");
+            }
+
+            return write.Node;
+        }
+        catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader && MayHideChange())
+        {
+            // A change counts once it is in a node's log, and may be listed only when it is committed.
+            if (!c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
+                throw;
+
+            // SKIP: majority serves: the system was changing its voters, and these nodes are no majority of the new ones
+            return null;
+        }
+
+        bool HasLostMajority() => Voters.HasLostMajority(c, majority, voters ?? c.All);
+
+        bool MayHideChange() => majority.Any(node => node.MayBeDropped) && c.Others().Except(majority).Any()
+            && majority.Any(node => c.Cluster.AskMembers(node.Name) is not null);
     }
 
     /// <summary>Everything is delivered and time passes for all, until a write has succeeded and the followers have heard of it.</summary>
@@ -78,16 +110,16 @@ internal static class Service
         string Leaderless() => Leader() is null ? ", and no node leads" : "";
 
         bool HaveCaughtUp() => Leader() is { } leader
-            && c.All.All(node => c.IsInTermOf(node, leader) && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));
+            && Listed(c).All(node => c.IsInTermOf(node, leader) && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));
     }
 
-    /// <summary>Everything is delivered, with a write now and then, until all nodes have applied an index.</summary>
+    /// <summary>Everything is delivered, with a write now and then, until all members have applied an index.</summary>
     /// <param name="elections">Null to wait until the limit of liveness.</param>
     /// <exception cref="FindingException">That limit is reached.</exception>
     public static bool AwaitApplied(this Conductor c, long? index, double? elections = null)
     {
         var deadline = new Deadline(c) { Symptom = Symptoms.Behind };
-        for (var tick = 1; c.All.FirstOrDefault(node => node.Applied < index) is { } behind; tick++)
+        for (var tick = 1; Listed(c).FirstOrDefault(node => node.Applied < index) is { } behind; tick++)
         {
             if (tick > elections * c.Habits.Ticks(1))
                 return false;
@@ -103,6 +135,8 @@ internal static class Service
 
         return true;
     }
+
+    private static IEnumerable<Member> Listed(Conductor c) => c.All.Where(node => node.Membership != Membership.Removed);
 
     /// <summary>The node that took a write leads if all others refuse one. If they forward it, heartbeats show the leader.</summary>
     private static Member FindLeader(Conductor c, Member taker)
@@ -206,6 +240,9 @@ internal sealed class Deadline(Conductor c)
 
     public long TickedNs { get; private set; }
 
+    /// <summary>Whether the last tick has completed another election time. A question that is dear is asked only then.</summary>
+    public bool HasPassedElection { get; private set; }
+
     /// <summary>The symptom if the cluster serves, and something else is awaited; otherwise null.</summary>
     public string? Symptom { get; init; }
 
@@ -229,6 +266,8 @@ internal sealed class Deadline(Conductor c)
             _letGoNs = TickedNs;
         }
 
+        if (HasPassedElection)
+            Voters.Refresh(c);
         if (TickedNs > limitNs)
         {
             var symptom = Symptom ?? (nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader);
@@ -246,6 +285,7 @@ internal sealed class Deadline(Conductor c)
         var isCareful = habits.IsMeasured && TickedNs / habits.ElectionNs is >= 4 and < 8
             && !(Symptom == Symptoms.StuckCommand && nodes.Any(node => node.LastReport.Leads));
         var ns = isCareful ? habits.TickNs / 5 : habits.TickAfter(TickedNs);
+        HasPassedElection = (TickedNs + ns) / habits.ElectionNs > TickedNs / habits.ElectionNs;
         TickedNs += ns;
         foreach (var node in nodes)
         {

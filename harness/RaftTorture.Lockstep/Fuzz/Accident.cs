@@ -143,8 +143,8 @@ public sealed record Accident(string Name, StepKind Steps)
         Member[] rest = [.. run.Reachable.Where(each => each != node)];
         var lost = Isolate();
         c.Say($"{node} is cut off.");
-        if (!run.Members.IsOpen && rest.Length > c.All.Length / 2)
-            c.Say($"{c.AwaitService(rest)} acknowledges a write without it.");
+        if (!run.Members.IsOpen && rest.Length > c.All.Length / 2 && c.TryAwaitService(rest) is { } leader)
+            c.Say($"{leader} acknowledges a write without it.");
         else
             c.Elapse(rest, 2 * LongestTimeout, () => node.Leads && Service.LeaderAmong(rest) is not null);
         lost += Isolate();

@@ -73,7 +73,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             Steps = [.. run.Steps],
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
             Accidents = [.. Accident.All.Where(each => each.IsPossible(c.Abilities) && each.Suits(episode.Activity))],
-        }, true);
+        }, c.All.All(node => node.Membership == Membership.Voter));
     }
 
     private string? WhyUntestable(Episode episode)

@@ -72,7 +72,7 @@ internal sealed class MemberChanges(Conductor c)
             NotBuiltException.Require(c.All.All(each => members!.Has(each.Name)), $"{leader} lists only the {members}");
         }
 
-        node.IsLeaving = true;
+        (node.IsLeaving, node.IsBeingReplaced) = (true, true);
         c.Cluster.AllowExit(node.Name);
         _all.RemoveAll(each => each.Node == node);
         _all.Add(new Replacement(node));
@@ -86,6 +86,8 @@ internal sealed class MemberChanges(Conductor c)
         (replacement.AskedNs, replacement.Attempts) = (_nowNs, replacement.Attempts + 1);
         var request = replacement.Request = c.Clients.Operate(asked, replacement.Command, replacement.Node);
         replacement.WasRefused = request is { IsOpen: false, IsOk: false };
+        if (!replacement.WasRefused)
+            replacement.Taken.Add(request);
         return request;
     }
 
@@ -182,6 +184,7 @@ internal sealed class MemberChanges(Conductor c)
             return;
         Member[] voters = [.. list.Voters.Select(c.Named)];
 
+        // SKIP: majority serves: a voter is still joining or has ended, or the leader is no voter
         // A new voter may need a cluster that serves to finish its start, so no majority counts on it yet.
         var isJoining = Open.Any(each => each.Stage != Stage.Removing && voters.Contains(each.Node));
         if (isJoining || !voters.Contains(leader) || voters.Any(voter => voter.IsLeaving && c.Cluster.AskRole(voter.Name) is null))
@@ -196,6 +199,7 @@ internal sealed class MemberChanges(Conductor c)
         catch (FindingException stall) when (MayChange() && stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
         {
             // A change counts once it is in the leader's log, and may be listed only when it is committed.
+            // SKIP: majority serves: if this does not throw, a change of the operator was under way during the stall
             if (c.Cluster.AskMembers(AwaitService().Name) is { } now && now.Voters.SequenceEqual(list.Voters))
                 throw;
         }
@@ -220,6 +224,10 @@ internal sealed class MemberChanges(Conductor c)
             var leader = AwaitService();
             if (c.Cluster.AskMembers(leader.Name) is not { } list || _all.Find(each => each.IsContradictedBy(list)) is not { } lost)
                 return leader;
+
+            // SKIP: committed change of members is kept: a silent member may be removed, or an unanswered command has taken effect late
+            if (lost.WhyMayBeUndone is { } why)
+                throw new NotBuiltException($"{leader} lists the {list}, which may be right: {why}");
             if (attempt > 2 * LongestTimeout)
             {
                 var message = $"{lost.Evidence}, but {leader} lists the {list}, and acknowledges writes";
@@ -266,7 +274,10 @@ internal sealed class MemberChanges(Conductor c)
                     break;
                 }
 
-                NotBuiltException.Require(isBlamed || _nowNs - startNs <= LimitNs, Failure(replacement));
+                // SKIP: command works again: a change of members has no effect, but the system has changed its members by itself
+                var isExcused = c.All.Any(node => node.Membership == Membership.Removed
+                    || (node.Membership == Membership.Learner && node != replacement.Node));
+                NotBuiltException.Require((isBlamed && !isExcused) || _nowNs - startNs <= LimitNs, Failure(replacement));
                 AskIfDue(replacement);
                 for (var end = tick + (replacement.WasRefused ? TicksOfRetry : 1); tick < end; tick++)
                 {
@@ -343,6 +354,7 @@ internal sealed class MemberChanges(Conductor c)
         {
             c.Wipe(node);
             replacement.Enter(Stage.Empty);
+            AwaitAnswers(replacement);
             return true;
         }
 
@@ -350,12 +362,18 @@ internal sealed class MemberChanges(Conductor c)
             c.Habits = c.Habits with { AddsBeforeStart = replacement.Stage == Stage.Empty };
         if (replacement.Stage == Stage.Empty)
             return Start(replacement);
+        node.IsBeingReplaced = false;
+        Voters.ForgetSilence(c, node);
         replacement.Applied = c.Habits.IsAppliedComparable ? leader.Applied : null;
         replacement.Enter(list.Voters.Contains(node.Name) ? Stage.Done : Stage.Promoting);
 
         // An operator lets a new voter catch up before the next change, or the working nodes may be no majority (thesis, section 4.2.1).
         if (replacement.Stage == Stage.Done)
+        {
             c.Elapse(Talkers, (replacement.Applied is null ? 1 : 4) * LongestTimeout, () => node.Applied >= replacement.Applied);
+            AwaitAnswers(replacement);
+        }
+
         return true;
 
         bool IsCommitted(Member by)
@@ -364,6 +382,31 @@ internal sealed class MemberChanges(Conductor c)
             return !(by == node && replacement.Stage == Stage.Removing) && c.WriteUntilOk(by, [.. Talkers.Except([by])], elections: 1)
                 && by.Leads && by.Term == term && c.Cluster.AskMembers(by.Name) is { } after && replacement.IsShownBy(after);
         }
+    }
+
+    /// <summary>
+    /// Lets the requests for a committed change end before the opposite change begins. A node may go on trying one until it has answered.
+    /// </summary>
+    /// <remarks>
+    /// A request may also live on if it was given up or has failed late, or if it was accepted twice. No answer ends that, so the wait is
+    /// short, and the node is marked.
+    /// </remarks>
+    private void AwaitAnswers(Replacement replacement)
+    {
+        var taken = replacement.Taken;
+        if (taken.Exists(request => request.IsOpen))
+        {
+            c.Awaited = $"the answer to a command about {replacement.Node}";
+            var elections = Math.Max(2 * LongestTimeout, (double)CommandMoves.MaxDelayNs / c.Habits.ElectionNs);
+            c.Elapse(Talkers, elections, () => !taken.Exists(request => request.IsOpen));
+        }
+
+        var byCommand = taken.GroupBy(request => request.Operation.F);
+        string[] unclear = [.. byCommand.Where(same => same.ToList() is not [{ IsOk: true }]).Select(same => same.Key)];
+        if (unclear.Length > 0)
+            c.Elapse(Talkers, 2 * LongestTimeout);
+        replacement.Node.UnansweredCommands.UnionWith(unclear);
+        taken.Clear();
     }
 
     /// <returns>False if it must be added first after all.</returns>
@@ -458,6 +501,16 @@ internal sealed class Replacement(Member node)
 
     /// <summary>Whether that request has failed before any node could hear of it.</summary>
     public bool WasRefused { get; set; }
+
+    /// <summary>The requests for its removal, or for its way back, that were not refused at once.</summary>
+    public List<Request> Taken { get; } = [];
+
+    /// <summary>Why a sound system may have undone its last committed change; null if none may.</summary>
+    public string? WhyMayBeUndone => Stage <= Stage.Empty
+        ? node.UnansweredCommands.Overlaps([Commands.Add, Commands.Promote]) ? $"a request to add {node} had no clear answer" : null
+        : node.UnansweredCommands.Contains(Commands.Remove) ? $"a request to remove {node} had no clear answer"
+        : node.WasSilent ? $"{node} was silent, and a system may remove such a member"
+        : null;
 
     public int Attempts { get; set; }
 

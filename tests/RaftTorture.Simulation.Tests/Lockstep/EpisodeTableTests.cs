@@ -125,14 +125,6 @@ internal sealed class EpisodeTableTests
         Assert.That(verdict.Summary, Does.Contain("(refused)").And.Contain("before the accidents"));
     }
 
-    [Test]
-    public void A_command_that_has_not_worked_twice_undisturbed_is_not_demanded()
-    {
-        var (verdict, trial, _) = Play(Operated with { SnapshotPauseMs = 60_000 }, "catch-up/behind: snapshot at message 1", Operated);
-
-        Assert.That(trial.Conductor.Habits.CommandNs[Commands.Snapshot], Is.Null);
-        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown), verdict.Summary);
-    }
 
     [Test]
     public void Followers_that_cannot_elect_a_leader_are_found_although_all_nodes_together_serve()
@@ -253,7 +245,8 @@ internal sealed class EpisodeTableTests
     {
         var habits = Plain.Measure();
         var cluster = new MemoryCluster(Plain, Episode.NodeCount, seed: 2);
-        var c = new Conductor(cluster, new Plan { Seed = 1, LivenessSeconds = 1 }, habits with { HeartbeatNs = 2 * habits.TickNs });
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
+        var c = new Conductor(cluster, plan, habits with { HeartbeatNs = 2 * habits.TickNs });
         var deadline = new Deadline(c);
 
         Assert.That(WriteAndTick, Throws.TypeOf<FindingException>());

@@ -23,10 +23,10 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     private readonly Dictionary<(string Node, string Peer), Link> _links = [];
     private readonly List<HistoryEvent> _history = [];
     private readonly Dictionary<Request, HistoryEvent> _invocations = [];
+    private readonly Dictionary<(string Node, string Command), long> _pauseEndsMs = [];
     private (Request Request, bool WasLeader)? _slow;
     private string? _crash;
     private int _step, _removals;
-    private long? _snapshotMs;
 
     public MemoryCluster(MemorySystem system, int nodes, ulong seed)
     {
@@ -39,6 +39,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     }
 
     public ISteppedNodes Nodes => this;
+
+    public MemoryNode? Leader => _nodes.Values.Where(node => node.IsUp && node.Leads).MaxBy(node => node.Replica.Term);
 
     public IReadOnlyList<Burst> Held => _held;
 
@@ -132,6 +134,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public MemberList? AskMembers(string node) => _nodes[node].Members;
 
+    /// <summary>How many voters a node counts on, whatever it lists.</summary>
+    public int VotersInLog(string node) => _nodes[node].Replica.Configuration.Voters.Length;
+
     public Request[] SendAll(string node, IReadOnlyList<Operation> operations) => [.. operations.Select(each => Send(node, each, false))];
 
     public Request Operate(string node, Operation command)
@@ -141,17 +146,19 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         {
             Commands.Remove => (_system.RefusesOwnRemoval && command.Key == node) || ++_removals % (_system.RefusedRemovals + 1) != 0,
             Commands.Add => _system.AddsOnlyRunningNodes && !_nodes[command.Key].IsUp,
-            Commands.Snapshot => _nodes[node].NowMs < _snapshotMs + _system.SnapshotPauseMs && _system.SnapshotPauseMs > 0,
+            Commands.Snapshot or Commands.Transfer => _nodes[node].NowMs < _pauseEndsMs.GetValueOrDefault((node, command.F)),
             _ => false,
         };
-        if (command.F == Commands.Snapshot && !isRefused)
-            _snapshotMs = _nodes[node].NowMs;
+        if (!isRefused)
+            _pauseEndsMs[(node, command.F)] = _nodes[node].NowMs + _system.CommandPauseMs;
         if (isRefused)
             Complete(request, new Completion.Unknown("refused"));
         else if (command.F is Commands.Snapshot or Commands.Transfer && _system.CommandDelayMs > 0)
             _nodes[node].Accept(request, _system.CommandDelayMs);
         else if (command.F == Commands.Remove && _system.RemovalDelayMs > 0)
             _nodes[node].Accept(request, _system.RemovalDelayMs);
+        else if (command.F == Commands.Remove && _system.RemovalPollMs > 0)
+            Step(() => _nodes[node].RemoveAndPoll(request));
         else
             Step(() => _nodes[node].Ask(request));
         return request;
@@ -260,6 +267,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         var (from, to) = (sender.Name, $"{message.To}");
         var link = LinkOf(from, to);
         var isReply = message is Message.VoteReply or Message.AppendReply or Message.SnapshotReply && !_system.HasOneWayConnections;
+        if (!isReply && link.Outgoing is null && link.MessagesToLose-- > 0)
+            return;
         var isOpening = !isReply && link.Outgoing is null && sender.NowMs >= link.RedialAtMs;
         if (isOpening)
             _connections.Add(link.Outgoing = new Connection(_connections.Count, from, to));
@@ -298,6 +307,9 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
                 _held.Add(new MemoryBurst(connection.Id, node, peer, step: 0) { IsEnd = true });
             Close(connection, node);
         }
+
+        foreach (var peer in _nodes.Keys)
+            LinkOf(node, peer).MessagesToLose = 0;
     }
 
     private void Close(Connection connection, string node)
@@ -305,6 +317,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         var link = LinkOf(connection.Opener, connection.Peer);
         if (!connection.ClosedBy.Add(node) || node != connection.Opener || link.Outgoing != connection)
             return;
+        link.MessagesToLose = _system.MessagesLostAfterEnd;
         link.WaitMs = Math.Min(Math.Max(50, 2 * link.WaitMs), _system.MaxRedialMs);
         (link.Outgoing, link.RedialAtMs) = (null, _nodes[node].NowMs + link.WaitMs);
     }
@@ -320,6 +333,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         public long WaitMs { get; set; }
 
         public long RedialAtMs { get; set; }
+
+        public int MessagesToLose { get; set; }
     }
 
     private sealed record Connection(int Id, string Opener, string Peer)

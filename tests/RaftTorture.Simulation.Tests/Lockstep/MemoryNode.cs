@@ -19,7 +19,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private readonly Dictionary<long, (Request Request, long SinceMs)> _asked = [];
     private readonly List<(Request Request, Completion Completion)> _unapplied = [];
-    private readonly List<(Request Command, long DueMs)> _accepted = [];
+    private readonly List<(Request Command, long DueMs)> _accepted = [], _polled = [];
+
+    /// <summary>For a leader, when each peer has last answered, and since when it does so without a pause.</summary>
+    private readonly Dictionary<NodeId, (long LastMs, long SinceMs)> _contacts = [];
     private readonly Queue<Batch> _inbox = new();
     private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
     private MemoryDisk _disk = new();
@@ -29,6 +32,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private long? _unansweredTransferMs;
     private NodeId? _lastKnownLeader;
     private string[] _forgotten = [];
+    private Configuration? _committed;
     private Exception? _crash;
 
     public string Name => $"{id}";
@@ -62,14 +66,16 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty ? null : new(
         Replica.AppliedIndex.Value,
-        [.. ListedVoters.Select(voter => $"{voter}").Except(_forgotten)],
+        [.. ListedVoters.Where(voter => voter != id || !system.ListsOnlyPeers).Select(voter => $"{voter}").Except(_forgotten)],
         [.. Learners.Except(ListedVoters).Select(learner => $"{learner}")]);
 
-    private IEnumerable<NodeId> Learners => Replica.Configuration.Members.Where(member => !member.IsVoter).Select(member => member.Id);
+    private Configuration Listed => system.ListsAtCommit && _committed is not null ? _committed : Replica.Configuration;
+
+    private IEnumerable<NodeId> Learners => Listed.Members.Where(member => !member.IsVoter).Select(member => member.Id);
 
     private IEnumerable<NodeId> ListedVoters => _listsAll ? members
         : system.ListsLearnersAsVoters ? Replica.Configuration.Members.Select(member => member.Id)
-        : Replica.Configuration.Voters;
+        : Listed.Voters;
 
     public void Start()
     {
@@ -97,6 +103,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         _isDying = false;
         _inbox.Clear();
         _accepted.Clear();
+        _polled.ForEach(each => cluster.Complete(each.Command, new Completion.Unknown("connection reset")));
+        _polled.Clear();
         HasLostPower |= cutsPower;
         _storage.Dispose();
         if (cutsPower)
@@ -140,6 +148,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (system.HangsInLoneTransfer && NowMs - _unansweredTransferMs > 600)
             return;
         _unansweredTransferMs = null;
+        if (_contacts.TryGetValue(message.From, out var contact))
+            _contacts[message.From] = (NowMs, NowMs - contact.LastMs > 1000 ? NowMs : contact.SinceMs);
         var isRefused = message is Message.RequestVote request
             && (NowMs - _startedMs < system.QuietAfterStartMs
                 || (request.IsPreVote == system.HasPreVotes && !request.IsTransfer && Leads && system.LeaderRefusesCandidates));
@@ -175,6 +185,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _ => new ClientRequest.Read(number, operation.Key),
         };
         Handle(new Batch([], [asked]));
+        if (operation.F == Commands.Snapshot && system.DropsMemberAtSnapshot)
+            Change(new MembershipChange.Remove(members.Last(each => each != id)));
 
         ClientRequest Write(KvCommand command) => new ClientRequest.Write(number, new LogCommand.Once(command));
     }
@@ -183,6 +195,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         _accepted.Add((new Request(command.Node, command.Operation), NowMs + delayMs));
         cluster.Complete(command, new Completion.Ok(Value.Absent));
+    }
+
+    public void RemoveAndPoll(Request removal)
+    {
+        _polled.Add((removal, NowMs + system.RemovalPollMs));
+        cluster.Leader?.Ask(new Request(removal.Node, removal.Operation));
     }
 
     public void TakeSnapshot() => Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
@@ -230,6 +248,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     void IOutbox.RoleChanged(Role role, Term term, NodeId? leader)
     {
         _lastKnownLeader = leader ?? _lastKnownLeader;
+        _contacts.Clear();
         _listsAll = system.UndoesRemovals && role == Role.Leader && Replica?.Configuration.Members.Length < members.Length;
     }
 
@@ -246,7 +265,11 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         foreach (var due in _accepted.FindAll(each => each.DueMs <= NowMs).Where(_accepted.Remove))
             Ask(due.Command);
         foreach (var learner in system.ListsLearnersAsVoters && IsUp && Leads && IsDue(100) ? Learners.ToList() : [])
-            Handle(new Batch([], [new ClientRequest.ChangeMembers(++_requests, new MembershipChange.Promote(learner))]));
+            Change(new MembershipChange.Promote(learner));
+        foreach (var due in _polled.FindAll(each => each.DueMs <= NowMs).Where(_polled.Remove))
+            Poll(due.Command);
+        if (IsUp && Leads && (system.DemotesAfterMs ?? system.RemovesAfterMs) is { } silenceMs)
+            ManageMembers(silenceMs);
         if (IsDue(system.TermGaugeMs))
             _term = Replica.Term.Value;
         if (IsDue(system.ApplyEveryMs))
@@ -261,6 +284,30 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
         bool IsDue(int periodMs) => periodMs > 0 && NowMs / periodMs > beforeMs / periodMs;
     }
+
+    private void Poll(Request removal)
+    {
+        if (cluster.Leader?.Members?.Has(removal.Operation.Key) is false)
+            cluster.Complete(removal, new Completion.Ok(Value.Absent));
+        else
+            RemoveAndPoll(removal);
+    }
+
+    /// <summary>Changes one peer while all the others answer, and leaves at least two voters.</summary>
+    private void ManageMembers(int silenceMs)
+    {
+        var peers = Replica.Configuration.Members.Where(member => member.Id != id).ToList();
+        foreach (var gone in members.Except(peers.Select(peer => peer.Id)))
+            _contacts.Remove(gone);
+        peers.ForEach(peer => _contacts.TryAdd(peer.Id, (NowMs, NowMs)));
+        var silent = peers.FindAll(peer => NowMs - _contacts[peer.Id].LastMs > 200);
+        if (silent is [{ IsVoter: true, Id: var voter }] && NowMs - _contacts[voter].LastMs > silenceMs && ListedVoters.Count() > 2)
+            Change(system.DemotesAfterMs is null ? new MembershipChange.Remove(voter) : new MembershipChange.Demote(voter));
+        else if (silent is [] && peers.Find(peer => !peer.IsVoter && NowMs - _contacts[peer.Id].SinceMs > 5000) is { } learner)
+            Change(new MembershipChange.Promote(learner.Id));
+    }
+
+    private void Change(MembershipChange change) => Handle(new Batch([], [new ClientRequest.ChangeMembers(++_requests, change)]));
 
     /// <summary>While flushes are held, a batch runs on another thread, which can wait in a flush. Only one of the two ever runs.</summary>
     private void Handle(Batch batch)
@@ -293,6 +340,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         else
         {
             Guard(() => Replica.Handle(batch));
+            _committed = Replica.CommitIndex == Replica.LastIndex ? Replica.Configuration : _committed;
         }
     }
 

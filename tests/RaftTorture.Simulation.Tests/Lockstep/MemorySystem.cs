@@ -13,6 +13,15 @@ internal sealed record MemorySystem(string Name)
     /// <summary>Figure 2 of the paper, with no-op entries and snapshots.</summary>
     public static readonly MemorySystem Plain = new("plain");
 
+    /// <summary>Like a small store on etcd's library, with PreVote and CheckQuorum, and a stream to each peer.</summary>
+    public static readonly MemorySystem LateToRedial = new("pre-votes, and connections whose end shows only in writes")
+    {
+        HasPreVotes = true,
+        StepsDown = true,
+        HasOneWayConnections = true,
+        MessagesLostAfterEnd = 2,
+    };
+
     /// <summary>All of these are correct Rafts.</summary>
     public static readonly ImmutableArray<MemorySystem> Correct =
     [
@@ -28,6 +37,7 @@ internal sealed record MemorySystem(string Name)
         new("back-off") { MaxRedialMs = 200 },
         new("a connection for each direction") { HasOneWayConnections = true },
         new("one connection for each peer") { ClosesOldConnections = true },
+        LateToRedial,
         new("a lease") { HasPreVotes = true, StepsDown = true, HasLease = true },
         new("impatient clients") { ClientTimeoutMs = 50 },
         new("timeouts of many seconds") { Slowdown = 30 },
@@ -43,6 +53,9 @@ internal sealed record MemorySystem(string Name)
         new("a new member that is a voter at once") { ListsLearnersAsVoters = true },
         new("a removal that the leader completes later") { RemovalDelayMs = 100 },
         new("a removal that is refused for a while") { RefusedRemovals = 4 },
+        new("a removal that is repeated until it is answered") { RemovalPollMs = 1000 },
+        new("a silent voter is demoted") { DemotesAfterMs = 1000 },
+        new("a silent voter is removed") { RemovesAfterMs = 1000 },
         new("the length of the log as the applied index") { ReportsLogLength = true, HasDigests = false },
     ];
 
@@ -75,6 +88,9 @@ internal sealed record MemorySystem(string Name)
     public bool HasOneWayConnections { get; init; }
 
     public bool ClosesOldConnections { get; init; }
+
+    /// <summary>A node writes so many messages to a connection that has ended, before it makes a new one.</summary>
+    public int MessagesLostAfterEnd { get; init; }
 
     public bool HasLease { get; init; }
 
@@ -137,8 +153,23 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The leader also promotes them by itself. So a listed voter is of use only after the others have served.</summary>
     public bool ListsLearnersAsVoters { get; init; }
 
-    /// <summary>After a snapshot, all nodes refuse another for so long.</summary>
-    public int SnapshotPauseMs { get; init; }
+    /// <summary>After a snapshot or a transfer, that node refuses another of the same kind for so long.</summary>
+    public int CommandPauseMs { get; init; }
+
+    /// <summary>A node looks so often whether a member is gone. It then answers the request, or else asks the leader again.</summary>
+    public int RemovalPollMs { get; init; }
+
+    /// <summary>A leader makes a voter a learner that is silent for so long, and a voter again when it has answered for 5 s.</summary>
+    public int? DemotesAfterMs { get; init; }
+
+    /// <summary>A node lists a change of members only when it knows that its whole log is committed.</summary>
+    public bool ListsAtCommit { get; init; }
+
+    /// <summary>A node leaves itself out of its list of voters.</summary>
+    public bool ListsOnlyPeers { get; init; }
+
+    /// <summary>A leader removes a member that is silent for so long.</summary>
+    public int? RemovesAfterMs { get; init; }
 
     public bool ReportsLogLength { get; init; }
 
@@ -176,6 +207,9 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>Another one: a leader that is elected while a node is removed lists that node again.</summary>
     public bool UndoesRemovals { get; init; }
+
+    /// <summary>Another one: a leader that is asked for a snapshot removes a member, although that answers.</summary>
+    public bool DropsMemberAtSnapshot { get; init; }
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 

@@ -190,7 +190,7 @@ internal sealed class RuleTableTests
     [TestCase(10, 150_000, false, Description = "the entries have come in one burst")]
     public void After_many_bytes_only_a_jump_to_the_leaders_snapshot_shows_one(long appliedBefore, int lastBytes, bool isSnapshot)
     {
-        var c = new Conductor(new MemoryCluster(Plain, 3, seed: 1), new Plan { Seed = 1 }, Plain.Measure());
+        var c = new Conductor(new MemoryCluster(Plain, 3, seed: 1), new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
         var leader = new Member("n1", _ => { }) { LastReport = new(Leads: true, Term: 1, Applied: 160, Snapshot: 160) };
         var behind = new Member("n2", _ => { }) { LastReport = new(Leads: false, Term: 1, Applied: 10, Snapshot: 0) };
         var lag = Lag.Begin(c, leader, [], behind, count: 150, bytes: 1000);
