@@ -8,8 +8,9 @@ namespace RaftTorture.Lockstep;
 /// <remarks>No node restarts, because that would repair its state machine from its log.</remarks>
 internal static class Audit
 {
-    /// <summary>The name of a check that may be skipped.</summary>
-    public const string EachMajority = "whether each majority serves";
+    /// <summary>The names of checks that may be skipped, and a common reason.</summary>
+    public const string EachMajority = "whether each majority serves", EachLeader = "what each node answers as the leader",
+        VoterDropped = "the system has demoted or removed a voter by itself";
 
     /// <summary>Every node must catch up and have the same state. Then each one leads in turn and is asked for the keys.</summary>
     /// <param name="isShort">
@@ -27,14 +28,18 @@ internal static class Audit
         if (isShort)
             first = RequireMajoritiesWith(c, first, c.All);
 
+        var followers = Voters.Among(c, c.Others(first));
+        if (followers.Length < c.Others(first).Length)
+            c.Skip(EachLeader, VoterDropped);
+
         // The first one leads twice, because its first answers may come from a state that it has had since before the scenario.
-        Member[] readers = !isShort ? [first, .. c.Others(first), first]
+        Member[] readers = !isShort ? [first, .. followers, first]
             : areEqual && trustsDigests ? [first]
-            : [first, .. c.Others(first)];
+            : [first, .. followers];
         c.Say(readers is [_] ? $"{first} is asked for the keys." : "Each node is made the leader in turn, and is asked for the keys.");
         var gaps = readers.Select(node => ReadAsLeader(c, node)).ToList();
         if (isShort && areEqual && gaps.Skip(1).Any(gap => gap is not null))
-            c.Skip("what each node answers as the leader", "one did not become the leader, and equal digests stood in for its answers");
+            c.Skip(EachLeader, "one did not become the leader, and equal digests stood in for its answers");
         return isShort && areEqual ? gaps[0] : gaps.Find(gap => gap is not null);
     }
 
@@ -60,11 +65,13 @@ internal static class Audit
     }
 
     /// <summary>Each follower in turn is one of the few with which the leader must commit, while the rest hears nothing.</summary>
+    /// <param name="voters">Those that the system has demoted or removed by itself are left out.</param>
     /// <param name="isOutdated">Whether these are no longer the voters.</param>
     /// <returns>The leader afterwards.</returns>
     /// <exception cref="FindingException">A majority does not serve.</exception>
     public static Member RequireMajoritiesWith(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
     {
+        voters = Voters.Among(c, voters);
         Member[] followers = [.. voters.Except([leader])];
         foreach (var first in Enumerable.Range(0, followers.Length > 1 ? followers.Length : 0))
             RequireMajority(c, [leader, .. followers.Concat(followers).Skip(first).Take(voters.Length / 2)], voters, isOutdated);
@@ -76,8 +83,11 @@ internal static class Audit
     /// <inheritdoc cref="RequireMajoritiesWith"/>
     public static Member RequireMajorityWithout(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
     {
+        (var before, voters) = (voters.Length, Voters.Among(c, voters));
         if (voters.Length > 2)
             RequireMajority(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, isOutdated);
+        else if (before > 2)
+            c.Skip(EachMajority, VoterDropped);
         c.Elapse(voters, Habits.LongestTimeout, () => voters.Count(node => node.Leads) == 1 && Service.LeaderAmong(voters) is not null);
         return Service.LeaderAmong(voters) ?? leader;
     }
@@ -120,12 +130,8 @@ internal static class Audit
     /// <summary>Nothing is demanded of a system in which a majority has not sufficed before anything was disturbed.</summary>
     private static void RequireMajority(Conductor c, Member[] majority, Member[] voters, Func<bool>? isOutdated)
     {
-        if (c.Habits.IsNeverWhole)
-            return;
-        c.Awaited = $"{Names(majority)} to serve";
-        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
-        while (!write.IsOkAt(majority) && isOutdated?.Invoke() is not true)
-            deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority of the voters {Names(voters)}");
+        if (!c.Habits.IsNeverWhole)
+            c.TryAwaitService(majority, voters, isOutdated);
     }
 
     /// <summary>Lets go of all that is held, and waits for every node. No leader is deposed: that would cure a stuck follower.</summary>
@@ -137,6 +143,13 @@ internal static class Audit
         c.LetGo();
         var leader = c.Stabilize();
         c.Clients.AbandonAll();
+        leader = AwaitFollowers(c, leader);
+        return Voters.AwaitReturn(c) ? c.Stabilize() : leader;
+    }
+
+    /// <returns>The leader afterwards.</returns>
+    private static Member AwaitFollowers(Conductor c, Member leader)
+    {
         if (c.Habits.IsAppliedComparable)
         {
             c.AwaitApplied(leader.Applied);
@@ -148,7 +161,7 @@ internal static class Audit
 
         // Without an applied index, a follower has caught up when the leader commits with it alone.
         foreach (var follower in c.Others(leader))
-            c.AwaitService(leader, follower);
+            c.TryAwaitService([leader, follower]);
         return c.Stabilize();
     }
 
@@ -189,7 +202,7 @@ internal static class Audit
         {
             // One node need not be able to win, but those without the leader must elect somebody.
             c.Say($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");
-            c.AwaitService(c.Others(leader));
+            c.TryAwaitService(c.Others(leader));
             leader = c.Stabilize();
         }
 

@@ -248,6 +248,9 @@ internal sealed class NotBuiltException(string message) : Exception(message)
     /// <summary>Whether the system, its description or the machine lacks something, so that the rule cannot be tested.</summary>
     public bool IsNeed { get; init; }
 
+    /// <summary>Whether a habit of sound systems explains it, so that the trial is not unresolved. The check is named as skipped.</summary>
+    public bool IsExcused { get; init; }
+
     /// <exception cref="NotBuiltException">The condition is false.</exception>
     public static void Require(bool condition, string otherwise)
     {

@@ -65,8 +65,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         string? gap = null;
         if ((failed is not null && run.Members.IsOpen && !c.WasDisturbed ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
         {
-            c.WhyUnresolved ??= run.IsDisturbed && !stuck.IsNeed ? stuck.Message : null;
-            return (new EpisodeOutcome(episode, (failed ?? stuck).Message), false);
+            c.WhyUnresolved ??= run.IsDisturbed && stuck is { IsNeed: false, IsExcused: false } ? stuck.Message : null;
+            return (new EpisodeOutcome(episode, (failed ?? stuck).Message) { SkippedChecks = [.. SkippedChecks] }, false);
         }
 
         var whyNot = failed?.Message ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"));
@@ -77,7 +77,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
             Accidents = [.. Accident.All.Where(each => each.IsPossible(c.Abilities) && each.Suits(episode.Activity))],
             SkippedChecks = [.. SkippedChecks],
-        }, c.WhyUnresolved is null);
+        }, c.WhyUnresolved is null && c.All.All(node => node.Membership == Membership.Voter));
     }
 
     private string? WhyUntestable(Episode episode)

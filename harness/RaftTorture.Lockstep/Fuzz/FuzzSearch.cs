@@ -153,10 +153,10 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
             { WhyNot: { } why } => new TrialOutcome.Missed(why),
             _ => new TrialOutcome.Passed(CountsForSubject: !episode.Accidents.IsEmpty),
         });
+        _entries.AddRange(outcome.SkippedChecks.Select(skipped => new LedgerEntry(episode.Activity.Id, skipped)));
         if (outcome.WhyNot is null)
         {
             _unresolved.Remove(text);
-            _entries.AddRange(outcome.SkippedChecks.Select(skipped => new LedgerEntry(episode.Activity.Id, skipped)));
         }
         else if (_unresolved.TryGetValue(text, out var open) && _unresolved.Values.All(each => each.Repeats < MaxRepeats))
         {
