@@ -4,6 +4,7 @@ using RaftTorture.Cli.Doctor;
 using RaftTorture.Linux;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests;
 
@@ -39,7 +40,7 @@ public sealed class DoctorTests
         }));
 
     /// <summary>For real, but for nothing that any machine must have besides the SDK.</summary>
-    [Test]
+    [Test, UsesDockerEngine]
     public async Task Any_machine_has_the_local_world_and_the_answer_is_given_to_programs_too()
     {
         var answer = await Invocation.OfAsync("doctor", "--json", "--require", "local/partition");

@@ -54,7 +54,7 @@ public sealed class TortureTests
         Assert.That(verdict.Parts.Select(part => part.Checker), Is.EqualTo(["first-read"]));
     }
 
-    [Test, Nightly]
+    [Test, Slow, UsesAllCores]
     public async Task A_validation_finds_a_client_that_never_sees_a_value()
     {
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");

@@ -1,5 +1,3 @@
-using RaftTorture.TestKit;
-
 namespace RaftTorture.Node.Tests;
 
 /// <summary>What ends a node: its parent if it is watched, else the signals that end any program.</summary>
@@ -17,8 +15,6 @@ public class SignalTests
     [Test]
     public async Task A_watched_node_serves_on_after_a_signal_and_ends_with_its_parent([Values("INT", "TERM", "HUP")] string signal)
     {
-        if (signal == "INT")
-            BeyondSdk.NeedInterrupts();
         using var node = TestNode.Cluster(1, _directory.Path)[0];
         await node.StartAsync();
 
@@ -34,8 +30,6 @@ public class SignalTests
     [Test]
     public async Task A_node_that_nobody_watches_stops_in_good_order_at_a_signal([Values("INT", "TERM")] string signal)
     {
-        if (signal == "INT")
-            BeyondSdk.NeedInterrupts();
         using var node = TestNode.Cluster(1, _directory.Path)[0].Without("--parent-watch");
         await node.StartAsync();
 

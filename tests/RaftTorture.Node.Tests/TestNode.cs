@@ -220,12 +220,15 @@ internal sealed class TestNode : IDisposable
             _output.Add(line ?? "");
     }
 
-    private static ProcessStartInfo StartInfo(string[] arguments) =>
-        new("dotnet", [Path.Combine(AppContext.BaseDirectory, "RaftTorture.Node.dll"), .. arguments])
+    private static ProcessStartInfo StartInfo(string[] arguments)
+    {
+        string[] command = [.. DefaultSignals.Prefix, "dotnet", Path.Combine(AppContext.BaseDirectory, "RaftTorture.Node.dll")];
+        return new(command[0], [.. command[1..], .. arguments])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             Environment = { ["DOTNET_EnableDiagnostics"] = "0" }, // A killed node would leave its files for debuggers.
         };
+    }
 }

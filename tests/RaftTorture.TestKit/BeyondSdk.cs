@@ -1,6 +1,10 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
+using NUnit.Framework.Internal.Commands;
 
 namespace RaftTorture.TestKit;
 
@@ -9,6 +13,7 @@ public static class BeyondSdk
 {
     private const string Variable = "RAFTTORTURE_REQUIRE_ALL";
     private const string NightlyVariable = "RAFTTORTURE_NIGHTLY";
+    private const string SampleVariable = "RAFTTORTURE_NIGHTLY_SAMPLE";
 
     internal static bool IsOn => Environment.GetEnvironmentVariable(Variable) == "1";
 
@@ -16,9 +21,6 @@ public static class BeyondSdk
 
     /// <summary>Null if slow tests run.</summary>
     internal static string? WhyNotSlow => IsOn ? null : $"is slow: run it with {Variable}=1";
-
-    /// <summary>Null if nightly tests run.</summary>
-    internal static string? WhyNotNightly => IsNightly ? null : $"is for the nightly run: run it with {NightlyVariable}=1";
 
     /// <summary>Skips the test unless the variable is 1, as it is in CI. So <c>dotnet test</c> takes the same few minutes on every machine.</summary>
     public static void SkipUnlessOn(string what)
@@ -44,35 +46,38 @@ public static class BeyondSdk
             Assert.Ignore($"needs {what}");
     }
 
-    /// <summary>Shells let what they start in the background ignore Ctrl-C, and so would all that a test starts.</summary>
-    public static void NeedInterrupts()
+    /// <summary>Marks a nightly test as ignored, unless all of them run or it is drawn.</summary>
+    /// <returns>Whether it is ignored.</returns>
+    internal static bool IgnoreUnlessDue(Test test)
     {
-        const ulong sigInt = 1 << 1;
-        var ignored = OperatingSystem.IsLinux()
-            ? File.ReadLines("/proc/self/status").Single(line => line.StartsWith("SigIgn:", StringComparison.Ordinal))[7..].Trim()
-            : "0";
-        NeedMachine((Convert.ToUInt64(ignored, 16) & sigInt) == 0, "Ctrl-C, which shells take from what runs in the background");
+        if (IsNightly || (Environment.GetEnvironmentVariable(SampleVariable) is { Length: > 0 } commit && IsDrawn(test.FullName, commit)))
+            return false;
+        new IgnoreAttribute($"is for the nightly run: run it with {NightlyVariable}=1").ApplyToTest(test);
+        return true;
     }
+
+    /// <summary>Whether a nightly test belongs to the tenth that is drawn for a commit. The answer is the same in every process.</summary>
+    private static bool IsDrawn(string testName, string commit) =>
+        BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{commit} {testName}"))) % 10 == 0;
 }
 
 /// <summary>A test or fixture that CI runs, but plain <c>dotnet test</c> does not.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
-public class SlowAttribute : NUnitAttribute, IApplyToTest
+public sealed class SlowAttribute : NUnitAttribute, IApplyToTest
 {
-    private protected virtual string? WhySkipped => BeyondSdk.WhyNotSlow;
-
     public void ApplyToTest(Test test)
     {
-        if (WhySkipped is { } reason)
+        if (BeyondSdk.WhyNotSlow is { } reason)
             new IgnoreAttribute(reason).ApplyToTest(test);
     }
 }
 
-/// <summary>A test or fixture that only the nightly workflow runs.</summary>
-[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
-public sealed class NightlyAttribute : SlowAttribute
+/// <summary>A test that the nightly workflow runs. CI runs each of its cases at one commit in ten.</summary>
+/// <remarks>It wraps the execution, because NUnit applies a method's attributes before the cases and their names exist.</remarks>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class NightlyAttribute : NUnitAttribute, IWrapSetUpTearDown
 {
-    private protected override string? WhySkipped => BeyondSdk.WhyNotNightly;
+    public TestCommand Wrap(TestCommand command) => BeyondSdk.IgnoreUnlessDue(command.Test) ? new SkipCommand(command.Test) : command;
 }
 
 /// <summary>One case of a test that is <see cref="SlowAttribute">slow</see>, while its other cases run everywhere.</summary>
@@ -87,17 +92,23 @@ public sealed class SlowCaseAttribute : TestCaseAttribute
     }
 }
 
-/// <summary>One case of a test that only the nightly workflow runs.</summary>
+/// <summary>One case of a test that is <see cref="NightlyAttribute">nightly</see>, while its other cases run at every commit.</summary>
 [AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
-public sealed class NightlyCaseAttribute : TestCaseAttribute
+public sealed class NightlyCaseAttribute(params object?[] arguments) : TestCaseAttribute(arguments), ITestBuilder
 {
-    public NightlyCaseAttribute(params object?[] arguments)
-        : base(arguments)
+    IEnumerable<TestMethod> ITestBuilder.BuildFrom(IMethodInfo method, Test? suite)
     {
-        if (BeyondSdk.WhyNotNightly is { } reason)
-            IgnoreReason = reason;
+        foreach (var test in BuildFrom(method, suite))
+        {
+            BeyondSdk.IgnoreUnlessDue(test);
+            yield return test;
+        }
     }
 }
+
+/// <summary>A test that keeps all cores busy and must get far in a fixed time. <c>.ci/run</c> runs these last, one at a time.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class UsesAllCoresAttribute : CategoryAttribute;
 
 /// <summary>How much work a long test does.</summary>
 public static class TestSize
@@ -124,4 +135,13 @@ public static class Hang
 {
     /// <summary>How long a test waits for something that must happen: far longer than a slow machine needs.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+}
+
+/// <summary>For programs that a test sends signals to.</summary>
+public static class DefaultSignals
+{
+    /// <summary>
+    /// Put before a command, it undoes what the tests may have inherited: <c>nohup</c> ignores SIGHUP, and a shell's background job SIGINT.
+    /// </summary>
+    public static string[] Prefix => OperatingSystem.IsLinux() ? ["env", "--default-signal=HUP,INT"] : [];
 }

@@ -25,31 +25,31 @@ internal static class Trials
         switch (engine)
         {
             case "queue":
-                PolynomialTrial.Compare<QueueModel, Value.Items>(PolynomialTrials.Unique(engine), Seed, mostUndecidedPercent: 20);
+                Compare<QueueModel, Value.Items>(PolynomialTrials.Unique(engine), mostUndecidedPercent: 20);
                 break;
             case "queue, values repeat":
-                PolynomialTrial.Compare<QueueModel, Value.Items>(Oracle.ModelTrials.Of("queue"), Seed, mostUndecidedPercent: 0);
+                Compare<QueueModel, Value.Items>(Oracle.ModelTrials.Of("queue"), mostUndecidedPercent: 0);
                 RepeatedQueueTrial.DemandOrders(Seed, Histories / 5);
                 RepeatedQueueTrial.DemandOrder(Story.Of(RepeatedQueueTrial.EmptyBetween));
                 break;
             case "unordered-queue":
-                PolynomialTrial.Compare<UnorderedQueueModel, UnorderedQueueState>(PolynomialTrials.Unique(engine), Seed, mostUndecidedPercent: 20);
+                Compare<UnorderedQueueModel, UnorderedQueueState>(PolynomialTrials.Unique(engine), mostUndecidedPercent: 20);
                 break;
             case "mutex":
-                PolynomialTrial.Compare<MutexModel, int>(Oracle.ModelTrials.Of(engine), Seed, mostUndecidedPercent: 0);
+                Compare<MutexModel, int>(Oracle.ModelTrials.Of(engine), mostUndecidedPercent: 0);
                 break;
             case "fenced-lock":
-                PolynomialTrial.Compare<FencedLockModel, FencedLockState>(Oracle.ModelTrials.Of(engine), Seed, mostUndecidedPercent: 0);
+                Compare<FencedLockModel, FencedLockState>(Oracle.ModelTrials.Of(engine), mostUndecidedPercent: 0);
                 break;
             case "counter":
-                PolynomialTrial.Compare<CounterModel, long>(PolynomialTrials.Counter(dice => dice.Percent(10) ? 0 : 1), Seed, mostUndecidedPercent: 0);
+                Compare<CounterModel, long>(PolynomialTrials.Counter(dice => dice.Percent(10) ? 0 : 1), mostUndecidedPercent: 0);
                 break;
             case "counter, different amounts":
-                PolynomialTrial.Compare<CounterModel, long>(PolynomialTrials.Counter(dice => dice.Below(5)), Seed, mostUndecidedPercent: 0);
+                Compare<CounterModel, long>(PolynomialTrials.Counter(dice => dice.Below(5)), mostUndecidedPercent: 0);
                 Assert.That(PolynomialTrial.Decide<CounterModel, long>(Story.Of(OneWayToFour)), Is.TypeOf<SearchResult.Found>());
                 break;
             case "counter bounds":
-                PolynomialTrial.Compare<CounterModel, long>(PolynomialTrials.Counter(dice => dice.Below(5) - 2), Seed, mostUndecidedPercent: 33);
+                Compare<CounterModel, long>(PolynomialTrials.Counter(dice => dice.Below(5) - 2), mostUndecidedPercent: 33);
                 break;
             case "bank":
                 TransferTrial.Run(Seed, Histories / 5);
@@ -60,4 +60,10 @@ internal static class Trials
                 break;
         }
     }
+
+    /// <summary>At the full size also outside the nightly run, because fewer histories may miss a mutation.</summary>
+    private static void Compare<TModel, TState>(Oracle.ModelTrial trial, int mostUndecidedPercent)
+        where TModel : struct, IModel<TState>
+        where TState : notnull, IEquatable<TState> =>
+        PolynomialTrial.Compare<TModel, TState>(trial, Seed, mostUndecidedPercent, size: PolynomialTrial.FullSize);
 }

@@ -12,17 +12,21 @@ namespace RaftTorture.Checking.Tests.Objects;
 /// </summary>
 internal static class PolynomialTrial
 {
-    private static readonly int Histories = Fuzz.Histories(always: TestSize.Cases(quick: 1_500, full: 4_000), onDemand: 200_000);
+    public const int FullSize = 4_000;
+
+    private static readonly int Histories = Fuzz.Histories(always: TestSize.Cases(quick: 1_500, full: FullSize), onDemand: 200_000);
 
     /// <param name="mostUndecidedPercent">Of so many histories at most it may say nothing.</param>
     /// <param name="given">The initial state, if that of the trial is not the model's default.</param>
-    public static void Compare<TModel, TState>(ModelTrial trial, ulong seed, int mostUndecidedPercent, Value? given = null)
+    /// <param name="size">The number of histories; null for that of this run of the tests.</param>
+    public static void Compare<TModel, TState>(
+        ModelTrial trial, ulong seed, int mostUndecidedPercent, Value? given = null, int? size = null)
         where TModel : struct, IModel<TState>
         where TState : notnull, IEquatable<TState>
     {
-        var dice = new Dice(seed);
+        var (dice, histories) = (new Dice(seed), size ?? Histories);
         var seen = new Dictionary<Type, int> { [typeof(SearchResult.Found)] = 0, [typeof(SearchResult.Impossible)] = 0 };
-        for (var i = 0; i < Histories; i++)
+        for (var i = 0; i < histories; i++)
         {
             var events = trial.Generate(dice, 2 + dice.Below(7));
             for (var lies = dice.Below(12); lies > 0; lies--)
@@ -34,9 +38,10 @@ internal static class PolynomialTrial
             Assert.That(result is SearchResult.Found, Is.EqualTo(isLinearizable), () => Story.Tell(events));
         }
 
-        TestContext.Out.WriteLine($"{seen[typeof(SearchResult.Found)]} valid, {seen[typeof(SearchResult.Impossible)]} invalid of {Histories}");
-        Assert.That(seen.Values, Has.All.GreaterThan(Histories / 10), "both verdicts must occur often");
-        Assert.That(seen.Values.Sum(), Is.GreaterThanOrEqualTo((long)Histories * (100 - mostUndecidedPercent) / 100));
+        TestContext.Out.WriteLine(
+            $"{seen[typeof(SearchResult.Found)]} valid, {seen[typeof(SearchResult.Impossible)]} invalid of {histories}");
+        Assert.That(seen.Values, Has.All.GreaterThan(histories / 10), "both verdicts must occur often");
+        Assert.That(seen.Values.Sum(), Is.GreaterThanOrEqualTo((long)histories * (100 - mostUndecidedPercent) / 100));
     }
 
     /// <summary>What the polynomial way says, or null; an order that it claims is replayed.</summary>

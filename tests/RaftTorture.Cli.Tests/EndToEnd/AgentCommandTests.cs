@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 [Platform("Linux", Reason = "the agent runs in a container")]
+[Parallelizable]
 public sealed class AgentCommandTests
 {
     private const int SigTerm = 15;

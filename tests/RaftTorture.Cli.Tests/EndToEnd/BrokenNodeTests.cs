@@ -4,6 +4,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>The same command on nodes that must not pass.</summary>
 [Platform("Linux", Reason = "pauses nodes and looks for processes in /proc")]
+[Parallelizable]
 public class BrokenNodeTests
 {
     [OneTimeSetUp]
@@ -36,7 +37,7 @@ public class BrokenNodeTests
     {
         using var run = TortureRun.StartBroken(
             "E02", "--nemesis", "transfer", "--trigger", "kill all when leader-elected after 500ms", "--nemesis-interval", "2", "--rate", "300",
-            "--time-limit", "40", "--stop-at-violation", "--liveness-limit", "5", "--seed", "12");
+            "--time-limit", "120", "--stop-at-violation", "--liveness-limit", "5", "--seed", "12");
 
         var (exitCode, output, error) = await run.EndAsync();
 

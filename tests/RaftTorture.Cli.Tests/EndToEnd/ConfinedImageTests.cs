@@ -6,6 +6,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>What the nodes of <c>confined-compose.yaml</c> see in one trial in lockstep.</summary>
 [UsesDockerEngine]
+[Parallelizable]
 public sealed class ConfinedImageTests
 {
     private const string MakeImage = """

@@ -4,6 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>The paced schedule on real nodes.</summary>
+[Parallelizable]
 public class DefaultRunTests
 {
     [OneTimeSetUp]

@@ -3,6 +3,7 @@ using System.Xml.Linq;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary><c>raft-torture fuzz</c> with real processes. <c>EpisodeTableTests</c> has the activities and the search, in memory.</summary>
+[Parallelizable, Order(5)]
 public class FuzzTests : SweepFixture
 {
     [Test]

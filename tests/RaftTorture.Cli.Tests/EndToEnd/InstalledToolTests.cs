@@ -5,6 +5,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>The tool as somebody has it who has no sources: packed, and installed where nothing else is.</summary>
+[Parallelizable]
 public class InstalledToolTests
 {
     /// <summary>Plays the reference node and one of the zoo, each by a process of the tool's own.</summary>

@@ -6,6 +6,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>Whoever ends what plays many runs loses none of what was found.</summary>
 [Platform("Linux")]
+[Parallelizable]
 public sealed class InterruptedSimulationTests
 {
     [TestCase("sim --test-count 1000000", "0 of ", "interrupted: ")]

@@ -6,6 +6,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 /// <summary>A harness that is killed outright in the middle of a partition, with a clock that is wrong and disks that are mounted.</summary>
 [Platform("Linux")]
 [UsesDockerEngine]
+[NonParallelizable] // Another run would remove what this one must not leave.
 public sealed class KilledHarnessTests
 {
     private static readonly string[] Faults = ["--nemesis", "partition,clock,power", "--nemesis-interval", "2", "--node-count", "3", "--time-limit", "120"];

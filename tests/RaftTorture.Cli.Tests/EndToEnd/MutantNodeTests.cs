@@ -3,6 +3,7 @@ using System.Diagnostics;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>A node as a mutant, by its command line.</summary>
+[Parallelizable]
 public class MutantNodeTests
 {
     [TestCase("X99", "there is no mutant X99")]

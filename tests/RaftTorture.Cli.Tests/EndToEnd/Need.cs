@@ -19,8 +19,6 @@ internal static class Need
         BeyondSdk.Need(() => Environment.IsPrivilegedProcess && System.IO.File.Exists("/dev/loop-control") && Runs("mkfs.ext4", "-V"), "loop disks", "root, and apt-get install e2fsprogs");
     }
 
-    public static void Interrupts() => BeyondSdk.NeedInterrupts();
-
     public static void Engine() => BeyondSdk.Need(() => Runs("docker", "version"), "a container engine that answers", "apt-get install docker.io, and start dockerd");
 
     /// <summary>The library by which clocks are made wrong where no vDSO can be patched.</summary>

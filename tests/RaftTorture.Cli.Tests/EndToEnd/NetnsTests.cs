@@ -1,10 +1,12 @@
 using System.Text.Json;
+using RaftTorture.Cli.Tests.EndToEnd.Machine;
 using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>The same command in network namespaces, with root and without.</summary>
 [Platform("Linux", Reason = "network namespaces are Linux's")]
+[Parallelizable, Order(3)]
 public class NetnsTests
 {
     [OneTimeSetUp]
@@ -42,7 +44,7 @@ public class NetnsTests
         var receipts = run.Lines("faults.jsonl").Where(line => line.GetProperty("kind").GetString() == "clock").Select(line => line.GetProperty("evidence").GetString()).ToArray();
         Assert.That(receipts, Is.Not.Empty.And.All.StartsWith("by libfaketime: n"));
         Assert.That(output, Does.Contain("--clock-method faketime"), "the command that repeats it asks for it too");
-        Assert.That(SharedMemory(), Is.SubsetOf(before));
+        await Remains.FilesGoneAsync([.. SharedMemory().Except(before)]); // Those of other tests go when these end.
     }
 
     private static string[] SharedMemory() => Directory.GetFiles("/dev/shm", "*faketime*");
@@ -61,9 +63,9 @@ public class NetnsTests
     }
 
     [Test]
+    [NonParallelizable] // The outer process passes the signal on, and the inner one takes it for a second Ctrl-C after half a second.
     public async Task An_interrupted_run_heals_stops_its_nodes_and_is_still_judged()
     {
-        Need.Interrupts();
         using var run = Endless(Privileges.Own, "kill,pause");
         await run.UntilAsync(() => HasFault(run), "a fault");
 

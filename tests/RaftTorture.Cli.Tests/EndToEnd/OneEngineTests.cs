@@ -12,6 +12,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 /// unless a strike makes it move to the other node.
 /// </summary>
 [Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Parallelizable]
 public sealed class OneEngineTests
 {
     private static readonly string[] Cluster = ["--node-count=2", "--concurrency=1", "--rate=50", "--trace"];

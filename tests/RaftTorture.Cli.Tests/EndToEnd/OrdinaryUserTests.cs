@@ -10,6 +10,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 /// <c>nobody</c> may not be able to read them where they are.
 /// </remarks>
 [Platform("Linux", Reason = "user namespaces")]
+[Parallelizable]
 public class OrdinaryUserTests
 {
     private const string CopyPrograms = """

@@ -2,6 +2,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>Systems of others, tortured and judged: one that loses what it acknowledged, and one that does not.</summary>
 [Platform("Linux", Reason = "each node needs an address of its own")]
+[NonParallelizable] // Sentinels and JVMs have fixed times to find each other.
 public sealed class OtherSystemsTests
 {
     /// <remarks>

@@ -4,6 +4,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>A node that does not flush (D01): no kill can show it, and a power cut of all nodes does.</summary>
 [Platform("Linux", Reason = "power cuts take loop devices")]
+[Parallelizable]
 public class PowerCutTests
 {
     private static readonly string[] Cluster =

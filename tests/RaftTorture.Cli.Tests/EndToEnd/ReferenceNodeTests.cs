@@ -5,6 +5,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>The whole way on real processes: the node that must pass.</summary>
 [Platform("Linux", Reason = "pauses nodes and looks for processes in /proc")]
+[Parallelizable, Order(4)]
 public class ReferenceNodeTests
 {
     [OneTimeSetUp]
@@ -75,7 +76,6 @@ public class ReferenceNodeTests
     [Test]
     public async Task An_interrupted_run_heals_stops_its_nodes_and_is_still_judged()
     {
-        Need.Interrupts();
         using var run = TortureRun.Start("--time-limit", "120", "--nemesis", "partition,kill,pause,packet", "--nemesis-interval", "0.5", "--seed", "8");
         await run.UntilAsync(() => HasOk(run) && run.Lines("faults.jsonl").Select(line => line.GetProperty("kind").GetString()).Distinct().Count() == 4, "a fault of each kind");
 
@@ -120,10 +120,13 @@ public class ReferenceNodeTests
     }
 
     [Test]
+    [NonParallelizable] // Another run would end the nodes that this one must not leave.
     public async Task A_killed_harness_leaves_no_node_and_a_history_that_can_be_judged()
     {
         using var run = TortureRun.Start("--time-limit", "120", "--nemesis", "pause", "--nemesis-interval", "0.5", "--seed", "9");
-        await run.UntilAsync(() => HasOk(run) && run.Lines("faults.jsonl").Count > 0, "a paused node");
+        await run.UntilAsync(
+            () => HasOk(run) && Succeeded(run).IsSupersetOf(["read", "write", "cas"]) && run.IsInForce("pause"),
+            "a paused node, and a success of each operation, without which a history is unknown,");
 
         run.Process.Kill();
 
@@ -143,6 +146,9 @@ public class ReferenceNodeTests
         var history = Path.Combine(run.RunDirectory, "history.jsonl");
         return File.Exists(history) && File.ReadAllText(history).Contains("\"type\":\"ok\"", StringComparison.Ordinal);
     }
+
+    private static HashSet<string?> Succeeded(TortureRun run) =>
+        [.. run.Lines("history.jsonl").Where(IsOk).Select(line => line.GetProperty("f").GetString())];
 
     private static bool IsOk(JsonElement line) => line.GetProperty("type").GetString() == "ok";
 }

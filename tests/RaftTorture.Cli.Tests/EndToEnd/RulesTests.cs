@@ -6,6 +6,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary><c>raft-torture rules</c> on copies of tiny-raft, each with a line changed.</summary>
 /// <remarks>These test the real processes, the proxy and the files. <c>RuleTableTests</c> has the scenarios, in memory.</remarks>
+[Parallelizable, Order(1)]
 public class RulesTests : SweepFixture
 {
     private const string Refusal = "if previous >= len(log) or log[previous][0] != ask[\"previous_term\"]:";
@@ -222,12 +223,14 @@ public class RulesTests : SweepFixture
         Assert.That(output, Does.Contain("needs 'leader' in the target file"));
     }
 
+    /// <remarks>Each trial steps through 200 s of the nodes' time, so it gets longer than the others, and few elections.</remarks>
     [Test]
     public async Task A_cluster_that_never_elects_a_leader_is_unknown_after_three_trials()
     {
-        using var run = Rules("--system", TinyRaft(("self.majority(len(votes))", "False")), "--liveness-limit", "1");
+        var system = TinyRaft(("self.majority(len(votes))", "False"), ("ELECTION = (0.3, 0.6)", "ELECTION = (6, 12)"));
+        using var run = TortureRun.StartRules([], "--system", system, "--liveness-limit", "1", "--jobs", "1", "--time-limit", "600");
 
-        var (exitCode, output, error) = await run.EndAsync();
+        var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(10));
 
         Assert.That(exitCode, Is.EqualTo(2), output + error);
         Assert.That(output, Does.Contain("no write succeeded").And.Contain("21 not tested"));

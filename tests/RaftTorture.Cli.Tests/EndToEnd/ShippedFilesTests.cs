@@ -8,6 +8,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 /// <summary>What comes with the tool is found by its name, without a checkout.</summary>
 [Platform("Linux", Reason = "the shipped systems run on Linux")]
 [SupportedOSPlatform("linux")]
+[Parallelizable]
 public sealed class ShippedFilesTests
 {
     private static readonly string[] Shipped =

@@ -4,6 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>Runs on three hosts in namespaces, which <c>ssh-hosts.sh</c> makes.</summary>
+[Parallelizable, Order(6)]
 public sealed class SshWorldTests
 {
     private static readonly string[] Etcd = ["--system", "etcd", "--seed", "1", "--rate", "30"];
@@ -58,7 +59,6 @@ public sealed class SshWorldTests
     [Test]
     public async Task Ctrl_C_heals_the_hosts_also_over_connections_that_the_user_shares()
     {
-        Need.Interrupts();
         await _hosts.AskAsync(
             "printf '  ControlMaster auto\\n  ControlPath %s/%%n.socket\\n' \"$PWD\" >> config; "
             + "for n in n1 n2 n3; do ssh -F config -i key -fN root@$n > /dev/null 2>&1; done");
@@ -74,11 +74,16 @@ public sealed class SshWorldTests
     }
 
     [Nightly]
-    [TestCase("linearizable", "partition,kill,pause,clock", ExitCode.Valid)]
-    [TestCase("serializable", "partition", ExitCode.Invalid)]
-    public async Task Etcd_has_the_verdict_of_its_reads_and_its_logs_and_data_come_back(string reads, string faults, int expected)
+    [TestCase("linearizable", "partition,kill,pause,clock", "40", ExitCode.Valid)]
+    [TestCase("serializable", "partition", "120", ExitCode.Invalid)]
+    public async Task Etcd_has_the_verdict_of_its_reads_and_its_logs_and_data_come_back(
+        string reads, string faults, string seconds, int expected)
     {
-        using var run = _hosts.Run([.. Etcd, "--system-option", $"reads={reads}", "--nemesis", faults, "--time-limit", "40"]);
+        using var run = _hosts.Run(
+        [
+            .. Etcd, "--system-option", $"reads={reads}", "--nemesis", faults, "--nemesis-stable-period", seconds, "--time-limit", seconds,
+            "--stop-at-violation",
+        ]);
 
         var (exitCode, output, error) = await run.EndAsync();
 

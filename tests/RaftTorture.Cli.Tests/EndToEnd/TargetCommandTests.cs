@@ -2,6 +2,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>Systems of others, each started once in a world that takes no privilege: real programs, by what this project says of them.</summary>
 [Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Parallelizable]
 public sealed class TargetCommandTests
 {
     /// <summary>A node only listens, and marks its id as started. The clients share one database, which n1 always leads.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
@@ -16,8 +17,8 @@ internal sealed class TortureRun : IDisposable
     private TortureRun(string? mutant, string[] flags, string[]? under = null, string command = "run")
     {
         // A session of its own, as in a terminal: its process group is the harness and its nodes, and not the tests.
-        var start = new ProcessStartInfo(
-            "setsid", [.. under ?? [], "dotnet", Beside("raft-torture.dll"), command, "--store", _store.FullName, .. flags])
+        string[] harness = ["dotnet", Beside("raft-torture.dll"), command, "--store", _store.FullName, .. flags];
+        var start = new ProcessStartInfo("setsid", [.. DefaultSignals.Prefix, .. under ?? [], .. harness])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -70,9 +71,10 @@ internal sealed class TortureRun : IDisposable
     public static TortureRun StartBroken(string mutant, params string[] flags) => new(mutant, flags);
 
     /// <summary>Waits for the end; the output is what a person would have seen.</summary>
-    public async Task<(int ExitCode, string Output, string Error)> EndAsync()
+    /// <param name="budget">How long it is meant to take, if that is minutes.</param>
+    public async Task<(int ExitCode, string Output, string Error)> EndAsync(TimeSpan budget = default)
     {
-        using var late = new CancellationTokenSource(Limit);
+        using var late = new CancellationTokenSource(Limit + budget);
         await _process.WaitForExitAsync(late.Token);
         return (_process.ExitCode, await _output, await _error);
     }

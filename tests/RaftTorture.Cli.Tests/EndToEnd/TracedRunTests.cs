@@ -4,6 +4,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>Runs whose nodes leave traces are judged by these, too: sound nodes pass, broken ones are told by the guarantee that they break.</summary>
 [Platform("Linux", Reason = "looks for processes in /proc")]
+[Parallelizable]
 public class TracedRunTests
 {
     [OneTimeSetUp]
@@ -30,6 +31,7 @@ public class TracedRunTests
     /// <summary>These worlds copy the nodes' files into the run directory only when the cluster is taken down.</summary>
     [TestCase("netns")]
     [NightlyCase("docker")]
+    [UsesDockerEngine]
     public async Task Traces_on_disks_that_lose_power_are_checked_whole(string world)
     {
         Need.LoopDisks();

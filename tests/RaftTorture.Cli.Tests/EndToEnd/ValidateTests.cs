@@ -6,7 +6,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 /// <summary><c>raft-torture validate</c> with real processes. <c>ValidationTests</c> has the schedule and the answer.</summary>
 public class ValidateTests : SweepFixture
 {
-    [Test, Slow]
+    [Test, Slow, UsesAllCores]
     public async Task A_forgotten_vote_is_one_finding_in_every_file()
     {
         var system = TinyRaft(("self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None"));
@@ -21,7 +21,22 @@ public class ValidateTests : SweepFixture
         Assert.That(File.ReadAllText(Path.Combine(files, "report.html")), Does.Contain("both lead term"));
     }
 
-    [Test, Slow]
+    /// <remarks>Every rule and activity must be decided within the budget. The paced runs are small, to leave them the cores.</remarks>
+    [Test, Slow, UsesAllCores]
+    public async Task A_sound_system_is_valid_without_expected_gaps()
+    {
+        var budget = TimeSpan.FromMinutes(5);
+        using var run = TortureRun.StartValidate(
+            TinyRaft(), "--budget", $"{budget.TotalMinutes}", "--seed", "1", "--node-count", "3", "--rate", "50");
+
+        var (exitCode, output, error) = await run.EndAsync(budget);
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
+        Assert.That(output, Does.Match(@"no finding; [1-9]\d rules held, [1-9][\d,]* of [\d,]+ accidents tried, [1-9]\d* runs? valid"));
+        Assert.That(output, Does.Not.Contain("left out"));
+    }
+
+    [Test, Slow, UsesAllCores]
     public async Task A_sound_system_is_valid_when_the_gaps_of_a_short_budget_are_expected()
     {
         var system = TinyRaft();

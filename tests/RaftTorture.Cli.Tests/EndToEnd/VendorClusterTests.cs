@@ -6,6 +6,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>etcd in the image of <c>etcd-image.sh</c>, alone and in a Compose file.</summary>
 [UsesDockerEngine]
+[Parallelizable, Order(2)]
 public sealed class VendorClusterTests
 {
     private readonly string _image = $"rafttorture-tests-etcd:{Guid.NewGuid():n}";
@@ -112,12 +113,14 @@ public sealed class VendorClusterTests
         }
     }
 
-    [Nightly]
-    [TestCase("false", "partition,kill,pause,clock", ExitCode.Valid)]
-    [TestCase("true", "partition", ExitCode.Invalid)]
-    public async Task A_compose_file_has_the_verdict_of_its_reads(string stale, string faults, int expected)
+    /// <remarks>The run with stale reads ends at the first one, so its long limit costs nothing.</remarks>
+    [TestCase("false", "partition,kill,pause,clock", "40", ExitCode.Valid)]
+    [TestCase("true", "partition", "120", ExitCode.Invalid)]
+    public async Task A_compose_file_has_the_verdict_of_its_reads(string stale, string faults, string seconds, int expected)
     {
-        using var run = StartCompose("--system-option", $"stale={stale}", "--nemesis", faults, "--time-limit", "40");
+        using var run = StartCompose(
+            "--system-option", $"stale={stale}", "--nemesis", faults, "--nemesis-stable-period", seconds, "--time-limit", seconds,
+            "--stop-at-violation");
 
         var (exitCode, output, error) = await run.EndAsync();
 
@@ -131,7 +134,7 @@ public sealed class VendorClusterTests
     {
         using var run = TortureRun.Start(
             "--system", $"{Target("etcd-in-image.yaml")}@{_image}", "--world", "docker", "--node-count", "3", "--seed", "1", "--rate", "30",
-            "--nemesis", "kill,power", "--db-node-targets", "all", "--time-limit", "40");
+            "--nemesis", "kill,power", "--db-node-targets", "all", "--nemesis-stable-period", "40", "--time-limit", "40");
 
         var (exitCode, output, error) = await run.EndAsync();
 

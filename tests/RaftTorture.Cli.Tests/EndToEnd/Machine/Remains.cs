@@ -33,6 +33,10 @@ internal static class Remains
     /// <summary>Waits until none of these tables is there.</summary>
     public static Task TablesGoneAsync(IReadOnlyList<string> tables) => UntilEmptyAsync(async () => [.. tables.Intersect(await TablesAsync())]);
 
+    /// <summary>Waits until none of these files is there.</summary>
+    public static Task FilesGoneAsync(IReadOnlyList<string> files) =>
+        UntilEmptyAsync(() => Task.FromResult<IReadOnlyList<string>>([.. files.Where(File.Exists)]));
+
     private static IEnumerable<string> Mounts(TortureRun run) => Read("/proc/self/mounts").Split('\n').Where(line => line.Contains(run.Store));
 
     private static async Task<IEnumerable<string>> OfEngineAsync(TortureRun run, params string[] list)
