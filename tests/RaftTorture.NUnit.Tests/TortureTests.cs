@@ -55,12 +55,11 @@ public sealed class TortureTests
     }
 
     [Test, Slow, UsesAllCores]
-    public async Task A_validation_finds_a_client_that_never_sees_a_value()
+    public async Task A_validation_finds_followers_that_never_see_a_value()
     {
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
 
-        var verdict = await Torture.ValidateAsync(
-            () => Raft(read: (_, _, _) => Task.FromResult<string?>(null), reportsLeader: true), TimeSpan.FromMinutes(1));
+        var verdict = await Torture.ValidateAsync(() => Raft(read: ReadOnlyAtLeaderAsync, reportsLeader: true), TimeSpan.FromMinutes(1));
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid), verdict.Summary);
         Assert.That(File.ReadAllText(Torture.Attachments(verdict).Single()), Does.Contain("seen by"));
@@ -184,6 +183,12 @@ public sealed class TortureTests
 
     private static async Task<bool> IsLeaderAsync(NodePlace node, CancellationToken cancellationToken) =>
         (await Http.GetStringAsync($"http://{node.Address}/status", cancellationToken)).Contains("\"role\":\"leader\"");
+
+    /// <summary>If the leader answered "absent" too, that would be taken for a wrong description, and not for a finding.</summary>
+    private static async Task<string?> ReadOnlyAtLeaderAsync(NodePlace node, string key, CancellationToken cancellationToken) =>
+        await IsLeaderAsync(node, cancellationToken)
+            ? Answer(await ClientOf(node).ExecuteAsync(new KvCommand.Get(key), cancellationToken))
+            : null;
 
     private static bool IsListening(string address) =>
         IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(listener => listener.Port == IPEndPoint.Parse(address).Port);
