@@ -49,7 +49,8 @@ public class ReferenceNodeTests
     [Test, Nightly]
     public async Task Nothing_is_wrong_with_the_reference_node_under_everything_at_once()
     {
-        using var run = TortureRun.Start("--nemesis", "all", "--nemesis-interval", "2", "--time-limit", "20", "--seed", "7");
+        using var run = TortureRun.Start(
+            "--nemesis", "all", "--nemesis-interval", "2", "--nemesis-stable-period", "20", "--time-limit", "20", "--seed", "7");
 
         var (exitCode, output, error) = await run.EndAsync();
 
