@@ -30,6 +30,19 @@ public class FuzzTests : SweepFixture
         Assert.That((await again.EndAsync()).ExitCode, Is.EqualTo(1));
     }
 
+    [Test, Slow]
+    public async Task A_node_that_hangs_at_its_restart_is_a_finding()
+    {
+        const string start = "        whole = 0\n";
+        var system = TinyRaft((start, $"{start}        time.sleep(1e6 if os.path.exists(self.path) else 0)\n"));
+        using var run = TortureRun.StartFuzz([], "--system", system, "--episode", "catch-up/behind: power-cut at message 1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(output, Does.Contain("is still not ready").And.Contain("it ran, but did not become ready"));
+    }
+
     [Test]
     public async Task An_episode_passes_on_a_sound_system_without_root()
     {

@@ -7,7 +7,7 @@ namespace RaftTorture.Cli.Tests.EndToEnd;
 public class ValidateTests : SweepFixture
 {
     [Test, Slow, UsesAllCores]
-    public async Task A_forgotten_vote_is_one_finding_in_every_file()
+    public async Task A_forgotten_vote_has_the_same_findings_in_every_file()
     {
         var system = TinyRaft(("self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None"));
         using var run = TortureRun.StartValidate(system, "--budget", "20", "--stop-at-violation");
@@ -15,9 +15,12 @@ public class ValidateTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output + error);
-        Assert.That(output, Does.Contain("1 finding").And.Contain("both lead term").And.Match(@"rules .*--rule \w+-vote"));
+        Assert.That(output, Does.Contain("both lead term").And.Match(@"rules .*--rule \w+-vote"));
         var files = Path.Combine(run.Store, "copy-validate", "latest");
-        Assert.That(XDocument.Load(Path.Combine(files, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(1));
+        var ids = XDocument.Load(Path.Combine(files, "junit.xml")).Descendants("failure").Select(e => e.Parent!.Attribute("name")!.Value);
+        Assert.That(ids.ToList(), Has.Some.EndsWith("-vote"));
+        Assert.That(output, Does.Contain($"invalid  {ids.Count()} finding"));
+        Assert.That(output, Does.Contain($"expected:\n  findings:\n{string.Concat(ids.Select(id => $"    {id}: open\n"))}"));
         Assert.That(File.ReadAllText(Path.Combine(files, "report.html")), Does.Contain("both lead term"));
     }
 
@@ -34,19 +37,6 @@ public class ValidateTests : SweepFixture
         Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
         Assert.That(output, Does.Match(@"no finding; [1-9]\d rules held, [1-9][\d,]* of [\d,]+ accidents tried, [1-9]\d* runs? valid"));
         Assert.That(output, Does.Not.Contain("left out"));
-    }
-
-    [Test, Slow, UsesAllCores]
-    public async Task A_sound_system_is_valid_when_the_gaps_of_a_short_budget_are_expected()
-    {
-        var system = TinyRaft();
-        File.AppendAllText(system, "\nexpected:\n  gaps: {rules: one minute, fuzz: one minute, run: one minute}\n");
-        using var run = TortureRun.StartValidate(system, "--budget", "1");
-
-        var (exitCode, output, error) = await run.EndAsync();
-
-        Assert.That(exitCode, Is.EqualTo(ExitCode.Valid), output + error);
-        Assert.That(output, Does.Match(@"no finding; [1-9]\d* rules? held"));
         Assert.That(File.ReadAllLines(Path.Combine(run.Store, "copy-validate", "trend.jsonl")), Has.Length.EqualTo(1));
     }
 

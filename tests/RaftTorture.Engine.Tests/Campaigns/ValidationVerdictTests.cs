@@ -124,6 +124,18 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(outcome.Reservations.Single(), Does.StartWith("rules has passed nothing"));
     }
 
+    [Test]
+    public async Task A_method_that_is_listed_as_a_gap_need_not_pass()
+    {
+        Campaign = Campaign with { Expected = Expectations.None with { Gaps = new Dictionary<string, string> { ["fuzz"] = "no time" } } };
+
+        var outcome = await PlayAsync(
+            each => each.Method == Method.Fuzz ? With(each, [], new LedgerEntry(Hit.Name, new Missed("no time"))) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(outcome.Answer!.ExpectationNotes, Is.EqualTo(["fuzz was not decided: no time"]));
+    }
+
     [TestCase("valid", Validity.Valid)]
     [TestCase("stalls", Validity.Invalid)]
     [TestCase("misses", Validity.Unknown)]
