@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
