@@ -140,17 +140,18 @@ public sealed class ValidationAnswer
 
     /// <summary>
     /// What the target file must expect so that its findings, and what they keep from being tested, leave the verdict valid. Null if it
-    /// does already, or if there is no target file.
+    /// does already, or if there is no target file. Ids of earlier versions are replaced by those of today.
     /// </summary>
     public Expectations? ToExpect
     {
         get
         {
-            var findings = Findings.Where(each => each.Expected is null).Select(each => KeyValuePair.Create(each.Id, "open")).ToList();
+            var findings = Findings.Select(each => KeyValuePair.Create(each.Id, each.Expected ?? "open"));
+            var unseen = _expected.Findings.Where(each => !WasSeen(each.Key));
             var gaps = Blocked.Where(each => !_ledger.IsExpectedGap(each.Name) && !_expected.Gaps.ContainsKey(NameOf(each.Method)))
                 .Select(each => KeyValuePair.Create(each.Name, $"blocked by {string.Join(", ", each.Findings)}")).ToList();
-            return findings.Count + gaps.Count == 0 || !_plan.Methods!.Contains(Method.Check) ? null
-                : new(new OrderedDictionary<string, string>([.. _expected.Findings, .. findings]),
+            return !(HasUnexpected || gaps.Count > 0) || !_plan.Methods!.Contains(Method.Check) ? null
+                : new(new OrderedDictionary<string, string>([.. findings, .. unseen]),
                     new OrderedDictionary<string, string>([.. _expected.Gaps, .. gaps]));
         }
     }

@@ -4,7 +4,7 @@ using RaftTorture.TestKit;
 namespace RaftTorture.Cli.Tests.EndToEnd;
 
 /// <summary>The paced schedule on real nodes.</summary>
-[Parallelizable]
+[NonParallelizable] // Its runs must reach their situations within a few seconds.
 public class DefaultRunTests
 {
     [OneTimeSetUp]

@@ -193,6 +193,7 @@ public class ValidationVerdictTests : ValidationFixture
 
         Assert.That((outcome.Validity, outcome.Mistakes.Count(each => each.Expected is not null)), Is.EqualTo((validity, 1)));
         Assert.That(outcome.Answer!.ExpectationNotes.Single(), Does.StartWith($"{NilPointer} is now called {outcome.Mistakes[^1].Id}"));
+        Assert.That(outcome.Answer.ToExpect?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Mistakes.Select(each => each.Id)));
     }
 
     [Test]
