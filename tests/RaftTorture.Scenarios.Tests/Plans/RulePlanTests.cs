@@ -39,7 +39,8 @@ public sealed class RulePlanTests
     }
 
     [TestCase("figure-8", "linearizable", RuleState.Broken)]
-    [TestCase("figure-8", "liveness", RuleState.FailedEarlier)]
+    [TestCase("figure-8", "liveness", RuleState.Broken)]
+    [TestCase("old-reply", "liveness", RuleState.FailedEarlier)]
     [TestCase("deposed-read", RuleOutcome.Elections, RuleState.FailedEarlier)]
     [TestCase("one-vote", RuleOutcome.Elections, RuleState.Broken)]
     [TestCase("one-vote", "processes", RuleState.NotTested)]
