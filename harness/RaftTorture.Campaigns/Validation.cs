@@ -54,7 +54,7 @@ public static class Validation
         var budget = 60 * plan.BudgetMinutes;
         return method switch
         {
-            Method.Rules => Math.Min(budget * 35 / 100, 290),
+            Method.Rules => Math.Min(budget / 2, 600), // They end when they are decided. The verdict waits for each.
             Method.Fuzz => Math.Min(budget * 35 / 100, 900),
             Method.Run => Math.Min(budget * 15 / 100, 60),
             _ => budget / 5,

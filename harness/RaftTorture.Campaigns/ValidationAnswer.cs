@@ -86,7 +86,7 @@ public sealed class ValidationAnswer
         .Where(rule => rule != Ledger.WholeMethod && !(HasUnexpected && _ledger[Method.Rules].Blockers(rule).Any()));
 
     /// <summary>Whether runs have ended, and the verdict still waits for one that passes.</summary>
-    internal bool LacksRun => !HasUnexpected && ResultsOf(Method.Run).Count > 0 && !_ledger[Method.Run].HasPass
+    internal bool LacksRun => !HasUnexpected && ResultsOf(Method.Run).Count > 0 && !_ledger[Method.Run].HasDecidedSubject
         && !_expected.Gaps.ContainsKey(NameOf(Method.Run));
 
     /// <summary>How many pairs of a step and an accident were seen to hit, and how many the activities have that were counted.</summary>
@@ -118,7 +118,7 @@ public sealed class ValidationAnswer
                 return [$"the check of the description has failed: {check.Sentence}"];
             var reasons = GapMethods.Where(method => !_expected.Gaps.ContainsKey(NameOf(method)))
                 .Select(method => WhyUndecided(method, _ledger.UnexpectedGaps(method))).OfType<string>().ToList();
-            return reasons.Count > 0 || MainMethods.Any(method => _ledger[method].HasPass) ? reasons : ["nothing was tested"];
+            return reasons.Count > 0 || MainMethods.Any(method => _ledger[method].HasDecidedSubject) ? reasons : ["nothing was tested"];
         }
     }
 
@@ -161,7 +161,7 @@ public sealed class ValidationAnswer
         from method in MainMethods
         let ledger = _ledger[method]
         let open = ledger.OpenSubjects().Except([Ledger.WholeMethod]).Select(name => (Name: name, Ids: ledger.Blockers(name))).ToList()
-        from each in ledger.HasPass || !open.TrueForAll(each => each.Ids.Any())
+        from each in ledger.HasDecidedSubject || !open.TrueForAll(each => each.Ids.Any())
             ? open
             : [(NameOf(method), ledger.Failures.Select(failure => failure.Id).Distinct())]
         where each.Ids.Any() && !HasStopped
@@ -289,7 +289,7 @@ public sealed class ValidationAnswer
                 : $"{name} did not decide {names}. {first.Name}: {first.Why}";
         }
 
-        if (method == Method.Check || ledger.HasPass || ledger.NeedsAll)
+        if (method == Method.Check || ledger.HasDecidedSubject || ledger.NeedsAll)
             return null;
         if (_results[method].ToList() is not [var result, ..] results)
             return _shard == Shard.Whole && _plan.Methods!.Contains(method) ? $"{name} has not run: the time was up" : null;

@@ -22,8 +22,8 @@ public interface ICaseSchedule
 /// <summary>Fits the cases of a <see cref="Validation"/> into its budget.</summary>
 /// <remarks>
 /// Sweeps use all cores, so they run one after the other. Paced runs mostly wait, and go beside them. With room for only one case, all
-/// come in the order of their numbers. The check and the points run alone. So does the repeat of an unresolved run, for which the sweep
-/// leaves time at the end.
+/// come in the order of their numbers, until undecided rules need the rest of the time. The check and the points run alone. So does the
+/// repeat of an unresolved run, for which the sweep leaves time at the end.
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
@@ -159,7 +159,12 @@ public sealed class ValidationSchedule : ICaseSchedule
     {
         var ahead = _open.TakeWhile(each => !RunsAlone(each));
         if (running.Count == 0 && (limit == 1 || !ahead.Any()))
-            return _open.FirstOrDefault();
+        {
+            return _open is not [var next, ..] ? null
+                : LeavesNoTimeForRules(next) ? _open.Find(each => each.Method == Method.Rules) ?? next
+                : next;
+        }
+
         if (_repeats.Count > 0 && !running.Any(IsSweep))
             return null;
         var mayRun = WorldCatalog.Find(_plan.Worlds[0]).RunsSideBySide || running.All(IsSweep);
@@ -211,6 +216,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     }
 
     private string[] OpenRules() => [.. Answer.OpenRules];
+
+    /// <summary>Whether a case that the verdict does not wait for would take the time that undecided rules need.</summary>
+    private bool LeavesNoTimeForRules(CampaignCase next) =>
+        _begun.IsSupersetOf([Method.Fuzz, Method.Run]) && !Answer.LacksRun && OpenRules() is [_, ..] open
+        && SecondsLeft < SecondsFor(open) + Validation.TimeLimitSeconds(_plan, next.Method!.Value) + _runOverheadSeconds;
 
     /// <summary>
     /// Rules hardly depend on the seed. So they come again only to decide the rest, and all of them only in long validations.

@@ -32,7 +32,7 @@ public sealed class Ledger
     public IEnumerable<LedgerEntry> Unresolved => _bySubject.SelectMany(same => UnresolvedOf(same.Key));
 
     /// <summary>Whether any subject is decided.</summary>
-    public bool HasPass => _bySubject.Any(same => IsDecided(same.Key));
+    public bool HasDecidedSubject => _bySubject.Any(same => IsDecided(same.Key));
 
     /// <summary>Whether there are subjects, and each needs something that is missing.</summary>
     public bool NeedsAll => _bySubject.Count > 0 && _bySubject.All(same => HasNeed(same.Key));
@@ -45,7 +45,7 @@ public sealed class Ledger
     /// <summary>The verdict if no failure and no gap is expected.</summary>
     /// <inheritdoc cref="OpenSubjects" path="/param"/>
     public Validity Decide(bool countsNeeds) => Failures.Any() ? Validity.Invalid
-        : HasPass && !OpenSubjects(countsNeeds).Any() ? Validity.Valid
+        : HasDecidedSubject && !OpenSubjects(countsNeeds).Any() ? Validity.Valid
         : Validity.Unknown;
 
     /// <summary>Whether a subject has passed, a rule in each of its cases, or has a failure that answers its question.</summary>

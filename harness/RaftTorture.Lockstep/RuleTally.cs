@@ -17,7 +17,7 @@ internal sealed class RuleTally(Rule rule)
     private const int MaxAttemptsWithTime = 30;
 
     /// <summary>Shares of the time limit: for building a situation a second time, and for those further attempts.</summary>
-    private const double ShareForRepeats = 0.15, ShareForAttempts = 0.9;
+    private const double ShareForRepeats = 0.1, ShareForAttempts = 0.6;
 
     /// <summary>How often a variant must lack something or crash before it is given up, and how often a case is built.</summary>
     private const int FewAttempts = 2;

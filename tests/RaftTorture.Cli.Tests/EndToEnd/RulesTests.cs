@@ -224,7 +224,7 @@ public class RulesTests : SweepFixture
     }
 
     /// <remarks>Each trial steps through 200 s of the nodes' time, so it gets longer than the others, and few elections.</remarks>
-    [Test]
+    [Test, Nightly]
     public async Task A_cluster_that_never_elects_a_leader_is_unknown_after_three_trials()
     {
         var system = TinyRaft(("self.majority(len(votes))", "False"), ("ELECTION = (0.3, 0.6)", "ELECTION = (6, 12)"));

@@ -118,12 +118,13 @@ internal sealed class TortureRun : IDisposable
         await _process.WaitForExitAsync();
     }
 
-    public async Task UntilAsync(Func<bool> condition, string what)
+    /// <inheritdoc cref="EndAsync" path="/param"/>
+    public async Task UntilAsync(Func<bool> condition, string what, TimeSpan budget = default)
     {
         var since = Stopwatch.StartNew();
         while (!condition())
         {
-            if (since.Elapsed > Limit || (_process.HasExited && !condition() && since.Elapsed > TimeSpan.FromSeconds(10)))
+            if (since.Elapsed > Limit + budget || (_process.HasExited && !condition() && since.Elapsed > TimeSpan.FromSeconds(10)))
                 Assert.Fail($"{what} never came; the run printed:\n{(_process.HasExited ? await _output + await _error : "(it still runs)")}");
             await Task.Delay(20);
         }

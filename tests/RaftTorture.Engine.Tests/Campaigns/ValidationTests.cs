@@ -215,6 +215,28 @@ public class ValidationTests : ValidationFixture
         Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
     }
 
+    /// <remarks>The pool goes down to one case when a run is late.</remarks>
+    [TestCase(Validity.Valid, Method.Run, 45)]
+    [TestCase(Validity.Unknown, Method.Rules, 60)]
+    public void No_run_takes_the_time_that_the_search_has_left_for_undecided_rules(Validity rule, Method method, int seconds)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var check = schedule.TakeNext([], limit: 2)!;
+        schedule.Add(check, ScriptedPlayer.Valid(check));
+        var rules = schedule.TakeNext([], limit: 2)!;
+        var run = schedule.TakeNext([rules], limit: 2)!;
+        schedule.Add(run, ScriptedPlayer.Valid(run));
+        schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
+        var search = schedule.TakeNext([], limit: 2)!;
+        now = TimeSpan.FromSeconds(540);
+        schedule.Add(search, Tested(search, Hit));
+
+        var last = schedule.TakeNext([], limit: 1)!;
+
+        Assert.That((last.Method, last.TimeLimitSeconds), Is.EqualTo((method, seconds)));
+    }
+
     [TestCase(600, false)]
     [TestCase(630, true)]
     public void A_case_is_ended_soon_after_the_budget(int seconds, bool mustEnd)
@@ -324,6 +346,8 @@ public class ValidationTests : ValidationFixture
     [Test]
     public async Task Runs_that_are_all_undecided_make_the_verdict_unknown()
     {
+        Campaign = PlanOf(15);
+
         var outcome = await PlayAsync(
             each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Sentence = "no kill" } : null);
 
@@ -365,7 +389,7 @@ public class ValidationTests : ValidationFixture
         await PlayAsync(_ => null);
 
         Assert.That(Played[0].Method, Is.EqualTo(Method.Fuzz));
-        Assert.That(Played.Sum(each => each.TimeLimitSeconds), Is.InRange(360, 390));
+        Assert.That(Played.Sum(each => each.TimeLimitSeconds), Is.InRange(270, 300));
     }
 
     [Test]

@@ -93,7 +93,7 @@ internal sealed class SweepLedgerTests
         MemoryCluster.Sweep(
             search, _ => sound with { HangsAfterPowerCut = hangsAgain || !WasUnresolved() }, sound.Measure(), (_, _) => ++trials == 12);
 
-        Assert.That((WasUnresolved(), search.Ledger.HasPass), Is.EqualTo((true, true)));
+        Assert.That((WasUnresolved(), search.Ledger.HasDecidedSubject), Is.EqualTo((true, true)));
         Assert.That(search.Ledger.Decide(countsNeeds: true), Is.EqualTo(validity));
 
         bool WasUnresolved() => search.Ledger.Entries.Any(entry => entry.Outcome is TrialOutcome.Unresolved);
