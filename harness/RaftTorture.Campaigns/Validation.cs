@@ -31,6 +31,9 @@ public static class Validation
     /// <summary>Two of each size of cluster.</summary>
     private const int RunsOfRound = 6;
 
+    /// <summary>The verdict waits for each rule, so slow rules may exceed their share if the other methods keep this time.</summary>
+    private const int SecondsBesideRules = 300;
+
     /// <param name="world">That of the paced runs.</param>
     /// <param name="methods">Those that the system allows.</param>
     /// <exception cref="PlanException">The budget is out of range.</exception>
@@ -54,7 +57,7 @@ public static class Validation
         var budget = 60 * plan.BudgetMinutes;
         return method switch
         {
-            Method.Rules => Math.Min(budget / 2, 600), // They end when they are decided. The verdict waits for each.
+            Method.Rules => Math.Min(Math.Clamp(budget - SecondsBesideRules, budget * 35 / 100, budget / 2), 600),
             Method.Fuzz => Math.Min(budget * 35 / 100, 900),
             Method.Run => Math.Min(budget * 15 / 100, 60),
             _ => budget / 5,

@@ -50,6 +50,9 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     private const double ShrinkShare = 0.2;
 
+    /// <summary>Deciding each activity takes about as long as deciding each rule. This leaves a margin.</summary>
+    private const double SearchTimePerRulesTime = 1.5;
+
     private readonly CampaignPlan _plan;
     private readonly Shard _shard;
     private readonly Func<TimeSpan> _clock;
@@ -187,9 +190,12 @@ public sealed class ValidationSchedule : ICaseSchedule
         }
 
         // Each search measures the system and counts the steps anew. So it goes on if it keeps no runs waiting, until only the time for
-        // the undecided rules is left.
-        if (method == Method.Fuzz && isBesideRuns && !Answer.HasPoints && Answer.Rules.Count > 0)
-            seconds = Math.Max(seconds, (int)SecondsLeft - SecondsFor(OpenRules()));
+        // the undecided rules is left. Runs after the first wait for as long as it may need to decide each activity.
+        if (method == Method.Fuzz && !Answer.HasPoints && Answer.Rules.Count > 0 && (isBesideRuns || _begun.Contains(Method.Run)))
+        {
+            var wanted = isBesideRuns ? BudgetSeconds : SearchTimePerRulesTime * Answer.ResultsOf(Method.Rules)[0].Seconds;
+            seconds = Math.Max(seconds, (int)Math.Min(wanted, SecondsLeft - SecondsFor(OpenRules())));
+        }
 
         // The first case of each method begins however late it is.
         var isFirst = !_begun.Contains(method);

@@ -215,18 +215,43 @@ public class ValidationTests : ValidationFixture
         Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
     }
 
+    [TestCase(1, 21)]
+    [TestCase(9, 240)]
+    [TestCase(10, 300)]
+    [TestCase(240, 600)]
+    public async Task Rules_exceed_their_share_only_where_the_search_keeps_five_minutes(int minutes, int seconds)
+    {
+        Campaign = PlanOf(minutes);
+
+        await PlayAsync(_ => null);
+
+        Assert.That(Played.First(each => each.Method == Method.Rules).TimeLimitSeconds, Is.EqualTo(seconds));
+    }
+
     /// <remarks>The pool goes down to one case when a run is late.</remarks>
+    [TestCase(100, 210)]
+    [TestCase(200, 300)]
+    [TestCase(280, 320)]
+    public void The_search_of_a_slow_system_exceeds_its_share_although_runs_wait(int rulesSeconds, int seconds)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var rules = BeginRulesAndPassRun(schedule);
+        now = TimeSpan.FromSeconds(rulesSeconds);
+        schedule.Add(rules, Tested(rules, Held) with { Seconds = rulesSeconds });
+
+        var search = schedule.TakeNext([], limit: 1)!;
+
+        Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
+    }
+
     [TestCase(Validity.Valid, Method.Run, 45)]
     [TestCase(Validity.Unknown, Method.Rules, 60)]
     public void No_run_takes_the_time_that_the_search_has_left_for_undecided_rules(Validity rule, Method method, int seconds)
     {
         var now = TimeSpan.Zero;
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
-        var check = schedule.TakeNext([], limit: 2)!;
-        schedule.Add(check, ScriptedPlayer.Valid(check));
-        var rules = schedule.TakeNext([], limit: 2)!;
-        var run = schedule.TakeNext([rules], limit: 2)!;
-        schedule.Add(run, ScriptedPlayer.Valid(run));
+        var rules = BeginRulesAndPassRun(schedule);
         schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
         var search = schedule.TakeNext([], limit: 2)!;
         now = TimeSpan.FromSeconds(540);
@@ -519,5 +544,15 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Select(each => each.Method), Does.Contain(Method.Run));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
         Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
+    }
+
+    private static CampaignCase BeginRulesAndPassRun(ValidationSchedule schedule)
+    {
+        var check = schedule.TakeNext([], limit: 2)!;
+        schedule.Add(check, ScriptedPlayer.Valid(check));
+        var rules = schedule.TakeNext([], limit: 2)!;
+        var run = schedule.TakeNext([rules], limit: 2)!;
+        schedule.Add(run, ScriptedPlayer.Valid(run));
+        return rules;
     }
 }
