@@ -193,7 +193,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         // the undecided rules is left. Runs after the first wait for as long as it may need to decide each activity.
         if (method == Method.Fuzz && !Answer.HasPoints && Answer.Rules.Count > 0 && (isBesideRuns || _begun.Contains(Method.Run)))
         {
-            var wanted = isBesideRuns ? BudgetSeconds : SearchTimePerRulesTime * Answer.ResultsOf(Method.Rules)[0].Seconds;
+            var rulesSeconds = Answer.ResultsOf(Method.Rules).Sum(result => result.Seconds);
+            var wanted = isBesideRuns ? BudgetSeconds : SearchTimePerRulesTime * rulesSeconds;
             seconds = Math.Max(seconds, (int)Math.Min(wanted, SecondsLeft - SecondsFor(OpenRules())));
         }
 
