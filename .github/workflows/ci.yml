@@ -35,18 +35,16 @@ jobs:
         with:
           name: test-results
           path: TestResults/ci
-  # The tracer is checked in as a binary, and only the compiler that made it gives the same bytes.
-  tracer:
+  # Only the compilers that made the checked-in binaries give the same bytes, and Ubuntu has others.
+  binaries:
     runs-on: ubuntu-24.04
     container: debian:12
     timeout-minutes: 10
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev binutils
+      - run: |
+          apt-get update
+          apt-get install -y --no-install-recommends git ca-certificates gcc libc6-dev gcc-aarch64-linux-gnu linux-libc-dev-arm64-cross
       - uses: actions/checkout@v6
-      - name: Compare the checked-in binary with its source
-        working-directory: harness/RaftTorture.Linux/Clocks/Timekeeper
-        run: sh build.sh /tmp && cmp /tmp/timekeeper.x86-64 timekeeper.x86-64
-      - run: apt-get install -y --no-install-recommends gcc-aarch64-linux-gnu linux-libc-dev-arm64-cross
-      - name: Compare the checked-in container runtime with its source
-        working-directory: harness/RaftTorture.Linux/Containers/Runtime
-        run: for each in x86-64 arm64; do sh build.sh "$each" /tmp; cmp "/tmp/runtime.$each" "runtime.$each"; done
+      # The checkout belongs to the runner's user, and the container runs as root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: bash .ci/binaries

@@ -39,7 +39,7 @@ internal sealed class SkewBlob
     {
         Code = Resource($"{name}.bin");
         var lines = Encoding.ASCII.GetString(Resource($"{name}.offsets")).Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        _entries = lines.Where(line => !line.StartsWith('#')).Select(line => line.Split(' ')).ToDictionary(pair => pair[0], pair => Hex(pair[1]));
+        _entries = lines.Select(line => line.Split(' ')).ToDictionary(pair => pair[0], pair => Hex(pair[1]));
     }
 
     /// <summary>Why this machine is not supported, or null if it is.</summary>

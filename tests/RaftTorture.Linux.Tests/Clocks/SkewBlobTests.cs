@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.WorldKit;
 
@@ -7,24 +5,6 @@ namespace RaftTorture.Linux.Tests.Clocks;
 
 public sealed class SkewBlobTests
 {
-    /// <remarks>Another compiler makes other bytes of the same source: then only their shape can be compared.</remarks>
-    [Test]
-    public async Task The_bytes_that_are_checked_in_are_what_the_source_compiles_to()
-    {
-        Require.Programs("gcc", "objcopy");
-        using var directory = new TemporaryDirectory();
-        using var build = Process.Start("sh", [Path.Combine(Source(), "build.sh"), directory.Path]);
-        await build.WaitForExitAsync();
-
-        Assert.That(build.ExitCode, Is.Zero);
-        var (offsets, code) = BuiltIn(directory.Path);
-        var (theirOffsets, theirCode) = BuiltIn(Source());
-        Assert.That(code[..SkewBlob.TableBytes], Is.EqualTo(theirCode[..SkewBlob.TableBytes]));
-        Assert.That(offsets.Select(Name), Is.EqualTo(theirOffsets.Select(Name)));
-        if (offsets[0] == theirOffsets[0])
-            Assert.That((offsets, code), Is.EqualTo((theirOffsets, theirCode)));
-    }
-
     [Test]
     public void It_begins_with_a_table_that_lies_nothing()
     {
@@ -62,13 +42,4 @@ public sealed class SkewBlobTests
             () => SkewBlob.OfThisMachine.JumpsFor(new Dictionary<string, int> { ["__vdso_time"] = 64 }),
             Throws.TypeOf<RaftTorture.Linux.KernelException>());
     }
-
-    /// <summary>The compiler and the offsets, a line each, and the bytes.</summary>
-    private static (string[] Offsets, byte[] Code) BuiltIn(string directory) =>
-        (File.ReadAllLines(Path.Combine(directory, "skew.x86-64.offsets")), File.ReadAllBytes(Path.Combine(directory, "skew.x86-64.bin")));
-
-    private static string Name(string line) => line[..line.IndexOf(' ')];
-
-    private static string Source([CallerFilePath] string here = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(here)!, "../../../harness/RaftTorture.Linux/Clocks/Blob"));
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using RaftTorture.Linux.Clocks;
 using RaftTorture.Lockstep;
 using RaftTorture.WorldKit;
@@ -182,26 +181,6 @@ public sealed class TimekeeperTests
         Assert.That(_process!.WaitForExit(Limit), Is.True);
         Assert.That(_process.ExitCode, Is.EqualTo(code));
     }
-
-    /// <remarks>Another compiler makes other bytes of the same source. The job <c>tracer</c> in ci.yml has the right one.</remarks>
-    [Test]
-    public void The_program_that_is_checked_in_is_what_the_source_compiles_to()
-    {
-        Require.Programs("gcc", "strip");
-        using var compiler = Process.Start(new ProcessStartInfo("gcc", "--version") { RedirectStandardOutput = true })!;
-        using var build = Process.Start("sh", [Path.Combine(Source(), "build.sh"), _directory.Path]);
-        build.WaitForExit();
-
-        Assert.That(build.ExitCode, Is.Zero);
-        if (compiler.StandardOutput.ReadLine() is var version && version?.Contains("Debian 12.2.0", StringComparison.Ordinal) is not true)
-            Assert.Ignore($"the binary can be compared only with gcc 12.2.0 of Debian 12, and this is {version}");
-        Assert.That(Program(_directory.Path), Is.EqualTo(Program(Source())));
-
-        static byte[] Program(string folder) => File.ReadAllBytes(Path.Combine(folder, "timekeeper.x86-64"));
-    }
-
-    private static string Source([CallerFilePath] string file = "") =>
-        Path.GetFullPath(Path.Combine(file, "../../../../harness/RaftTorture.Linux/Clocks/Timekeeper"));
 
     private string[] Notes() => File.ReadAllLines(Path.Combine(_directory.Path, "notes"));
 
