@@ -35,6 +35,7 @@ internal sealed class ContainerSetup
     public static bool IsSupported => RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.Arm64;
 
     /// <summary>Mounts a new file system. A missing mount point is created.</summary>
+    /// <remarks>For <c>proc</c> and <c>sysfs</c>, the container does not start if the mount point is a link or a file.</remarks>
     public void Mount(string type, string path, MountOptions options, string data = "") =>
         Add("mount", path, $"{(int)options}", type, data);
 

@@ -14,8 +14,8 @@ internal sealed class EmbeddedProgram(string resource)
 
     private static SafeFileHandle Create(string resource)
     {
-        const int closeOnExec = 1;
-        var descriptor = CreateInMemory("raft-torture-launcher\0"u8.ToArray(), closeOnExec);
+        const int closeOnExec = 1, allowSealing = 2;
+        var descriptor = CreateInMemory("raft-torture-launcher\0"u8.ToArray(), closeOnExec | allowSealing);
         if (descriptor < 0)
             throw SystemCalls.Failure("make a file in memory");
         using var program = typeof(EmbeddedProgram).Assembly.GetManifestResourceStream(resource)!;
@@ -23,10 +23,25 @@ internal sealed class EmbeddedProgram(string resource)
         program.ReadExactly(bytes);
         var file = new SafeFileHandle(descriptor, ownsHandle: true);
         RandomAccess.Write(file, bytes, 0);
+        Seal(descriptor);
         return file;
+    }
+
+    /// <summary>
+    /// Forbids all changes to the file. A node must not be able to replace a program that starts later nodes with the harness's rights.
+    /// </summary>
+    private static void Seal(int descriptor)
+    {
+        const int addSeals = 1033, noMoreSeals = 1, noShrinking = 2, noGrowing = 4, noWriting = 8;
+        if (ControlFile(descriptor, addSeals, noMoreSeals | noShrinking | noGrowing | noWriting) < 0)
+            throw SystemCalls.Failure("seal a file in memory");
     }
 
     [DllImport("libc", EntryPoint = "memfd_create", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int CreateInMemory(byte[] name, int flags);
+
+    [DllImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int ControlFile(int descriptor, int command, nint argument);
 }

@@ -77,17 +77,22 @@ static unsigned long number(const char *digits) {
     return value;
 }
 
-static int is(const char *name) {
-    const char *own = step->name;
-    while (*own && *own == *name) own++, name++;
-    return *own == *name;
+static int equal(const char *a, const char *b) {
+    while (*a && *a == *b) a++, b++;
+    return *a == *b;
 }
+
+static int is(const char *name) { return equal(step->name, name); }
 
 static void print(const char *text) { CALL(write, 2, text, length(text)); }
 
+static void print_failed_step(void) {
+    print("the container cannot start: "), print(step->name), print(" "), print(step->subject), print(": ");
+}
+
 static void fail(long error) {
     char digits[] = {'0' + error / 100, '0' + error / 10 % 10, '0' + error % 10, 0};
-    print("the container cannot start: "), print(step->name), print(" "), print(step->subject), print(": ");
+    print_failed_step();
     if (error == ENOENT) print("No such file or directory");
     else if (error == EACCES) print("Permission denied");
     else if (error == EPERM) print("Operation not permitted");
@@ -156,6 +161,19 @@ static void enter_root(void) {
     MUST(chdir, root), MUST(pivot_root, ".", "."), MUST(umount2, ".", MNT_DETACH), MUST(chdir, "/");
 }
 
+/*
+ * Refuses a mount point that exists and is not a directory itself, as runc does for proc and sysfs. With a link, the image would choose
+ * where they are mounted, and the steps that protect and hide their files could miss them.
+ */
+static void require_ordinary_directory(const char *path) {
+    long file = CALL(openat, AT_FDCWD, path, O_PATH | O_DIRECTORY | O_NOFOLLOW);
+    if (file == -ENOTDIR) {
+        print_failed_step(), print("the image has a link or a file there, not an ordinary directory\n");
+        CALL(exit, CANNOT_RUN);
+    }
+    if (file != -ENOENT) CALL(close, check(file));
+}
+
 static void attach(char *path, long flags) {
     create(path, is_directory(step->tree, "."));
     MUST(move_mount, step->tree, "", AT_FDCWD, path, MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_SYMLINKS);
@@ -202,7 +220,7 @@ static void decide_if(int test, unsigned value, unsigned decision) { emit(BPF_JM
 static void install_filter(void) {
     enum { LOAD = BPF_LD | BPF_W | BPF_ABS, NUMBER = 0, ARCHITECTURE = 4, FIRST_ARGUMENT = 16 };
     enum { ALLOW = SECCOMP_RET_ALLOW, REFUSE = SECCOMP_RET_ERRNO | EPERM, UNKNOWN = SECCOMP_RET_ERRNO | ENOSYS };
-    enum { FUTEX_REQUEUE = 456, AF_VSOCK = 40 };
+    enum { FUTEX_REQUEUE = 456, AF_ALG = 38, AF_VSOCK = 40 };
     static const unsigned personalities[] = {0, 8, 0x20000, 0x20008, 0xffffffff};
 
     emit(LOAD, ARCHITECTURE, 0, 0), emit(BPF_JMP | BPF_JEQ, OWN_ARCHITECTURE, 1, 0), emit(BPF_RET, UNKNOWN, 0, 0);
@@ -213,8 +231,8 @@ static void install_filter(void) {
 
     emit(BPF_JMP | BPF_JEQ, __NR_clone, 0, 4), emit(LOAD, FIRST_ARGUMENT, 0, 0);
     decide_if(BPF_JSET, NAMESPACES | CLONE_NEWNET | CLONE_NEWUSER, REFUSE), emit(BPF_RET, ALLOW, 0, 0);
-    emit(BPF_JMP | BPF_JEQ, __NR_socket, 0, 4), emit(LOAD, FIRST_ARGUMENT, 0, 0);
-    decide_if(BPF_JEQ, AF_VSOCK, REFUSE), emit(BPF_RET, ALLOW, 0, 0);
+    emit(BPF_JMP | BPF_JEQ, __NR_socket, 0, 6), emit(LOAD, FIRST_ARGUMENT, 0, 0);
+    decide_if(BPF_JEQ, AF_ALG, REFUSE), decide_if(BPF_JEQ, AF_VSOCK, REFUSE), emit(BPF_RET, ALLOW, 0, 0);
     emit(BPF_JMP | BPF_JEQ, __NR_personality, 1, 0), emit(BPF_RET, ALLOW, 0, 0), emit(LOAD, FIRST_ARGUMENT, 0, 0);
     for (int n = 0; n < COUNT(personalities); n++) decide_if(BPF_JEQ, personalities[n], ALLOW);
     emit(BPF_RET, REFUSE, 0, 0);
@@ -269,6 +287,7 @@ static void run(char **paths, char **arguments, char **environment) {
 static void perform(char *subject, char **words) {
     static char *paths[MAX_STEPS], *arguments[MAX_STEPS], *environment[MAX_STEPS];
     static int path_count, argument_count, variable_count;
+    if (is("mount") && (equal(words[1], "proc") || equal(words[1], "sysfs"))) require_ordinary_directory(subject);
     if (is("mount") || is("bind")) attach(subject, number(words[0]));
     if (is("rebind")) bind_to_itself(subject, 0);
     if (is("protect") && !CALL(faccessat, AT_FDCWD, subject, 0)) bind_to_itself(subject, MS_RDONLY);
