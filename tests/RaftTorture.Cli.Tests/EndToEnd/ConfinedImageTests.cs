@@ -79,6 +79,13 @@ public sealed class ConfinedImageTests
         Assert.That(_logs[node], Does.Contain("process 1 has").And.Not.Match(pattern));
 
     [Test]
+    public void A_node_has_no_default_route_and_localhost_is_only_IPv4()
+    {
+        Assert.That(_logs["named"], Does.Match(@"eth0\s+[0-9A-F]{8}").And.Not.Match(@"eth0\s+0{8}"));
+        Assert.That(_logs["named"], Does.Contain("127.0.0.1 localhost").And.Not.Match(@"(?m)^::1\s"));
+    }
+
+    [Test]
     public void A_volume_inside_the_data_is_on_the_same_disk()
     {
         var devices = Regex.Matches(_logs["named"], @"(\d+:\d+) \S+ /data(/wal)? rw").Select(mount => mount.Groups[1].Value).ToArray();
