@@ -60,6 +60,8 @@ internal static class Audit
             yield return new("whether the nodes list the same members", "at most one lists them, or they differ without any accident");
         if (!isWhole)
             yield return new(EachMajority, "the cluster was not seen to commit with exactly a majority");
+        if (c.Cluster.Nodes.UsesIoUring)
+            yield return new("the timers and disk calls that go through io_uring", "the nodes use it, and the tracer cannot see into it");
         if (habits.FailsAfterPowerCut)
             yield return new("what a power cut loses", "a node did not start after one, so a kill stood in for it");
     }

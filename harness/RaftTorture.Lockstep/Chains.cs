@@ -24,6 +24,9 @@ internal sealed class Chains(Conductor c)
     /// <summary>Those that were written.</summary>
     public IEnumerable<string> Keys => _chains.Where(chain => chain.Last is not null).Select(chain => chain.Key);
 
+    /// <summary>Whether the last round of each extension has two values of <see cref="Clients.TearingBytes"/>.</summary>
+    public bool HasLargeValues { get; set; }
+
     /// <summary>Commits at least so many entries at a leader that talks only to these followers.</summary>
     /// <param name="bytes">The size of each value; 0 for a short one.</param>
     /// <param name="elections">How long the leader may take for some of them.</param>
@@ -38,7 +41,7 @@ internal sealed class Chains(Conductor c)
                 return false;
             var links = new List<Request>();
             for (var round = 0; round < rounds && done + links.Count < count; round++)
-                links.AddRange(SendRound(leader, width, bytes));
+                links.AddRange(SendRound(leader, width, bytes, isLast: done + links.Count + width >= count));
             if (!c.Drive(leader, followers, () => !links.Exists(link => link.IsOpen), elections))
                 return false;
             var committed = links.Count(link => link.IsOk);
@@ -58,9 +61,9 @@ internal sealed class Chains(Conductor c)
         TryExtend(leader, followers, count, bytes), $"{leader} did not commit {count} writes with {Member.Names(followers)}");
 
     /// <summary>Sends a link of the first so many chains, and does not wait for the answers.</summary>
-    public Request[] SendRound(Member leader, int width = Count, int bytes = 0)
+    public Request[] SendRound(Member leader, int width = Count, int bytes = 0, bool isLast = true)
     {
-        Operation[] links = [.. _chains.Take(width).Select(chain => NextLink(chain, bytes))];
+        Operation[] links = [.. _chains.Take(width).Select((chain, n) => NextLink(chain, IsLarge(n) ? Clients.TearingBytes : bytes))];
         Request[] requests;
         if (width > 1 && links[0] is { F: Functions.Cas, Key: var key })
         {
@@ -76,6 +79,8 @@ internal sealed class Chains(Conductor c)
         foreach (var (chain, request) in _chains.Zip(requests))
             chain.Last = request;
         return requests;
+
+        bool IsLarge(int n) => HasLargeValues && isLast && n % (Count / 2) == 1;
     }
 
     private Operation NextLink(Chain chain, int bytes)

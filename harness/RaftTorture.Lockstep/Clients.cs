@@ -11,6 +11,9 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>The size of values by which a burst with entries differs from a heartbeat.</summary>
     public const int LargeBytes = 1000;
 
+    /// <summary>A value of this size spans three pages of a file, also if it is compressed. So its write can tear in all ways.</summary>
+    public const int TearingBytes = 12_000;
+
     /// <summary>For writes that only show whether the cluster serves.</summary>
     public const string UnreadKey = "unread";
 

@@ -1,3 +1,4 @@
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
@@ -22,7 +23,7 @@ internal sealed class Conductor
 
     private readonly List<Burst> _trickling = [];
     private readonly List<Member> _hanging = [];
-    private bool _hasLostConnection, _hasReconnected;
+    private bool _hasLostConnection, _hasReconnected, _hasCutPower;
 
     public Conductor(ILockstepCluster cluster, Plan plan, Habits habits)
     {
@@ -62,6 +63,9 @@ internal sealed class Conductor
 
     /// <summary>Whether an accident has happened to this cluster.</summary>
     public bool WasDisturbed { get; set; }
+
+    /// <summary>Whether the cluster is still being set up, so that nobody may ask its nodes anything.</summary>
+    public bool IsFounding { get; set; }
 
     public bool HasBegunScenario { get; private set; }
 
@@ -301,23 +305,34 @@ internal sealed class Conductor
         return wasHeld;
     }
 
-    /// <summary>Restarts a node, with a power cut if that is possible. What it has sent is still on its way.</summary>
+    /// <summary>Restarts a node. What it has sent is still on its way.</summary>
+    /// <param name="tail">What the power cut leaves; null for a kill. A kill also stands in if no power cut is possible.</param>
     /// <param name="talkers">The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.</param>
     /// <exception cref="RestartFailedException">It does not start again.</exception>
-    public void Restart(Member node, params Member[] talkers)
+    public NodeStop Restart(Member node, PowerTail? tail = PowerTail.Lost, params Member[] talkers)
     {
-        var (cutsPower, how) = (CutsPower, CutsPower ? "loses power" : "is killed");
-        Awaited = $"{node} to start again";
-        Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
-        (node.LastReport, node.HighestApplied) = (node.LastReport with { Leads = false }, null);
-        _hanging.RemoveAll(each => each == node);
-        foreach (var leader in All.Where(each => each.LastReport.Leads))
-            leader.Miss(node.Name); // It may wait for a while before it connects again.
-        var failure = Cluster.Restart(node.Name, cutsPower, () => TickWhileStarting(node, talkers));
-        Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.");
+        var (stop, how) = End(node, tail);
+        var failure = stop.Failure ?? Cluster.Start(node.Name, () => TickWhileStarting(node, talkers), watch: null);
+        Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.{stop.SentenceOfLosses}");
+        RequireStarted(node, failure);
+        return stop;
+    }
+
+    /// <summary>The first half of a <see cref="Restart"/> whose start is watched.</summary>
+    public NodeStop Stop(Member node, PowerTail? tail)
+    {
+        var (stop, how) = End(node, tail);
+        Say($"{node} {how}.{stop.SentenceOfLosses}");
+        return stop.Failure is null ? stop : throw new RestartFailedException(stop.Failure);
+    }
+
+    /// <summary>Starts a node that is down. The watch may end the wait before it is ready.</summary>
+    public void Start(Member node, StartWatch watch)
+    {
+        var failure = Cluster.Start(node.Name, () => TickWhileStarting(node, []), watch);
         if (failure is not null)
-            throw new RestartFailedException(failure) { IsAfterPowerCut = cutsPower, Hanging = Hangs(node, failure) ? node : null };
-        Started(node);
+            Say($"{node} does not start again.");
+        RequireStarted(node, failure);
     }
 
     /// <summary>Ends a node that was removed from the cluster, and empties its disk. All its traffic is lost.</summary>
@@ -396,6 +411,26 @@ internal sealed class Conductor
 
     private bool IsFree(Burst burst) => Held.Contains(burst) && !IsParked(burst);
 
+    private (NodeStop Stop, string How) End(Member node, PowerTail? tail)
+    {
+        _hasCutPower = CutsPower && tail is not null;
+        var how = _hasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
+        Awaited = $"{node} to start again";
+        Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
+        (node.LastReport, node.HighestApplied, node.HasDiskFailed) = (node.LastReport with { Leads = false }, null, false);
+        _hanging.RemoveAll(each => each == node);
+        foreach (var leader in All.Where(each => each.LastReport.Leads))
+            leader.Miss(node.Name); // It may wait for a while before it connects again.
+        return (Cluster.Stop(node.Name, _hasCutPower ? tail : null), how);
+    }
+
+    private void RequireStarted(Member node, string? failure)
+    {
+        if (failure is not null)
+            throw new RestartFailedException(failure) { IsAfterPowerCut = _hasCutPower, Hanging = Hangs(node, failure) ? node : null };
+        Started(node);
+    }
+
     private void TickWhileStarting(Member node, Member[] talkers)
     {
         PassTime(node, Habits.TickNs, MoveKind.Tick);
@@ -411,8 +446,8 @@ internal sealed class Conductor
         if (node.IsLeaving || !Cluster.IsStarting(node.Name))
             return false;
         (Watcher, WhyUnresolved) = (null, failure);
-        foreach (var other in Others(node))
-            Step(() => Cluster.Nodes.HoldDisk(other.Name, DiskHold.None));
+        foreach (var each in Others())
+            Step(() => Cluster.Nodes.HoldDisk(each.Name, DiskHold.None));
         LetGo();
         var isReady = Cluster.AwaitStart(node.Name, () => TickWhileStarting(node, All));
         Say($"All traffic is delivered, and time passes for all nodes. {node} {(isReady ? "becomes" : "is still not")} ready.");
@@ -473,7 +508,10 @@ internal sealed class Conductor
     /// <exception cref="AppliedFellException">It has reported a higher applied index before.</exception>
     private void AskRole(Member node)
     {
-        if (!Abilities.ReportsLeader || node.IsWiped || Cluster.AskRole(node.Name) is not { } report)
+        var isDown = node.HasDiskFailed && Cluster.Nodes.HasEnded(node.Name);
+        if (isDown)
+            node.LastReport = node.LastReport with { Leads = false };
+        if (!Abilities.ReportsLeader || node.IsWiped || isDown || IsFounding || Cluster.AskRole(node.Name) is not { } report)
             return;
         var last = node.LastReport;
         if ((report.Leads, report.Term) != (last.Leads, last.Term))
@@ -488,7 +526,7 @@ internal sealed class Conductor
         // A node may report 0, or anything else, while it replaces its state by a snapshot.
         if (!WatchesApplied || !Habits.AppliedOnlyRises || node.IsLeaving || report.Applied is not (> 0 and var applied))
             return;
-        if (applied < node.HighestApplied && Cluster.Nodes.HeldDiskCall(node.Name) is null)
+        if (applied < node.HighestApplied && !node.HasDiskFailed && Cluster.Nodes.HeldDiskCall(node.Name) is null)
             throw new AppliedFellException(node, node.HighestApplied.Value, applied);
         node.HighestApplied = Math.Max(applied, node.HighestApplied ?? 0);
     }

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -9,6 +10,9 @@ internal interface ISteppedNodes
 {
     /// <summary>What is on its way between nodes, oldest first.</summary>
     IReadOnlyList<Burst> Held { get; }
+
+    /// <summary>Whether a node has set up io_uring. Neither timers nor disk calls are seen there.</summary>
+    bool UsesIoUring { get; }
 
     /// <summary>Lets time pass for one node, and fires its timers. With 0 it only waits for the node to rest.</summary>
     void Tick(string node, long ns);
@@ -30,26 +34,20 @@ internal interface ISteppedNodes
     /// <summary>Makes a node's disk calls wait, or lets them go on. A restart ends that.</summary>
     void HoldDisk(string node, DiskHold hold);
 
-    /// <summary>The name of a disk call before which the node waits; null if there is none.</summary>
-    string? HeldDiskCall(string node);
+    /// <summary>A disk call before which the node waits; null if there is none.</summary>
+    DiskCall? HeldDiskCall(string node);
 
     /// <summary>Lets that call go on.</summary>
     void ReleaseDiskCall(string node);
-}
 
-/// <summary>Which disk calls of a node wait. The values are those of the tracer.</summary>
-public enum DiskHold
-{
-    None,
+    /// <summary>Makes a node's disk fail, or work again. A restart ends that.</summary>
+    void FailDisk(string node, DiskFault fault);
 
-    /// <summary>fsync, fdatasync, msync, sync, syncfs and sync_file_range.</summary>
-    Flushes,
+    /// <summary>The first call that the last fault has hit; null if it has hit none.</summary>
+    DiskCall? FailedDiskCall(string node);
 
-    /// <summary>Also renames and unlinks.</summary>
-    AllCalls,
-
-    /// <summary>Only those that wait already.</summary>
-    WaitingCalls,
+    /// <summary>Whether a step has found that the node's process is gone.</summary>
+    bool HasEnded(string node);
 }
 
 /// <summary>What a <see cref="Conductor"/> acts on: the stepped nodes, their clients and their processes.</summary>
@@ -91,11 +89,19 @@ internal interface ILockstepCluster
     /// <summary>Ends a request that is still open. Its outcome is unknown.</summary>
     void Abandon(Request request);
 
-    /// <summary>Ends a node and starts it again. What it has sent is still on its way.</summary>
-    /// <param name="cutsPower">Whether it loses what it has not flushed. Otherwise it is killed.</param>
+    /// <summary>Starts all nodes for the first time, and sets the cluster up.</summary>
+    /// <param name="startLast">Called in the place of the last node's start, to do that by <see cref="Start"/>; or null.</param>
+    void StartAll(Action? startLast);
+
+    /// <summary>Ends a node. What it has sent is still on its way.</summary>
+    /// <param name="tail">What a power cut leaves; null for a kill.</param>
+    NodeStop Stop(string node, PowerTail? tail);
+
+    /// <summary>Starts a node that is down, and waits until it is ready.</summary>
     /// <param name="tick">Lets a little time pass for the node, which may need that to start.</param>
+    /// <param name="watch">Null unless its disk calls are steps.</param>
     /// <returns>Null, or what went wrong.</returns>
-    string? Restart(string node, bool cutsPower, Action tick);
+    string? Start(string node, Action tick, StartWatch? watch);
 
     /// <summary>Whether the node of a restart that went wrong has a new process, which runs and has not been ready.</summary>
     bool IsStarting(string node);
@@ -104,14 +110,14 @@ internal interface ILockstepCluster
     /// <returns>Whether it has become ready.</returns>
     bool AwaitStart(string node, Action tick);
 
-    /// <summary>From now on it is no finding if the node ends, as a member may do when it is removed.</summary>
+    /// <summary>Until its next start it is no finding if the node ends, as it may when it is removed or its disk fails.</summary>
     void AllowExit(string node);
 
-    /// <summary>Kills such a node, and empties its disk.</summary>
+    /// <summary>Kills a removed node, and empties its disk.</summary>
     void Wipe(string node);
 
     /// <summary>Starts a wiped node as one that waits to be added to the cluster.</summary>
-    /// <inheritdoc cref="Restart" path="/param[@name='tick']|/returns"/>
+    /// <inheritdoc cref="Start" path="/param[@name='tick']|/returns"/>
     string? Join(string node, Action tick);
 
     /// <summary>Lets real time pass.</summary>
@@ -126,6 +132,21 @@ internal interface ILockstepCluster
     /// <summary>Throws if the run cannot go on: it was interrupted, or a node has ended.</summary>
     void Record(LockstepMove move);
 }
+
+/// <summary>What the end of a node has done.</summary>
+/// <param name="Failure">Null, or why it is not confirmed.</param>
+/// <param name="Losses">A clause for each change of a file that a power cut was seen to lose.</param>
+/// <param name="IsTorn">Whether a file has kept only some of its unflushed pages.</param>
+internal sealed record NodeStop(string? Failure, IReadOnlyList<string> Losses, bool IsTorn)
+{
+    /// <summary>With a space before it; empty if nothing was lost.</summary>
+    public string SentenceOfLosses => Losses is [] ? "" : $" On its disk, {string.Join("; ", Losses)}.";
+}
+
+/// <summary>Makes steps of the disk calls of a start.</summary>
+/// <param name="Hold">Which calls wait from the beginning.</param>
+/// <param name="PassCalls">Called again and again to let them go on. If it returns false, nobody waits for the node any longer.</param>
+internal sealed record StartWatch(DiskHold Hold, Func<bool> PassCalls);
 
 /// <summary>What a system and this machine offer to the scenarios.</summary>
 /// <param name="WhyNoRestart">Null if nodes can be killed.</param>

@@ -1,3 +1,4 @@
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
@@ -185,37 +186,23 @@ internal static class LogScenarios
         trial.Control(c.TryCommit(leader, [fourth, fifth]).IsOk, "two current replies do");
     }
 
-    /// <summary>One of the two nodes that have an entry loses power as soon as it is acknowledged, and the other one is lost.</summary>
+    /// <summary>
+    /// The flush of one of the two nodes that have an entry hangs or fails. That node loses power as soon as the entry is acknowledged, and
+    /// the other one is lost.
+    /// </summary>
     public static void DurableEntry(RuleTrial trial)
     {
         var (c, leader, follower, third) = trial;
-        var (victim, other) = trial.Variant((follower, leader), (leader, follower));
-        c.HoldFlushes(victim);
-        var write = c.Write(leader)[0];
-        c.Drive(leader, [follower], () => !write.IsOpen, elections: 0.2);
-        for (var tick = 0; tick < c.Habits.Ticks(0.5) && write.IsOpen && !Hangs(); tick++)
-        {
-            c.Tick(victim); // It may flush on a timer.
-            c.Exchange(leader, [follower]);
-        }
-
-        if (write.IsOpen)
-            c.AwaitApplier(leader);
-        var hasWaited = Hangs() && !write.IsOk;
-        if (write.IsOk)
-        {
-            c.Say($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no flush of {victim} has returned.");
-        }
-        else
-        {
-            c.AllowFlushes();
-            write = c.Commit(leader, [follower]);
-        }
+        var (victim, fails) = trial.Variant((follower, false), (leader, false), (follower, true), (leader, true));
+        var other = victim == leader ? follower : leader;
+        var isSeen = fails && trial.MakesDecisiveMove && c.CutsPower && c.Abilities.OwnsClocks
+            ? WriteWhileFlushFails(trial, victim)
+            : WriteWhileFlushHangs(trial, victim);
 
         c.Lose([leader], [third]);
         trial.BeginTest();
         if (trial.MakesDecisiveMove)
-            c.Restart(victim);
+            c.Restart(victim, fails ? PowerTail.Metadata : PowerTail.Lost);
         c.AllowFlushes();
         c.Lose([other], c.All);
         var (successor, voter) = c.TryElect(victim, [third]) ? (victim, third) : (third, victim);
@@ -224,13 +211,10 @@ internal static class LogScenarios
         var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not start after one";
         Need(c.CutsPower || !trial.MakesDecisiveMove, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
 
-        // Data that survive prove nothing by themselves: a write with O_DSYNC may have come after the acknowledgement.
-        Need(hasWaited || !trial.MakesDecisiveMove, $"an fsync that a write waits for, but none of {victim} was seen; O_DSYNC is not");
-        trial.Observe(hasWaited, $"no write was acknowledged while a flush of {victim} hung");
-        trial.Observe(write.IsOk, $"it lost power in the step after the acknowledgement of {write.Operation.Key}");
+        // Data that survive prove nothing by themselves: an asynchronous flush may have ended after the acknowledgement.
+        var unseen = c.Cluster.Nodes.UsesIoUring ? "it uses io_uring, which is not traced" : "one by io_submit cannot be held";
+        Need(isSeen || !trial.MakesDecisiveMove, $"an fsync that a write waits for, but none of {victim} was seen; {unseen}");
         trial.Control(commits, $"the cluster goes on without {other}, which had the only other copy");
-
-        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
     }
 
     /// <summary>Gives a leader entries that will conflict with those of its successor, unless this is the baseline.</summary>
@@ -259,6 +243,66 @@ internal static class LogScenarios
         trial.Observe(hasArrived, $"a {what} of {bytes} bytes reached {follower} after later entries that only it and {leader} had");
         c.Elect(follower, third);
         trial.Control(c.TryCommit(follower, [third]).IsOk, $"{follower} leads and commits without {leader}");
+    }
+
+    /// <returns>Whether the write was seen to wait for the flush.</returns>
+    private static bool WriteWhileFlushHangs(RuleTrial trial, Member victim)
+    {
+        var (c, leader, follower, _) = trial;
+        c.HoldFlushes(victim);
+        var write = WriteUntilFlush(trial, victim, Hangs);
+        var hasWaited = Hangs() && !write.IsOk;
+        if (write.IsOk)
+        {
+            c.Say($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no flush of {victim} has returned.");
+        }
+        else
+        {
+            c.AllowFlushes();
+            write = c.Commit(leader, [follower]);
+        }
+
+        trial.Observe(hasWaited, $"no write was acknowledged while a flush of {victim} hung");
+        trial.Observe(write.IsOk, $"it lost power in the step after the acknowledgement of {write.Operation.Key}");
+        return hasWaited;
+
+        bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
+    }
+
+    /// <summary>An acknowledgement is no mistake yet, because the node may have written the entry again.</summary>
+    /// <returns>Whether a flush has failed, or else has hung.</returns>
+    private static bool WriteWhileFlushFails(RuleTrial trial, Member victim)
+    {
+        var (c, leader, follower, _) = trial;
+        Request write = null!;
+        if (c.WhileFlushesFail(victim, spared: 0, () => write = WriteUntilFlush(trial, victim, () => victim.HasDiskFailed)) is not { } call)
+        {
+            c.Skip(DiskMoves.FailedFlush, "no flush of an entry in the data directory was seen");
+            return WriteWhileFlushHangs(trial, victim);
+        }
+
+        // It may refuse the entry at first, and then find it in its memory when the leader sends it again.
+        c.Drive(leader, [follower], () => !write.IsOpen || c.HasEnded(victim), elections: 0.5);
+        c.Say($"{leader} reaches only {follower}, and the client of {write.Operation.Key} gets: {AnswerOf(write)}.");
+        trial.Observe(victim.HasDiskFailed, $"{call} failed at {victim}, the client got: {AnswerOf(write)}, and {victim} lost power");
+        c.Clients.Abandon(write);
+        return true;
+    }
+
+    private static Request WriteUntilFlush(RuleTrial trial, Member victim, Func<bool> hasFlushBegun)
+    {
+        var (c, leader, follower, _) = trial;
+        var write = c.Write(leader)[0];
+        c.Drive(leader, [follower], () => !write.IsOpen, elections: 0.2);
+        for (var tick = 0; tick < c.Habits.Ticks(0.5) && write.IsOpen && !hasFlushBegun(); tick++)
+        {
+            c.Tick(victim); // It may flush on a timer.
+            c.Exchange(leader, [follower]);
+        }
+
+        if (write.IsOpen)
+            c.AwaitApplier(leader);
+        return write;
     }
 
     /// <summary>Lets the follower have the leader's entries piece by piece, and stops as soon as the leader applies any.</summary>

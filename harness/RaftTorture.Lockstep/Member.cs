@@ -53,6 +53,9 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether its removal was asked for. It may then end, and its status may say anything.</summary>
     public bool IsLeaving { get; set; }
 
+    /// <summary>Whether the disk of its present process has failed. It may then end too, and its applied index may go back.</summary>
+    public bool HasDiskFailed { get; set; }
+
     /// <summary>Whether the operator replaces it, and its addition is not yet committed. Lists need not have it then.</summary>
     public bool IsBeingReplaced { get; set; }
 

@@ -23,7 +23,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A node forgot its vote at a restart.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.DurableVote, DecisiveMove = "the restart", Needs = Terms | Restarts,
-            FollowsFrom = ["one-vote", "durable-term"],
+            Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"],
         },
         new("own-vote", "A candidate's own vote binds it, also after a restart.", "figure 2")
         {
@@ -101,7 +101,11 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A write was acknowledged before it was durable.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.DurableEntry, DecisiveMove = "the power cut", Needs = Restarts,
-            Cases = ["a power cut of the follower", "a power cut of the leader"],
+            Cases =
+            [
+                "a power cut of the follower", "a power cut of the leader",
+                "a failed flush of the follower", "a failed flush of the leader",
+            ],
         },
         new("first-read", "A new leader does not read before its first commit.", "§8")
         {

@@ -75,6 +75,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules) : TrialSear
     private string Add(RuleTally tally, TrialChoice choice, string name, RuleTrial? trial, TrialEnd end)
     {
         var (rule, outcome) = (tally.Rule, RuleOutcome.From(end.Verdict, tally.Rule));
+        outcome = outcome with { IsCaseSkipped = trial?.SkippedChecks.Any(each => each.Check == DiskMoves.FailedFlush) is true };
         var isCutShort = end.WhyStopped is not null && outcome is { State: RuleState.NotTested, HasCrashed: false };
         if (!choice.IsBaseline && trial?.WhyUnresolved(end) is { } doubt)
         {

@@ -154,12 +154,13 @@ internal sealed class RuleTally(Rule rule)
             return null;
         if (cases.All(each => each.Outcome?.State == RuleState.Held))
         {
-            var others = cases.Count > 1 ? $". Also held: {string.Join("; ", cases.Skip(1).Select(each => each.Name))}" : "";
+            var names = cases.Skip(1).Where(each => !each.Outcome!.IsCaseSkipped).Select(each => each.Name).ToList();
+            var others = names is [] ? "" : $". Also held: {string.Join("; ", names)}";
             return cases[0].Outcome! with { Why = cases[0].Outcome!.Why + others };
         }
 
         var (name, worst) = cases.MinBy(each => each.Outcome?.State ?? RuleState.NotTested);
-        var held = cases.Where(each => each.Outcome?.State == RuleState.Held).Select(each => each.Name).ToList();
+        var held = cases.Where(each => each.Outcome is { State: RuleState.Held, IsCaseSkipped: false }).Select(each => each.Name).ToList();
         worst ??= new RuleOutcome(RuleState.NotTested, "it had no trial");
         return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. Held: {string.Join("; ", held)}" };
 
@@ -249,6 +250,9 @@ public sealed record RuleOutcome(RuleState State, string Why)
 
     /// <inheritdoc cref="TrialOutcome.Unresolved"/>
     internal bool IsUnresolved { get; init; }
+
+    /// <summary>Whether its trial has passed without the failed flush that its case is about. That is named as a skipped check.</summary>
+    internal bool IsCaseSkipped { get; init; }
 
     /// <param name="rule">Null for a trial of episodes.</param>
     public static RuleOutcome From(Verdict trial, Rule? rule)

@@ -10,9 +10,9 @@ namespace RaftTorture.Lockstep;
 /// <param name="known">What earlier trials of the sweep have learned.</param>
 internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits known)
 {
-    private readonly bool _mustMeasure = !known.IsMeasured;
+    private readonly bool _mustMeasure = !known.IsMeasured, _wereOthersWhole = known is { IsMeasured: true, IsNeverWhole: false };
     private Verdict? _finding;
-    private bool _isCalibrated, _isWhole;
+    private bool _isCalibrated, _isWhole, _isFirstStartDisturbed;
 
     public Conductor Conductor { get; } = new(cluster, plan, known);
 
@@ -28,11 +28,14 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     /// <summary>Whether the situation is so far built that a failure is charged to it.</summary>
     protected bool HasBegun { get; set; }
 
+    /// <summary>Starts the last node while the cluster is founded; null if that starts like the others.</summary>
+    protected virtual Action? StartLast => null;
+
     /// <summary>
     /// Whether a stall is a failure. A cluster that has never served is probably described wrongly, and in one that is not whole a majority
     /// may lack the votes. Stopped processes disturb the timers of a sound one.
     /// </summary>
-    private bool CanBlame => _isWhole && cluster.Abilities.OwnsClocks;
+    private bool CanBlame => (_isWhole || (_isFirstStartDisturbed && _wereOthersWhole)) && cluster.Abilities.OwnsClocks;
 
     /// <summary>The verdict of a trial that cannot test its rule, because that needs something that is missing.</summary>
     public static Verdict Untestable(string need) => NotBuilt(need) with { Facts = [RuleOutcome.Untestable] };
@@ -42,12 +45,15 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 
     /// <summary>Null if it has failed or passed, or has ended before its scenario. A cluster that never serves has shown nothing.</summary>
     public string? WhyUnresolved(TrialEnd end) =>
-        Conductor.HasBegunScenario ? RuleOutcome.WhyUnresolved(end.Verdict, isCutShort: end.WhyStopped is not null) : null;
+        _isFirstStartDisturbed && !_isCalibrated && end is { WhyStopped: null, Verdict.Validity: Validity.Unknown } ? end.Verdict.Summary
+        : Conductor.HasBegunScenario ? RuleOutcome.WhyUnresolved(end.Verdict, isCutShort: end.WhyStopped is not null) : null;
 
     /// <summary>What is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
     public IEnumerable<Verdict> Verdicts(string clockMethod)
     {
         var situation = Situation ?? NotBuilt($"the trial ended while it waited for {Conductor.Awaited}");
+        if (!_isCalibrated && cluster.Nodes.UsesIoUring)
+            situation = situation with { Summary = $"the nodes use io_uring, whose timers stay in real time: {situation.Summary}" };
         KeyValuePair<string, string>[] facts =
         [
             .. HasBegun ? [RuleOutcome.Reached] : Array.Empty<KeyValuePair<string, string>>(),
@@ -64,10 +70,13 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     {
         try
         {
+            StartAll();
             if (_mustMeasure)
                 Calibration.Measure(Conductor);
             _isWhole = !Conductor.Habits.IsNeverWhole && (_mustMeasure || Calibration.AwaitWhole(Conductor));
             _isCalibrated = true;
+            if (_isFirstStartDisturbed && !_isWhole && (_mustMeasure || _wereOthersWhole))
+                Conductor.WhyUnresolved = "after the accident at the first start, the cluster did not commit with exactly a majority";
             measured?.Invoke(Conductor.Habits);
             Play();
             _finding = new Verdict(LivenessVerdict.Name, Validity.Valid, "the cluster served again when all traffic was delivered");
@@ -114,6 +123,22 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     /// <summary>Scenarios lose messages by ending connections, so a system that does not connect again fails whatever the rule.</summary>
     protected string WithConnections(string failure) =>
         Conductor.NeverReconnected ? $"no node connected again after a connection had ended: {failure}" : failure;
+
+    private void StartAll()
+    {
+        Conductor.IsFounding = true;
+        try
+        {
+            cluster.StartAll(StartLast);
+        }
+        finally
+        {
+            (Conductor.IsFounding, _isFirstStartDisturbed) = (false, Conductor.WasDisturbed);
+        }
+
+        foreach (var node in Conductor.All)
+            node.IsReportOld = true;
+    }
 
     private void Note(FindingException finding)
     {

@@ -1,3 +1,4 @@
+using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Habits;
 using static RaftTorture.Lockstep.NotBuiltException;
 
@@ -19,14 +20,18 @@ internal static class VoteScenarios
             AskInSameTerm(trial, second, voter, race, preVotes, first.Term);
     }
 
-    /// <summary>The same, but the voter restarts between their requests.</summary>
+    /// <summary>The same, but the voter restarts between their requests. Before that, its flushes may fail.</summary>
+    /// <remarks>The first flush may be that of the term, and only the second that of the vote. So one variant spares the first.</remarks>
     public static void DurableVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
         var (race, preVotes) = BeginRace(trial, voter, first, second, helper: first, restarts: true);
+        var spared = trial.Variant<int?>(null, 0, 1);
+        if (spared is not null && trial.MakesDecisiveMove && RefusesAfterFailedFlush(trial, first, voter, spared.Value))
+            return;
         Win(trial, first, voter);
         if (trial.MakesDecisiveMove)
-            c.Restart(voter);
+            c.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
         if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
             c.Lose([voter], [second]); // The heartbeats of its time as leader would end the other's candidacy.
         AskInSameTerm(trial, second, voter, race, preVotes, first.Term, "the restarted ");
@@ -255,6 +260,23 @@ internal static class VoteScenarios
         Require(c.Drive(candidate, [voter], () => candidate.Leads) && candidate.Term == term, $"{candidate} did not win term {term}");
         c.Say($"{voter} votes for it, and {candidate} leads term {term}. Its first messages are delayed.");
         trial.Observe(candidate.Leads, $"{voter} elected {candidate} for term {term}");
+    }
+
+    /// <summary>The voter is asked while its flushes fail. If the candidate wins all the same, the vote must survive a restart.</summary>
+    private static bool RefusesAfterFailedFlush(RuleTrial trial, Member candidate, Member voter, int spared)
+    {
+        var (c, term) = (trial.Conductor, candidate.Term);
+        var failed = !c.CutsPower ? null : c.WhileFlushesFail(
+            voter, spared, () => c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term));
+        Require(failed is not null || candidate.Term == term, $"{candidate} did not win term {term}");
+        if (failed is null && spared == 0)
+            c.Skip(DiskMoves.FailedFlush, c.CutsPower ? "no flush of a vote was seen" : "only a power cut shows what that has lost");
+        if (failed is null || (candidate.Leads && candidate.Term == term))
+            return false;
+        trial.Observe(candidate.Term > term || !candidate.Leads, $"{failed} failed at {voter}, and {candidate} did not win term {term}");
+        c.Restart(voter, PowerTail.Metadata);
+        trial.Control(c.TryElect(candidate, [voter]), $"{voter} starts again, and elects it");
+        return true;
     }
 
     /// <summary>A candidate may wait for the answers of all before it counts them. So it gets time, until it wins or tries again.</summary>

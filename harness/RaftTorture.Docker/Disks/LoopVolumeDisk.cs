@@ -64,6 +64,7 @@ internal sealed class LoopVolumeDisk(ContainerEngine engine, IKernel kernel, Vol
         await OpenAsync(cancellation);
         await kernel.AskAsync(new ClearDirectory(place), cancellation);
         await kernel.AskAsync(new MakeDirectory(place) { Mode = ContainerFiles.ForEverybody }, cancellation);
+        await kernel.AskAsync(new MarkDisk(place), cancellation);
         await CloseAsync(cancellation);
     }
 }

@@ -2,6 +2,8 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Text;
+using RaftTorture.Linux.Points;
 using RaftTorture.Linux.Programs;
 using RaftTorture.Lockstep;
 using RaftTorture.Running;
@@ -15,15 +17,25 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>As in <c>clock.c</c>: the clock creeps at the real time divided by two to this power.</summary>
     private const int SlowdownBits = 8;
 
+    /// <summary>As in <c>timekeeper.h</c>: a reply has two numbers, and then two disk calls.</summary>
+    private const int HeaderBytes = 2 * sizeof(long), PathBytes = 1024, CallBytes = (5 * sizeof(long)) + PathBytes;
+
+    private const long Msync = 26;
+
     private static readonly EmbeddedProgram Program = new("Clocks.timekeeper.x86-64");
     private static readonly Lazy<string?> Missing = new(Probe);
 
     private readonly string _name = $"raft-torture-{Guid.NewGuid():n}";
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+    private readonly string _data;
+    private readonly DiskHold _firstHold;
     private Socket? _connection;
 
-    public Timekeeper()
+    /// <param name="data">The directory in which disk calls may fail, as the program sees it and without links; empty for none.</param>
+    /// <param name="firstHold">Which disk calls wait from the start.</param>
+    public Timekeeper(string data = "", DiskHold firstHold = DiskHold.None)
     {
+        (_data, _firstHold) = (data.TrimEnd('/'), firstHold);
         _listener.Bind(new UnixDomainSocketEndPoint($"\0{_name}"));
         _listener.Listen();
     }
@@ -35,6 +47,15 @@ internal sealed class Timekeeper : IDisposable
         Jump,
         HoldDisk,
         ReleaseDiskCall,
+        FailDisk,
+    }
+
+    /// <inheritdoc cref="Request"/>
+    private enum State
+    {
+        Busy,
+        AtRest,
+        Ended,
     }
 
     /// <summary>Why it does not work on this machine, or null if it does.</summary>
@@ -42,8 +63,13 @@ internal sealed class Timekeeper : IDisposable
 
     public bool HasEnded { get; private set; }
 
-    /// <summary>The name of a disk call that waited at the end of the last request; null if none did.</summary>
-    public string? HeldDiskCall { get; private set; }
+    /// <summary>A disk call that waited at the end of the last request; null if none did.</summary>
+    public DiskCall? HeldDiskCall { get; private set; }
+
+    /// <summary>The first call that the last <see cref="FailDisk"/> has hit; null if it has hit none.</summary>
+    public DiskCall? FailedDiskCall { get; private set; }
+
+    public bool UsesIoUring { get; private set; }
 
     /// <summary>The offset with which a clock reads the real time now.</summary>
     public static long OffsetOfNow()
@@ -55,7 +81,10 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>The command that starts a program under this timekeeper, in the network namespace of this process.</summary>
     /// <param name="offsetNs">From <see cref="OffsetOfNow"/>, plus the time that has passed for earlier processes of the same node.</param>
     public string[] Command(IReadOnlyList<string> command, long offsetNs) =>
-        [Program.Path, _name, $"{offsetNs}", ExternalProgram.Locate(command[0]) ?? command[0], .. command.Skip(1)];
+    [
+        Program.Path, _name, $"{offsetNs}", $"{(int)_firstHold}", _data,
+        ExternalProgram.Locate(command[0]) ?? command[0], .. command.Skip(1),
+    ];
 
     /// <summary>Whether the program has begun to run.</summary>
     public bool TryConnect(TimeSpan timeout = default) =>
@@ -77,6 +106,13 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>Lets the call of <see cref="HeldDiskCall"/> go on.</summary>
     public void ReleaseDiskCall() => Ask(Request.ReleaseDiskCall, 0);
 
+    /// <summary>Makes the call of <see cref="HeldDiskCall"/> or later ones fail, or lets them work again.</summary>
+    public void FailDisk(DiskFault fault)
+    {
+        FailedDiskCall = fault == DiskFault.None ? FailedDiskCall : fault == DiskFault.IoError ? HeldDiskCall : null;
+        Ask(Request.FailDisk, (long)fault);
+    }
+
     /// <summary>Ends the program, if it still runs.</summary>
     public void Dispose()
     {
@@ -86,23 +122,61 @@ internal sealed class Timekeeper : IDisposable
 
     private bool Ask(Request request, long value, long limitNs = 0)
     {
-        Span<long> reply = [0, 0];
         if (_connection is null || HasEnded)
             return true;
         _connection.Send(MemoryMarshal.AsBytes<long>([(long)request, value, limitNs]), SocketFlags.None, out _);
-        HasEnded = _connection.Receive(MemoryMarshal.AsBytes(reply), SocketFlags.None, out _) <= 0;
-        HeldDiskCall = reply[1] == 0 ? null : NameOfCall(reply[1]);
-        return HasEnded || reply[0] != 0;
+        Span<byte> reply = stackalloc byte[HeaderBytes + (2 * CallBytes)];
+        if (_connection.Receive(reply, SocketFlags.None, out _) != reply.Length)
+        {
+            (HasEnded, HeldDiskCall) = (true, null);
+            return true;
+        }
+
+        var header = MemoryMarshal.Cast<byte, long>(reply);
+        (HasEnded, UsesIoUring) = ((State)header[0] == State.Ended, header[1] != 0);
+        HeldDiskCall = HasEnded ? null : ReadCall(reply.Slice(HeaderBytes, CallBytes));
+        FailedDiskCall ??= ReadCall(reply[^CallBytes..]);
+        return (State)header[0] != State.Busy;
+    }
+
+    /// <summary>Reads a <c>struct disk_call</c>.</summary>
+    private DiskCall? ReadCall(ReadOnlySpan<byte> bytes)
+    {
+        if (MemoryMarshal.Cast<byte, long>(bytes) is not [not 0 and var code, var number, var thread, var address, var followsWrite, ..])
+            return null;
+        var (kind, isMapped) = ((DiskCallKind)code, number == Msync);
+        var text = bytes[^PathBytes..];
+        var path = isMapped ? FindMappedPath((int)thread, address) : Encoding.UTF8.GetString(text[..text.IndexOf((byte)0)]);
+        var isData = _data is not "" && $"{path}/".StartsWith($"{_data}/", StringComparison.Ordinal);
+        var hasNewData = followsWrite != 0 || isMapped || kind is DiskCallKind.SyncWrite or DiskCallKind.Write;
+        return new(NameOfCall(number), kind, isData ? Path.GetRelativePath(_data, path) : path, isData, hasNewData);
+    }
+
+    private static string FindMappedPath(int thread, long address)
+    {
+        try
+        {
+            return HeldCall.PathMappedAt(thread, (ulong)address) ?? "";
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
     }
 
     private static string NameOfCall(long number) => number switch
     {
-        26 => "msync",
+        1 or 18 or 20 or 296 or 328 => "write",
+        2 or 85 or 257 => "open",
+        Msync => "msync",
         74 => "fsync",
         75 => "fdatasync",
         82 or 264 or 316 => "rename",
+        83 or 258 => "mkdir",
         87 or 263 => "unlink",
+        209 => "io_submit",
         277 => "sync_file_range",
+        285 => "fallocate",
         _ => "sync",
     };
 

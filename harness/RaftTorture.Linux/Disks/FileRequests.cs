@@ -148,10 +148,11 @@ internal static class DataFiles
 
     public static IEnumerable<FileInfo> Below(string directory) => WithLinksBelow(directory).Where(file => file.LinkTarget is null);
 
-    public static IEnumerable<FileInfo> WithLinksBelow(string directory) =>
+    public static IEnumerable<FileInfo> WithLinksBelow(string directory, bool hasDirectories = false) =>
         new FileSystemEnumerable<FileInfo>(directory, (ref entry) => new FileInfo(entry.ToFullPath()), All)
         {
-            ShouldIncludePredicate = (ref entry) => !entry.IsDirectory || IsLink(ref entry),
+            ShouldIncludePredicate = (ref entry) =>
+                !entry.IsDirectory || IsLink(ref entry) || (hasDirectories && entry.FileName is not MountedFilesystem.OwnName),
             ShouldRecursePredicate = (ref entry) => !IsLink(ref entry) && entry.FileName is not MountedFilesystem.OwnName,
         };
 

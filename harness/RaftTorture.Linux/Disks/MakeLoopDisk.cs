@@ -21,11 +21,14 @@ internal sealed record MakeLoopDisk(string ImagePath, long Bytes, string Filesys
             MakeImage();
             await FormatDisk.FormatAsync(Image, Filesystem, services, cancellation);
             var device = await LoopDevice.AttachAsync(Image, cancellation);
+            var images = services.Get<DiskImages>();
             services.Get<DiskCleanup>().Add(DiskCleanupKind.Device, device.Path, () =>
             {
+                images.Close(device.Path);
                 device.Dispose();
                 return Task.CompletedTask;
             });
+            images.Open(device.Path, Image);
             return new LoopDisk(device.Path, Filesystem);
         }
         finally
@@ -73,11 +76,16 @@ internal sealed record FormatDisk(string Device, string Filesystem = "ext4") : K
     }
 
     /// <summary>ext4 without reserved blocks: otherwise root could still write to a full disk.</summary>
+    /// <remarks>
+    /// The feature <c>encrypt</c> encrypts nothing by itself. It keeps newer kernels from caching files in large folios, which are written
+    /// back only as a whole, so that few writes would tear.
+    /// </remarks>
     internal static async Task FormatAsync(string path, string filesystem, KernelServices services, CancellationToken cancellation)
     {
         var make = filesystem switch
         {
-            "ext4" => new RunProgram("mkfs.ext4", ["-q", "-F", "-m", "0", "-E", "lazy_itable_init=1,lazy_journal_init=1", path]),
+            "ext4" => new RunProgram(
+                "mkfs.ext4", ["-q", "-F", "-m", "0", "-O", "encrypt", "-E", "lazy_itable_init=1,lazy_journal_init=1", path]),
             "xfs" => new RunProgram("mkfs.xfs", ["-q", "-f", path]),
             _ => throw new KernelException($"unknown file system {filesystem}: use ext4 or xfs"),
         };

@@ -34,6 +34,47 @@ internal static class SystemCalls
     public static SafeFileHandle? TryOpenDevice(string path, bool forWriting) => TryOpen(path, forWriting ? ReadWrite : ReadOnly)
         ?? (Marshal.GetLastPInvokeError() is Busy or NoSuchDevice ? null : throw Failure($"open {path}"));
 
+    /// <summary>Opens a regular file or a directory of a node, and keeps its access time. Null for anything else, or if it is gone.</summary>
+    public static SafeFileHandle? TryOpenData(string path)
+    {
+        const int modeAt = 28, typeBits = 0xf000, regular = 0x8000, directory = 0x4000, nonBlocking = 0x800, noAccessTime = 0x40000;
+        return StatusOf(path) is { } status && (BitConverter.ToUInt16(status, modeAt) & typeBits) is regular or directory
+            ? TryOpen(path, ReadOnly | nonBlocking | noAccessTime)
+            : null;
+    }
+
+    /// <summary>Lets the kernel write pages of a file to its disk, without a commit of the journal (sync_file_range(2)).</summary>
+    /// <param name="bytes">0 for all up to the end.</param>
+    public static void WriteBack(SafeFileHandle file, long offset, long bytes)
+    {
+        const uint writeAndWait = 7;
+        if (SyncFileRange(file, offset, bytes, writeAndWait) != 0)
+            throw Failure("write back pages of a file");
+    }
+
+    /// <summary>Whether a file has no dirty page (cachestat(2)). False if the kernel cannot tell.</summary>
+    public static bool IsClean(SafeFileHandle file)
+    {
+        const int cachestat = 451;
+        var pages = new long[5];
+        return CacheStatus(cachestat, file, [0, 0], pages, 0) == 0 && pages is [_, 0, 0, ..];
+    }
+
+    /// <summary>Sets an extended attribute of a directory, and flushes its whole file system.</summary>
+    public static void SetAttributeDurably(string directory, string name, byte[] value)
+    {
+        using var handle = OpenForReading(directory);
+        if (SetAttribute(handle, Text(name), value, value.Length, 0) != 0 || SyncFilesystem(handle) != 0)
+            throw Failure($"set the attribute {name} of {directory}");
+    }
+
+    /// <returns>Null if the path has no such extended attribute.</returns>
+    public static byte[]? ReadAttribute(string path, string name, int maxBytes)
+    {
+        var value = new byte[maxBytes];
+        return GetAttribute(Text(path), Text(name), value, maxBytes) is >= 0 and var length ? value[..(int)length] : null;
+    }
+
     /// <summary>Calls ioctl(2).</summary>
     /// <returns>The result. Below 0 on failure; <see cref="Marshal.GetLastPInvokeError"/> has the error.</returns>
     public static int Control(SafeFileHandle handle, uint request, byte[]? argument = null) => Ioctl(handle, request, argument);
@@ -79,6 +120,14 @@ internal static class SystemCalls
         return (BitConverter.ToInt32(status, DeviceMajorAt), BitConverter.ToInt32(status, DeviceMinorAt));
     }
 
+    /// <summary>The device that a file in <c>/dev</c> stands for.</summary>
+    public static (int Major, int Minor) DeviceNumberOf(string device)
+    {
+        const int majorAt = 128, minorAt = 132;
+        var status = StatusOf(device) ?? throw Failure($"look at {device}");
+        return (BitConverter.ToInt32(status, majorAt), BitConverter.ToInt32(status, minorAt));
+    }
+
     /// <summary>The inode that a name refers to, without following a symbolic link; null if there is none.</summary>
     public static ulong? InodeOf(string path) => StatusOf(path) is { } status ? BitConverter.ToUInt64(status, InodeAt) : null;
 
@@ -121,6 +170,26 @@ internal static class SystemCalls
     [DllImport("libc", EntryPoint = "open", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Open(byte[] path, int flags, int mode);
+
+    [DllImport("libc", EntryPoint = "sync_file_range", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SyncFileRange(SafeFileHandle file, long offset, long bytes, uint flags);
+
+    [DllImport("libc", EntryPoint = "syncfs", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SyncFilesystem(SafeFileHandle file);
+
+    [DllImport("libc", EntryPoint = "syscall")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint CacheStatus(nint number, SafeFileHandle file, long[] range, [Out] long[] pages, nint flags);
+
+    [DllImport("libc", EntryPoint = "fsetxattr", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SetAttribute(SafeFileHandle file, byte[] name, byte[] value, nint bytes, int flags);
+
+    [DllImport("libc", EntryPoint = "getxattr")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint GetAttribute(byte[] path, byte[] name, byte[] value, nint bytes);
 
     [DllImport("libc", EntryPoint = "realpath")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -3,64 +3,71 @@ using RaftTorture.Linux.Cleanup;
 
 namespace RaftTorture.Linux.Disks;
 
-/// <summary>Writes two files of random bytes to the file system of a path, and flushes only one of them. After a power cut they show what was lost.</summary>
+/// <summary>Gives a new disk the flushed witness of its power cuts: random bytes in an extended attribute of its root.</summary>
+/// <remarks>
+/// It cannot be written just before a cut, because any flush commits the journal, with the renames that the node has not flushed. It is no
+/// file, because container engines and some nodes need an empty directory.
+/// </remarks>
+/// <param name="Path">Any path on the file system. All that is on it becomes durable.</param>
+internal sealed record MarkDisk(string Path) : KernelRequest<EmptyReply>
+{
+    public const int Bytes = 512;
+
+    private const string Attribute = "trusted.rafttorture";
+
+    /// <returns>Null if the witness is missing.</returns>
+    public static string? ReadHash(MountedFilesystem filesystem) =>
+        SystemCalls.ReadAttribute(filesystem.Root, Attribute, Bytes) is { } bytes ? WitnessReading.HashOf(bytes) : null;
+
+    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        SystemCalls.SetAttributeDurably(MountedFilesystem.ThatMayBeHarmed(Path).Root, Attribute, RandomNumberGenerator.GetBytes(Bytes));
+        return Task.FromResult(EmptyReply.It);
+    }
+}
+
+/// <summary>Writes a file of random bytes to the file system of a path, and flushes nothing. A power cut must lose them.</summary>
 /// <param name="Path">Any path on the file system.</param>
-/// <param name="Bytes">The size of each file.</param>
+/// <param name="Bytes">The size of the file.</param>
 internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<WitnessReading>
 {
-    internal const string Flushed = "flushed";
     internal const string Unflushed = "unflushed";
-
-    /// <summary>
-    /// A file that is flushed first, if it exists: it is evidence for the harness, and no data of the node. Null for none.
-    /// </summary>
-    public string? Kept { get; init; }
 
     protected override Task<WitnessReading> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
         var mountedFilesystem = MountedFilesystem.Of(Path);
         try
         {
-            return Task.FromResult(Place(mountedFilesystem.OwnDirectory));
+            return Task.FromResult(Place(mountedFilesystem));
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
         {
-            throw new KernelException($"the witness files cannot be written to {mountedFilesystem.Root}: {refused.Message}", refused);
+            throw new KernelException($"the witness file cannot be written to {mountedFilesystem.Root}: {refused.Message}", refused);
         }
     }
 
-    private WitnessReading Place(string directory)
+    private WitnessReading Place(MountedFilesystem filesystem)
     {
-        if (File.Exists(Kept))
-        {
-            using var kept = File.OpenHandle(Kept, share: FileShare.ReadWrite);
-            RandomAccess.FlushToDisk(kept);
-        }
-
+        var directory = filesystem.OwnDirectory;
+        var flushed = MarkDisk.ReadHash(filesystem)
+            ?? throw new KernelException($"the flushed witness of {filesystem.Root} cannot be read");
         Directory.CreateDirectory(directory);
         File.Delete(System.IO.Path.Combine(directory, Unflushed)); // A file that survived an earlier power cut would be misleading.
-        var flushed = RandomNumberGenerator.GetBytes(Bytes);
-        using (var file = new FileStream(System.IO.Path.Combine(directory, Flushed), FileMode.Create))
-        {
-            file.Write(flushed);
-            file.Flush(flushToDisk: true);
-        }
-
         var unflushed = RandomNumberGenerator.GetBytes(Bytes);
         File.WriteAllBytes(System.IO.Path.Combine(directory, Unflushed), unflushed);
-        return new WitnessReading(WitnessReading.HashOf(flushed), WitnessReading.HashOf(unflushed), Bytes);
+        return new WitnessReading(flushed, WitnessReading.HashOf(unflushed), Bytes);
     }
 }
 
-/// <summary>Reads the files of <see cref="PlaceWitness"/>, as far as they exist.</summary>
+/// <summary>Reads the witnesses of <see cref="MarkDisk"/> and <see cref="PlaceWitness"/>, as far as they exist.</summary>
 internal sealed record ReadWitness(string Path) : KernelRequest<WitnessReading>
 {
     protected override Task<WitnessReading> PerformAsync(KernelServices services, CancellationToken cancellation)
     {
-        var directory = MountedFilesystem.Of(Path).OwnDirectory;
-        var unflushed = Read(System.IO.Path.Combine(directory, PlaceWitness.Unflushed));
+        var filesystem = MountedFilesystem.Of(Path);
+        var unflushed = Read(System.IO.Path.Combine(filesystem.OwnDirectory, PlaceWitness.Unflushed));
         return Task.FromResult(new WitnessReading(
-            Read(System.IO.Path.Combine(directory, PlaceWitness.Flushed)) is { } flushed ? WitnessReading.HashOf(flushed) : null,
+            MarkDisk.ReadHash(filesystem),
             unflushed is null ? null : WitnessReading.HashOf(unflushed),
             unflushed?.Length ?? 0));
     }
@@ -78,8 +85,8 @@ internal sealed record ReadWitness(string Path) : KernelRequest<WitnessReading>
     }
 }
 
-/// <summary>The state of the two witness files.</summary>
-/// <param name="Flushed">The hash of the flushed file, or null if it is missing.</param>
+/// <summary>The state of the two witnesses.</summary>
+/// <param name="Flushed">The hash of the flushed witness, or null if it is missing.</param>
 /// <param name="Unflushed">The hash of the unflushed file, or null if it is missing.</param>
 /// <param name="UnflushedBytes">The length of the unflushed file.</param>
 internal sealed record WitnessReading(string? Flushed, string? Unflushed, int UnflushedBytes)

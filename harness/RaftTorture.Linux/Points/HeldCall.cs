@@ -85,7 +85,7 @@ internal sealed class HeldCall
         FileArgumentKind.Path => PathAt(call.At, call.HasDirectory),
         FileArgumentKind.Descriptor => PathOf((int)_arguments[call.At]),
         FileArgumentKind.ControlBlock => PathOfControlBlock(_arguments[call.At]),
-        _ => PathMappedAt(_arguments[call.At]),
+        _ => PathMappedAt(Thread, _arguments[call.At]),
     };
 
     /// <summary>Whether a write returns only when its data is durable, by a flag of the call or of its descriptor.</summary>
@@ -193,10 +193,10 @@ internal sealed class HeldCall
         return SystemCalls.RealPathOf(full[..slash]) is { } parent ? System.IO.Path.Combine(parent, full[slash..]) : null;
     }
 
-    private string? PathMappedAt(ulong address)
+    internal static string? PathMappedAt(int thread, ulong address)
     {
         // Such as 7f0c4d9ff000-7f0c4da00000 r--s 00000000 fe:00 131 /data/db
-        foreach (var line in File.ReadLines($"/proc/{Thread}/maps"))
+        foreach (var line in File.ReadLines($"/proc/{thread}/maps"))
         {
             var (dash, end) = (line.IndexOf('-'), line.IndexOf(' '));
             if (address < Hex(line[(dash + 1)..end]) && address >= Hex(line[..dash]))

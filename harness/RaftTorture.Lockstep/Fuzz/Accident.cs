@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Fuzz.StepKind;
 using static RaftTorture.Lockstep.Habits;
 using static RaftTorture.Lockstep.Member;
@@ -25,7 +26,7 @@ public sealed record Accident(string Name, StepKind Steps)
         new("peer-power-cut", Message) { Strike = run => Restart(run, run.Peer), Restarts = true },
         new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer), Weight = 3 },
         new("snapshot-power-cut", Message | End) { Strike = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
-        new("all-power-cut", Disk | End | Move) { Strike = run => Restart(run, run.Reachable), Restarts = true },
+        new("all-power-cut", Disk | End | Move) { Strike = run => Restart(run, run.Reachable), Restarts = true, HitsAll = true },
         new("give-up", Message) { Strike = GiveUp },
 
         // Second activities, which are begun and left to themselves.
@@ -55,6 +56,23 @@ public sealed record Accident(string Name, StepKind Steps)
         new("heal", Move) { Strike = Heal },
         new("read", Move) { Strike = StartRead },
         new("rejoin", Move) { Strike = run => Seen(run.Members.TryContinue()), Command = Commands.Remove },
+
+        // The power cuts above keep the file system's journal. These leave other states, or let the disk fail.
+        new("power-cut-lost", Disk | Message | End | Move)
+        {
+            Strike = run => Restart(run, PowerTail.Lost, run.Node), Restarts = true, NeedsPowerCut = true, Weight = 2,
+        },
+        new("all-power-cut-lost", Disk | End)
+        {
+            Strike = run => Restart(run, PowerTail.Lost, run.Reachable), Restarts = true, NeedsPowerCut = true, HitsAll = true,
+        },
+        new("kill-power-cut", Disk) { Strike = run => Seen(DiskAccidents.KillAndCutPower(run)), Restarts = true, NeedsPowerCut = true },
+        TornWrite("torn-head", PowerTail.Head),
+        TornWrite("torn-rest", PowerTail.Rest),
+        TornWrite("torn-gap", PowerTail.Gap),
+        FailingDisk("disk-error", DiskFault.IoError, call => call.CanFail),
+        FailingDisk("disk-full", DiskFault.Full, call => call.IsData),
+        FailingDisk("short-write", DiskFault.ShortWrites, call => call.HasNewData),
     ];
 
     internal bool Restarts { get; private init; }
@@ -62,6 +80,9 @@ public sealed record Accident(string Name, StepKind Steps)
     internal bool NeedsLeader { get; private init; }
 
     internal bool NeedsBurst { get; private init; }
+
+    /// <summary>Whether it comes before the first write that leads to its disk call, if there is one.</summary>
+    internal bool HitsWrites { get; private init; }
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
 
@@ -77,10 +98,21 @@ public sealed record Accident(string Name, StepKind Steps)
     /// <summary>The command of the operator that it needs; null for none.</summary>
     internal string? Command { get; private init; }
 
+    /// <summary>Whether a kill cannot stand in for its power cut.</summary>
+    internal bool NeedsPowerCut { get; private init; }
+
+    private bool HitsAll { get; init; }
+
+    private Predicate<DiskCall> CanHit { get; init; } = _ => true;
+
     public override string ToString() => Name;
 
+    /// <summary>Whether a search tries it at a step.</summary>
+    internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call));
+
     internal bool IsPossible(LockstepAbilities abilities) =>
-        !((Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null) && Command switch
+        !((Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null)
+        && !(NeedsPowerCut && abilities.WhyNoPowerCut is not null) && Command switch
         {
             Commands.Snapshot => abilities.CanSnapshot,
             Commands.Transfer => abilities.CanTransfer,
@@ -90,17 +122,40 @@ public sealed record Accident(string Name, StepKind Steps)
 
     /// <summary>Whether a search tries it in an activity. Changes of members have starting states of their own for a bystander.</summary>
     internal bool Suits(Activity activity) => activity.IsWalk ? Steps.HasFlag(Move)
+        : activity.IsRecovery ? Restarts && Steps.HasFlag(Disk) && !HitsAll // Only a restart completes a start that was interrupted.
         : !(NeedsLeader && activity.IsElection)
         && (activity.Command != Commands.Remove || (MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > 3)));
 
     private static Func<bool> Seen(bool hasHit) => () => hasHit;
 
+    private static Accident TornWrite(string name, PowerTail tail) => new(name, Disk)
+    {
+        Prepare = UseLargeValues,
+        Strike = run => Seen(DiskAccidents.Tear(run, tail)),
+        CanHit = call => call is { HasNewData: true, Kind: not (DiskCallKind.SyncWrite or DiskCallKind.AsyncFlush) },
+        Restarts = true,
+        NeedsPowerCut = true,
+    };
+
+    private static Accident FailingDisk(string name, DiskFault fault, Predicate<DiskCall> canHit) => new(name, Disk)
+    {
+        Prepare = UseLargeValues,
+        Strike = run => Seen(DiskAccidents.Fail(run, fault)),
+        CanHit = canHit,
+        Restarts = true,
+        HitsWrites = fault != DiskFault.IoError,
+    };
+
+    private static void UseLargeValues(EpisodeRun run) => run.Conductor.Chains.HasLargeValues = true;
+
+    private static Func<bool> Restart(EpisodeRun run, params Member[] nodes) => Restart(run, PowerTail.Metadata, nodes);
+
     /// <summary>A node that is being removed need not start again.</summary>
-    private static Func<bool> Restart(EpisodeRun run, params Member[] nodes)
+    private static Func<bool> Restart(EpisodeRun run, PowerTail tail, params Member[] nodes)
     {
         Member[] struck = [.. nodes.Where(node => !node.IsLeaving)];
         foreach (var node in struck)
-            run.Restart(node);
+            run.Restart(node, tail);
         return Seen(struck.Length > 0);
     }
 
@@ -137,7 +192,7 @@ public sealed record Accident(string Name, StepKind Steps)
     }
 
     /// <summary>The others must serve if they are a majority of voters for certain. Otherwise they only get time.</summary>
-    private static Func<bool> CutOff(EpisodeRun run, Member node)
+    internal static Func<bool> CutOff(EpisodeRun run, Member node)
     {
         var c = run.Conductor;
         Member[] rest = [.. run.Reachable.Where(each => each != node)];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
@@ -45,6 +46,18 @@ public sealed record Activity(string Name, string Start, string Description)
         new("catch-up", "deposed", "A deposed leader replaces its conflicting entries.")
         {
             Script = run => LogActivities.CatchUp(run, Chains.Count), HasConflict = true,
+        },
+        new("recovery", "first-start", "A founding member starts for the first time.")
+        {
+            Script = RecoveryActivities.FirstStart, EndsWithRestart = true, IsFirstStart = true,
+        },
+        new("recovery", "torn", "A follower starts after a torn write, and takes that entry again.")
+        {
+            Script = run => RecoveryActivities.Recover(run, PowerTail.Head), EndsWithRestart = true,
+        },
+        new("recovery", "killed", "A follower is killed before a flush, starts, and acknowledges that entry.")
+        {
+            Script = run => RecoveryActivities.Recover(run, tail: null), EndsWithRestart = true,
         },
         new("transfer", "equal", "The leader hands over, with a read and a write open.")
         {
@@ -126,6 +139,12 @@ public sealed record Activity(string Name, string Start, string Description)
 
     internal bool NeedsTerms => Name == "election";
 
+    /// <summary>Whether its steps are the disk calls of a start.</summary>
+    internal bool IsRecovery => Name == "recovery";
+
+    /// <summary>Whether its script runs while the cluster is founded, so that it must be the first episode of its trial.</summary>
+    internal bool IsFirstStart { get; private init; }
+
     internal bool EndsWithRestart { get; private init; }
 
     /// <summary>Whether it may have no leader in reach until it ends.</summary>
@@ -155,6 +174,7 @@ public sealed record Activity(string Name, string Start, string Description)
         : Command == Commands.Remove && !c.Abilities.CanChangeMembers ? "needs 'remove' and 'add' under 'operator' in the target file"
         : (EndsWithRestart || Command == Commands.Remove) && c.Abilities.WhyNoRestart is { } why
             ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
+        : IsRecovery && !c.Abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
         : NeedsTerms && !c.Habits.HasTerms ? "needs 'term' under 'leader' in the target file, with the node's current term"
         : null;
 }

@@ -87,7 +87,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
                      from same in tally.Accidents.Where(each => each.Accident == single.Accident)
                      from taken in same.Taken
                      select tally.SignOf(taken)).ToHashSet();
-        var step = single.Taken is [] && (single.Accident.NeedsBurst || single.Open[0].Kind == StepKind.Disk)
+        var step = single.Taken is [] && (single.Accident.NeedsBurst || single.Open[0].Kind == StepKind.Disk || activity.IsRecovery)
             ? single.Open[0]
             : single.Open.MinBy(open => (signs.Contains(SignOf(open)), Turns(open) / Weight(open)));
         single.Take(step);
@@ -157,7 +157,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
         var wanted = _random.Below(4) == 0 ? 3 : 2;
         foreach (var step in _random.Shuffle(Steps).TakeWhile(_ => accidents.Count < wanted))
         {
-            if (Accidents.Where(each => each.Accident.Steps.HasFlag(step.Kind) && each.Accident.MinNodes <= maxNodes).ToList()
+            if (Accidents.Where(each => each.Accident.Suits(_seen[step]) && each.Accident.MinNodes <= maxNodes).ToList()
                 is [_, ..] possible)
                 accidents.Add(new(_random.Pick(possible).Accident, step));
         }
@@ -179,7 +179,7 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
 
     /// <summary>The starting states of one activity share most of their steps, but number their messages differently.</summary>
     private SeenStep SignOf(StepId step) =>
-        step.Kind == StepKind.Message ? _seen[step] with { Step = default, Bytes = _seen[step].Bytes / 8 } : _seen[step];
+        step.Kind == StepKind.Message ? _seen[step] with { Step = default, Bytes = _seen[step].Bytes / 8 } : new(step);
 
     /// <summary>The first disk call and the largest burst are where the activity does its work. The seed orders the other steps.</summary>
     private void Learn(EpisodeOutcome undisturbed)
@@ -188,12 +188,14 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
         if (activity.IsWalk)
             return;
         (_seen, _largest) = (undisturbed.Steps.ToDictionary(each => each.Step), undisturbed.Steps.MaxBy(each => each.Bytes)!.Step);
-        StepId[] first = [new(StepKind.Disk, 1), _largest];
+        StepId[] first = [Steps.FirstOrDefault(step => step.Kind == StepKind.Disk), _largest];
+        if (activity.IsRecovery)
+            first = [StepId.End, .. first]; // Only then does the node rely on what it has read or written at its start.
         var siblings = activity.Siblings;
         Accidents =
         [
             .. from accident in undisturbed.Accidents
-               let steps = first.Intersect(Steps).Union(_random.Shuffle(Steps)).Where(step => accident.Steps.HasFlag(step.Kind)).ToList()
+               let steps = first.Intersect(Steps).Union(_random.Shuffle(Steps)).Where(step => accident.Suits(_seen[step])).ToList()
                where steps.Count > 0
                let turn = (Accident.All.IndexOf(accident) + siblings.Length - siblings.IndexOf(activity)) % siblings.Length
                select new AccidentTally(accident, steps, step => earlier.Contains($"{new Episode(activity, [new(accident, step)])}"))

@@ -60,11 +60,13 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
         AccidentAt ParseAccident(string words)
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
-                throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'repeat N', 'disk N' or 'end', "
+                throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'repeat N', 'disk N', 'sync-write N' or 'end', "
                     + $"as in '{Example}'");
             var accidents = Accident.All.Where(each => each.Steps != StepKind.Move).ToList();
             var accident = accidents.Find(each => each.Name == name)
                 ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", accidents)}");
+            if (activity.IsRecovery && !accident.Suits(activity))
+                throw Refusal($"{name} cannot happen at a start: choose from {string.Join(", ", accidents.Where(e => e.Suits(activity)))}");
             return accident.Steps.HasFlag(step.Kind) ? new(accident, step) : throw Refusal($"{name} cannot happen at {step}");
         }
 
@@ -78,6 +80,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
             yield return $"unknown activity '{name}': choose from {Activity.Any}, {string.Join(", ", Activity.Names)}";
         foreach (var problem in (plan.Episodes ?? []).Select(WhyInvalid).OfType<string>())
             yield return problem;
+        foreach (var text in (plan.Episodes ?? []).Skip(1).Where(text => WhyInvalid(text) is null && Parse(text).Activity.IsFirstStart))
+            yield return $"episode '{text}': it must be the first of its cluster";
         if (plan.Activities is [] || plan.Episodes is [])
             yield return "the list of activities or episodes is empty";
         if (plan.Rules is not null || plan.Trial is not null || plan is { Activities: not null, Episodes: not null })
@@ -91,9 +95,13 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
     private static StepId? ParseStep(string[] words) => words switch
     {
         ["end"] => StepId.End,
-        [("message" or "repeat" or "disk") and var kind, var digits]
+        [("message" or "repeat" or "disk" or "sync-write") and var kind, var digits]
             when int.TryParse(digits, CultureInfo.InvariantCulture, out var n) && n > 0 =>
-            new StepId(kind == "disk" ? StepKind.Disk : StepKind.Message, n) { IsRepeat = kind == "repeat" },
+            new StepId(kind is "message" or "repeat" ? StepKind.Message : StepKind.Disk, n)
+            {
+                IsRepeat = kind == "repeat",
+                IsSyncWrite = kind == "sync-write",
+            },
         _ => null,
     };
 
@@ -132,10 +140,13 @@ public readonly record struct StepId(StepKind Kind, int Number)
     /// </summary>
     public bool IsRepeat { get; init; }
 
+    /// <summary>For a disk call: whether it is a write that flushes, or an asynchronous flush. These are counted apart too.</summary>
+    public bool IsSyncWrite { get; init; }
+
     public override string ToString() => Kind switch
     {
         StepKind.Message => $"{(IsRepeat ? "repeat" : "message")} {Number}",
-        StepKind.Disk => $"disk {Number}",
+        StepKind.Disk => $"{(IsSyncWrite ? "sync-write" : "disk")} {Number}",
         StepKind.Move => $"+{Number}",
         _ => "end",
     };

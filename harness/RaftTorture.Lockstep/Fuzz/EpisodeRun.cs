@@ -1,3 +1,4 @@
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
@@ -10,6 +11,11 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>Of each kind. A node may never stop flushing, or never fall silent.</summary>
     private const int MaxSteps = 40;
 
+    /// <summary>With those that are no steps.</summary>
+    private const int MaxDiskCalls = 10 * MaxSteps;
+
+    private static readonly StepId DiskStep = new(StepKind.Disk, 0);
+
     private readonly List<AccidentAt> _due = [.. episode.Accidents];
     private readonly List<(AccidentAt Accident, Func<bool> HasHit)> _struck = [];
 
@@ -20,7 +26,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private readonly HashSet<(string From, string To)> _silentLinks = [];
     private (RoleReport Node, RoleReport Peer)? _reports;
     private string? _beginning;
-    private bool _isStriking, _countsMessages;
+    private bool _isStriking, _isStarting, _countsMessages;
+    private int _diskCalls;
 
     public Conductor Conductor => c;
 
@@ -84,6 +91,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>Whether all accidents have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
     private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed && Afterwards.Count == 0;
 
+    /// <summary>Writes wait only just before an accident that hits them. A node may write to a log whenever it is asked anything.</summary>
+    private DiskHold Hold =>
+        _due.Exists(each => each.Accident.HitsWrites && each.Step == NextStep(DiskStep)) ? DiskHold.CallsAndWrites : DiskHold.AllCalls;
+
     /// <summary>The conductor, and the nodes in their roles at the start.</summary>
     public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
         (conductor, leader, second, third) = (c, Leader, Second, Third);
@@ -100,7 +111,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     {
         (Node, Peer, _beginning, _countsMessages) = (node, peer, beginning, countsMessages);
         var earlierCommand = c.Clients.LastCommand;
-        HoldDisk(DiskHold.AllCalls);
+        HoldDisk(Hold);
         c.Watcher = this;
         try
         {
@@ -124,6 +135,26 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         Afterwards.ForEach(action => action());
     }
 
+    /// <summary>Like <see cref="Count"/>, for the disk calls of a node that is down: of its start, and of the moves after it.</summary>
+    public void CountStart(Member node, Member peer, string beginning, Action<Func<bool>> move)
+    {
+        var isDone = false;
+        Count(node, peer, beginning, () => isDone, until =>
+        {
+            // The cluster waits for one start at a time. So an accident first ends that wait, and strikes in the next step.
+            _isStarting = true;
+            c.Start(node, new StartWatch(Hold, PassDiskCalls));
+            _isStarting = false;
+            c.Step(() => c.Cluster.Nodes.Tick(node.Name, 0));
+            move(until);
+            isDone = true;
+        }, countsMessages: false);
+    }
+
+    /// <summary>The fewest followers with which a leader is a majority that has the <see cref="Node"/>.</summary>
+    public Member[] FollowersWithNode(Member leader) =>
+        [.. Reachable.Except([leader]).OrderBy(each => each != Node).Take(c.Others().Length / 2)];
+
     /// <summary>Makes a move of a walk.</summary>
     public void Strike(AccidentAt move, Member node, Member peer, Burst? burst)
     {
@@ -135,10 +166,11 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <exception cref="NotBuiltException">It was not seen.</exception>
     public void Observe(bool isSeen, string otherwise) => NotBuiltException.Require(isSeen || IsDisturbed, otherwise);
 
-    public void Restart(Member node)
+    /// <inheritdoc cref="Conductor.Restart"/>
+    public NodeStop Restart(Member node, PowerTail? tail)
     {
         HasRestartedNode |= node == Node;
-        c.Restart(node, Members.IsOpen ? Reachable : []);
+        return c.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
     /// <summary>Null if every accident was seen to hit. Of the moves of a walk, one is enough.</summary>
@@ -156,7 +188,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (burst.Bytes >= Clients.LargeBytes)
             _smallBursts.Clear();
         var (isNew, followsDisk) = (_smallBursts.Add((burst.From, burst.To, burst.Bytes)), _silentLinks.Remove((burst.From, burst.To)));
-        if ((isNew || followsDisk) && NextStep(StepKind.Message, isRepeat: !isNew) is { } step)
+        if ((isNew || followsDisk) && NextStep(new(StepKind.Message, 0) { IsRepeat = !isNew }) is { } step)
         {
             Burst = burst;
             Reach(step, burst.Bytes, $"{burst.Bytes:N0} bytes are on their way from {burst.From} to {burst.To}");
@@ -164,34 +196,57 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     }
 
     /// <summary>Disk calls come first, so that a node waits for its disk only during an accident.</summary>
-    public void AfterStep()
+    public void AfterStep() => PassDiskCalls();
+
+    /// <returns>False if it has left a call of a start waiting, because an accident is due there.</returns>
+    private bool PassDiskCalls()
     {
-        while (!_isStriking && c.Cluster.Nodes.HeldDiskCall(Node.Name) is { } call)
+        var stepped = c.Cluster.Nodes;
+        while (!_isStriking && stepped.HeldDiskCall(Node.Name) is { } call)
         {
-            if (NextStep(StepKind.Disk) is not { } step)
+            if (NextStep(DiskStep) is null || ++_diskCalls > MaxDiskCalls)
             {
-                c.Cluster.Nodes.HoldDisk(Node.Name, DiskHold.None);
-                return;
+                stepped.HoldDisk(Node.Name, DiskHold.None);
+                break;
             }
 
-            _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
-            Reach(step, 0, $"{Node} is about to call {call}");
-            if (c.Cluster.Nodes.HeldDiskCall(Node.Name) is null)
-                return;
-            c.Cluster.Record(new LockstepMove(MoveKind.DiskCall, Node.Name) { Text = call });
-            c.Cluster.Nodes.ReleaseDiskCall(Node.Name);
+            if (StepOf(call) is { } step)
+            {
+                if (_isStarting && _due.Exists(each => each.Step == step))
+                    return false;
+                if (!step.IsSyncWrite)
+                    _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
+                Reach(step, 0, $"{Node} is about to call {call}", call);
+                if (stepped.HeldDiskCall(Node.Name) is null)
+                    break;
+                if (Hold == DiskHold.CallsAndWrites)
+                    stepped.HoldDisk(Node.Name, Hold);
+                c.Cluster.Record(new LockstepMove(MoveKind.DiskCall, Node.Name) { Text = call.Name });
+            }
+
+            stepped.ReleaseDiskCall(Node.Name);
             Node.IsReportOld = true;
         }
+
+        return true;
     }
 
-    private StepId? NextStep(StepKind kind, bool isRepeat = false) =>
-        Steps.Count(each => (each.Step.Kind, each.Step.IsRepeat) == (kind, isRepeat)) is < MaxSteps and var count
-            ? new(kind, count + 1) { IsRepeat = isRepeat }
-            : null;
-
-    private void Reach(StepId step, int bytes, string moment)
+    /// <summary>Null if the call is no step. At its start a runtime deletes and renames temporary files of its own.</summary>
+    private StepId? StepOf(DiskCall call) => call.Kind switch
     {
-        Steps.Add(new(step, bytes, step.Kind == StepKind.Message && episode.Accidents.IsEmpty && (HasChanged() || step.IsRepeat)));
+        DiskCallKind.Name when Activity.IsRecovery && !call.IsData => null,
+        DiskCallKind.Write when Hold != DiskHold.CallsAndWrites => null,
+        var kind => NextStep(DiskStep with { IsSyncWrite = kind is DiskCallKind.SyncWrite or DiskCallKind.AsyncFlush }),
+    };
+
+    /// <param name="series">A step with the number 0.</param>
+    private StepId? NextStep(StepId series) => Steps.Count(each => each.Step with { Number = 0 } == series) is < MaxSteps and var count
+        ? series with { Number = count + 1 }
+        : null;
+
+    private void Reach(StepId step, int bytes, string moment, DiskCall? call = null)
+    {
+        Steps.Add(new(step, bytes, step.Kind == StepKind.Message && episode.Accidents.IsEmpty && (HasChanged() || step.IsRepeat), call));
         if (_due.FindAll(each => each.Step == step) is not [_, ..] due)
             return;
         _due.RemoveAll(due.Contains);
@@ -200,7 +255,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         HoldDisk(DiskHold.WaitingCalls);
         due.ForEach(Strike);
         if (step.Kind != StepKind.End)
-            HoldDisk(IsOver ? DiskHold.WaitingCalls : DiskHold.AllCalls);
+            HoldDisk(IsOver ? DiskHold.WaitingCalls : Hold);
         _isStriking = false;
     }
 
@@ -237,4 +292,5 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 /// <param name="FollowsChange">
 /// Whether it is the first message after a node has changed, so that this one knows more than the others. Only undisturbed runs tell.
 /// </param>
-internal sealed record SeenStep(StepId Step, int Bytes = 0, bool FollowsChange = false);
+/// <param name="Call">Null unless it is a disk call.</param>
+internal sealed record SeenStep(StepId Step, int Bytes = 0, bool FollowsChange = false, DiskCall? Call = null);

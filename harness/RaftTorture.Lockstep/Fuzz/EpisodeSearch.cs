@@ -89,17 +89,17 @@ internal sealed class EpisodeSearch
 
         var (episodes, nodes) = (new List<Episode>(), (int?)null);
         var length = Tallies.Any(tally => tally.MayBeCounted) ? EpisodesOfShortTrial : EpisodesOfTrial;
-        while (episodes.Count < length && Choose(nodes) is { } episode)
+        while (episodes.Count < length && Choose(nodes, isFirst: episodes is []) is { } episode)
         {
             episodes.Add(episode);
             nodes = HasFixedSize ? null : episodes[0].MinNodes;
             length = nodes > Episode.NodeCount ? Math.Min(length, EpisodesOfShortTrial) : length;
         }
 
-        // It comes last, because a starting state that is not built may spoil the cluster.
+        // It comes last if it can, because a starting state that is not built may spoil the cluster.
         if (Tallies.FirstOrDefault(each => each.WantsFurtherCounting && each.Activity.MinNodes == (nodes ?? each.Activity.MinNodes))
             is { } uncounted)
-            episodes.Add(uncounted.BeginCounting());
+            episodes.Insert(uncounted.Activity.IsFirstStart ? 0 : episodes.Count, uncounted.BeginCounting());
 
         // A job without work would end for good, although steps are still being counted.
         if (episodes.Count == 0)
@@ -201,10 +201,12 @@ internal sealed class EpisodeSearch
     }
 
     /// <param name="nodes">How many it must need; null for any number.</param>
-    private Episode? Choose(int? nodes)
+    /// <param name="isFirst">Whether it is the first of its trial.</param>
+    private Episode? Choose(int? nodes, bool isFirst)
     {
         var maxNodes = Math.Min(nodes ?? MaxNodes, MaxNodes);
         var counted = Tallies.Where(tally => !tally.Steps.IsEmpty && tally.Activity.MinNodes <= maxNodes).ToList();
+        counted.RemoveAll(tally => tally.Activity.IsFirstStart && !isFirst);
         var avoidsFailures = _meetingSeconds > MaxShareOfKnown * _seconds;
         var isLearning = IsLearningMembers;
         var byAccident = counted.SelectMany(each => each.Accidents).Where(each => each.Failures > 0).ToLookup(each => each.Accident);
@@ -220,10 +222,13 @@ internal sealed class EpisodeSearch
             let costNs = Math.Max(tally.CostNs, single.Item.Accident.Command == Commands.Remove ? membersNs : 0)
             let cost = Math.Max(1, (double)costNs / usualNs)
             let isUrgent = lacksPair && needed == tally.Activity.MinNodes
-            orderby !isUrgent, avoidsFailures ? failures : 0, (cost * single.Item.Rank) + (FailurePenalty * failures), single.Index
+            orderby !isUrgent, !(isUrgent && tally.Activity.IsFirstStart), avoidsFailures ? failures : 0,
+                (cost * single.Item.Rank) + (FailurePenalty * failures), single.Index
             select (Tally: tally, Single: single.Item);
         var (next, walks) = (open.FirstOrDefault(), counted.FindAll(tally => tally.Activity.IsWalk && Fits(tally) && !isLearning));
-        var others = counted.FindAll(tally => !tally.Activity.IsWalk && Fits(tally));
+
+        // An accident completes a start, which leaves no step for a second one.
+        var others = counted.FindAll(tally => tally.Activity is { IsWalk: false, IsRecovery: false } && Fits(tally));
         var unwalked = walks.Find(tally => !_walked.Contains(tally));
         var hasPairsLeft = Tallies.Any(tally => tally.Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= MaxNodes));
         var isWalkDue = hasPairsLeft ? _given >= EpisodesOfWalk * (_walked.Count + 1) && !avoidsFailures : _random.Below(2) == 0;

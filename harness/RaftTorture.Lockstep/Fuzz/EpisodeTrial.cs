@@ -13,6 +13,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     private const int MaxEpisodesWithLogLines = 4;
 
     private readonly Episode[] _episodes = [.. (plan.Episodes ?? []).Select(Episode.Parse)];
+    private EpisodeRun? _firstStart;
 
     /// <summary>Of the episodes that have ended without a finding, in their order.</summary>
     public List<EpisodeOutcome> Outcomes { get; } = [];
@@ -23,6 +24,9 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     public override bool KeepsLogLines => _episodes.Length <= MaxEpisodesWithLogLines;
 
     public override string? WhyUntestable() => Activity.WhyAllUntestable(Conductor.Abilities);
+
+    protected override Action? StartLast =>
+        _episodes is [{ Activity.IsFirstStart: true } first, ..] && WhyUntestable(first) is null ? () => PlayFirstStart(first) : null;
 
     protected override void Play()
     {
@@ -55,13 +59,12 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         if (Attempt(() => LearnCommands(episode)) is { } unlearned)
             return (new EpisodeOutcome(episode, unlearned.Message) { IsNeed = unlearned.IsNeed }, false);
 
-        var leader = Outcomes is [.., { WhyNot: null }] && Service.LeaderAmong(c.All) is { } audited ? audited : c.Stabilize();
-        c.EqualizeLogs(leader);
-        c.Clients.Keys.Clear();
-        c.BeginScenario();
-        c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
-        var (run, startNs) = (new EpisodeRun(c, episode, [leader, .. c.Others(leader)]), c.Cluster.ElapsedNs);
-        var failed = Attempt(() => Build(run));
+        var run = episode.Activity.IsFirstStart ? _firstStart! : Begin(episode);
+        var startNs = c.Cluster.ElapsedNs;
+        var failed = run == _firstStart ? null : Attempt(() => Build(run));
+        c.Chains.HasLargeValues = false;
+        if (failed is null && episode is { Accidents: [], Activity.IsWalk: false } && !run.Steps.Exists(each => each.Call is not null))
+            c.Skip($"accidents at the disk calls of {episode.Activity.Name}", "no flush, rename or unlink was seen in it");
         string? gap = null;
         if ((failed is not null && run.Members.IsOpen && !c.WasDisturbed ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
         {
@@ -69,7 +72,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             return (new EpisodeOutcome(episode, (failed ?? stuck).Message) { SkippedChecks = [.. SkippedChecks] }, false);
         }
 
-        var whyNot = failed?.Message ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"));
+        var whyNot = failed?.Message ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"))
+            ?? (run == _firstStart ? c.WhyUnresolved : null);
         return (new EpisodeOutcome(episode, whyNot)
         {
             IsNeed = failed is { IsNeed: true },
@@ -80,6 +84,26 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         }, c.WhyUnresolved is null && c.All.All(node => node.Membership == Membership.Voter));
     }
 
+    private EpisodeRun Begin(Episode episode)
+    {
+        var c = Conductor;
+        var leader = Outcomes is [.., { WhyNot: null }] && Service.LeaderAmong(c.All) is { } audited ? audited : c.Stabilize();
+        c.EqualizeLogs(leader);
+        c.Clients.Keys.Clear();
+        c.BeginScenario();
+        c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
+        return new EpisodeRun(c, episode, [leader, .. c.Others(leader)]);
+    }
+
+    /// <summary>The episode's audit follows when the cluster is set up and measured.</summary>
+    private void PlayFirstStart(Episode episode)
+    {
+        var c = Conductor;
+        c.BeginScenario();
+        Build(_firstStart = new EpisodeRun(c, episode, [.. c.All]));
+        c.Cluster.Record(new LockstepMove(MoveKind.Audit));
+    }
+
     private string? WhyUntestable(Episode episode)
     {
         var c = Conductor;
@@ -87,6 +111,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var hasFailed = c.Habits.CommandNs.GetValueOrDefault(Commands.Remove, 0) is null;
         return episode.Activity.WhyUntestable(c)
             ?? (episode.MinNodes > Math.Min(c.All.Length, c.Abilities.Voters ?? int.MaxValue) ? $"needs {episode.MinNodes} voters"
+            : impossible is { NeedsPowerCut: true } && c.Abilities.WhyNoPowerCut is { } why
+                ? $"needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(why)}"
             : impossible is not null ? $"{impossible} needs restarts or a command under 'operator' that this system lacks"
             : hasFailed && !episode.Accidents.IsEmpty && episode.UsedCommands.Contains(Commands.Remove)
                 ? "needs changes of members, which have failed without any accident"

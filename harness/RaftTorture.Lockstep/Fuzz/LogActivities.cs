@@ -1,3 +1,4 @@
+using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Habits;
 using static RaftTorture.Lockstep.NotBuiltException;
 
@@ -87,7 +88,7 @@ internal static class LogActivities
         if (run.HasRestartedNode || node.IsLeaving)
             return;
         c.Elapse(c.All, LongestTimeout, () => !command!.IsOpen);
-        run.Restart(node);
+        run.Restart(node, PowerTail.Metadata);
 
         bool IsDone() => CommandMoves.HasSnapshot(node, command, before);
     }

@@ -12,8 +12,8 @@ internal interface ISteppedWorld : ISteppedNodes
     /// <summary>How time is controlled, for the report.</summary>
     string ClockMethod { get; }
 
-    /// <summary>Whether a step has found that the node's process is gone.</summary>
-    bool HasEnded(string node);
+    /// <summary>Says which disk calls of the node's next process wait from its beginning.</summary>
+    void HoldDiskAtStart(string node, DiskHold hold);
 
     /// <summary>Marks what a node logs from now on as caused by a move. See <see cref="Clusters.ICluster.LinesOfMoves"/>.</summary>
     /// <param name="move">Its number; -1 for none.</param>
@@ -61,9 +61,6 @@ internal interface IClusterOperator
 
     /// <inheritdoc cref="ILockstepCluster.AskMembers"/>
     Task<MemberList?> ReadMembersAsync(string node, CancellationToken cancellationToken);
-
-    /// <inheritdoc cref="ILockstepCluster.AllowExit"/>
-    void AllowExit(string node);
 
     /// <inheritdoc cref="ILockstepCluster.Wipe"/>
     Task WipeAsync(string node, CancellationToken cancellationToken);

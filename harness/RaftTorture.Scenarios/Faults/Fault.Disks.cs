@@ -121,8 +121,20 @@ public enum PowerTail
     /// <summary>Nothing: the file system is as it was after its last flush.</summary>
     Lost,
 
-    /// <summary>Torn writes: the file system's journal reached the disk, but the data that it refers to did not.</summary>
+    /// <summary>Torn writes: each of the following in turn, from one such power cut of a run to the next.</summary>
     Torn,
+
+    /// <summary>The journal reached the disk, but not the data that it refers to. Files may be empty, or end in zeros.</summary>
+    Metadata,
+
+    /// <summary>The journal, and the first half of the unflushed pages of each file.</summary>
+    Head,
+
+    /// <summary>The journal, and the unflushed pages of each file except the first.</summary>
+    Rest,
+
+    /// <summary>The journal, and the unflushed pages of each file except one in the middle.</summary>
+    Gap,
 }
 
 /// <summary>Kinds of disk faults.</summary>

@@ -52,6 +52,6 @@ public enum MoveKind
     /// <summary>A node reports another role or term. The text is <c>leader</c>, or null.</summary>
     Role,
 
-    /// <summary>A flush, a rename or an unlink of a node goes on. The text is its name.</summary>
+    /// <summary>A disk call of a node goes on, and the text is its name; or the disk fails, and the text says how.</summary>
     DiskCall,
 }

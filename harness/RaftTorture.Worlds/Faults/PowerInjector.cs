@@ -20,7 +20,10 @@ namespace RaftTorture.Worlds.Faults;
 internal sealed class PowerInjector(
     IKernel kernel, IReadOnlyDictionary<string, IWorldNode> nodes, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter) : IInjector
 {
+    private static readonly PowerTail[] TornTails = [PowerTail.Metadata, PowerTail.Head, PowerTail.Rest, PowerTail.Gap];
+
     private readonly KillInjector _starts = new(starter);
+    private int _tornCuts;
 
     public FaultKind Kind => FaultKind.Power;
 
@@ -36,13 +39,19 @@ internal sealed class PowerInjector(
     /// <summary>All nodes take each step together. Otherwise one node could receive and flush data that another is about to lose.</summary>
     private async Task<FaultEffect> CutAsync(IWorldNode[] affected, PowerTail tail, CancellationToken cancellation)
     {
+        tail = tail == PowerTail.Torn ? TornTails[_tornCuts++ % TornTails.Length] : tail;
         var cuts =
             affected.ToDictionary(INode (node) => node, node => new PowerCut(kernel.For(node.Id), node, diskOf(node.Endpoint), tail));
         await Task.WhenAll(cuts.Values.Select(cut => cut.StopAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.PlaceWitnessAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.SendKillAsync(cancellation)));
         await Task.WhenAll(cuts.Values.Select(cut => cut.ShutDownAsync(cancellation)));
-        return await CombinedFaultEffect.OfAllAsync(affected, node => cuts[node].EndAsync(cancellation));
+        var effect = await CombinedFaultEffect.OfAllAsync(affected, node => cuts[node].EndAsync(cancellation));
+        return effect with
+        {
+            Losses = [.. cuts.Values.SelectMany(cut => cut.Losses.Clauses)],
+            HasTornWrite = cuts.Values.Any(cut => cut.Losses.IsTorn),
+        };
     }
 }
 
@@ -58,6 +67,9 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     private string _path = "";
     private WitnessReading? _placed;
 
+    /// <summary>Known after <see cref="EndAsync"/>.</summary>
+    public DiskLosses Losses { get; private set; } = new([], IsTorn: false);
+
     /// <summary>Stops the node, so that it no longer writes or sends.</summary>
     /// <remarks>The disk is opened here, because the end of a container would otherwise unmount it, which flushes everything.</remarks>
     public Task StopAsync(CancellationToken cancellation) => TryAsync(async () =>
@@ -66,10 +78,8 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
         _path = await disk.OpenAsync(cancellation);
     });
 
-    /// <summary>The node's trace survives the cut. Otherwise it would lack messages that other nodes have received.</summary>
-    public Task PlaceWitnessAsync(CancellationToken cancellation) => TryAsync(async () =>
-        _placed =
-            await kernel.AskAsync(new PlaceWitness(_path, WitnessBytes) { Kept = $"{_path}/{RunDirectory.TraceName}" }, cancellation));
+    public Task PlaceWitnessAsync(CancellationToken cancellation) =>
+        TryAsync(async () => _placed = await kernel.AskAsync(new PlaceWitness(_path, WitnessBytes), cancellation));
 
     /// <summary>Sends SIGKILL before the shutdown, so that no thread can acknowledge a flush that the shutdown has cut short.</summary>
     /// <remarks>
@@ -78,8 +88,12 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     /// </remarks>
     public Task SendKillAsync(CancellationToken cancellation) => TryAsync(() => node.SendAsync(Signal.Kill, cancellation));
 
-    public Task ShutDownAsync(CancellationToken cancellation) => TryAsync(() =>
-        kernel.AskAsync(new ShutDownFilesystem(_path, KeepsJournal: tail == PowerTail.Torn), cancellation));
+    /// <summary>The node's trace survives the cut. Otherwise it would lack messages that other nodes have received.</summary>
+    public Task ShutDownAsync(CancellationToken cancellation) => TryAsync(async () =>
+    {
+        await kernel.AskAsync(new SurveyDisk(_path, tail, Spared: RunDirectory.TraceName), cancellation);
+        await kernel.AskAsync(new ShutDownFilesystem(_path, KeepsJournal: tail != PowerTail.Lost), cancellation);
+    });
 
     /// <summary>Waits for the node's end and replays the journal of its disk. The result is what its next start will find.</summary>
     public async Task<FaultEffect> EndAsync(CancellationToken cancellation)
@@ -88,6 +102,7 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
         await TryAsync(() => disk.ReleaseAsync(cancellation), evenAfterFailure: true);
         WitnessReading? left = null;
         await TryAsync(async () => left = await kernel.AskAsync(new ReadWitness(await disk.OpenAsync(cancellation)), cancellation));
+        await TryAsync(async () => Losses = await kernel.AskAsync(new FindLosses(_path), cancellation));
         var cycleMs = Stopwatch.GetElapsedTime(_start).TotalMilliseconds;
         await TryAsync(() => disk.CloseAsync(cancellation), evenAfterFailure: true);
         return _problem is null && _placed is not null && left is not null
@@ -98,12 +113,13 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     private FaultEffect Compare(WitnessReading placed, WitnessReading left, double cycleMs)
     {
         if (left.Flushed != placed.Flushed)
-            return new FaultEffect(false, $"{node.Id}: {WitnessBytes} flushed bytes of the witness file are lost: its disk loses more than a power cut explains");
+            return new FaultEffect(false, $"{node.Id}: the flushed witness is lost: its disk loses more than a power cut explains");
         if (left.Unflushed == placed.Unflushed)
             return new FaultEffect(false, $"{node.Id}: {WitnessBytes} unflushed bytes of the witness are still there: power was not cut");
         var rest = left.Unflushed is null ? "" : $" (a file of {left.UnflushedBytes} bytes is left, without them)";
         return new FaultEffect(
-            true, $"{node.Id} lost {WitnessBytes} unflushed bytes of the witness{rest}, kept {WitnessBytes} flushed; cycle {cycleMs:0} ms without the node's start")
+            true, $"{node.Id} lost {WitnessBytes} unflushed bytes of the witness{rest}, kept {MarkDisk.Bytes} flushed; "
+            + $"{string.Concat(Losses.Clauses.Select(clause => $"{clause}; "))}cycle {cycleMs:0} ms without the node's start")
         {
             TookMs = cycleMs,
         };

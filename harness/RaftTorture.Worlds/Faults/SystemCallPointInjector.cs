@@ -118,7 +118,8 @@ internal sealed class SystemCallPointInjector(InjectorContext context) : IInject
     {
         if (strike.IsLossOfFlushes)
             await Task.Delay(LossTime, cancellation);
-        return await _power.ApplyAsync(new Fault.CutPower([.. nodes.Select(node => node.Id)], strike.IsAfter ? PowerTail.Torn : PowerTail.Lost), cancellation);
+        var tail = strike.IsAfter ? PowerTail.Metadata : PowerTail.Lost;
+        return await _power.ApplyAsync(new Fault.CutPower([.. nodes.Select(node => node.Id)], tail), cancellation);
     }
 
     private async Task<FaultEffect> LeaveAsync(IWorldNode[] nodes, CancellationToken cancellation)

@@ -41,8 +41,6 @@ internal sealed class ClusterOperator(
             ? new(status.Applied, [.. status.Voters.Order(StringComparer.Ordinal)], [.. status.Learners.Order(StringComparer.Ordinal)])
             : null;
 
-    public void AllowExit(string node) => nodeOf(node).Process?.IsEndExpected = true;
-
     public async Task WipeAsync(string node, CancellationToken cancellationToken)
     {
         if (!await nodeOf(node).KillAsync(cancellationToken))

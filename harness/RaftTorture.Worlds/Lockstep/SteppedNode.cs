@@ -5,6 +5,7 @@ using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Ports;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Lockstep;
+using RaftTorture.Worlds.Netns;
 using RaftTorture.Worlds.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;
@@ -54,17 +55,28 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
 
     public bool HasEnded => _keeper is { HasEnded: true };
 
-    public string? HeldDiskCall => _keeper?.HeldDiskCall;
+    public DiskCall? HeldDiskCall => _keeper?.HeldDiskCall;
+
+    public DiskCall? FailedDiskCall => _keeper?.FailedDiskCall;
+
+    public bool UsesIoUring => _keeper is { UsesIoUring: true };
+
+    /// <summary>Known from its first start.</summary>
+    public DataPaths Data { get; private set; }
+
+    /// <summary>Applies to the next process only.</summary>
+    public DiskHold HoldAtStart { get; set; }
 
     /// <summary>Null until it has begun to run.</summary>
     private Timekeeper? Keeper => _keeper is { } keeper && keeper.TryConnect() ? keeper : null;
 
     /// <summary>A new process goes on with the clock of the last one.</summary>
-    public string[] Wrap(string[] command)
+    public string[] Wrap(DataPaths data, string[] command)
     {
         if (!ownsClock)
             return command;
-        var keeper = new Timekeeper();
+        var keeper = new Timekeeper(data.ForNode, HoldAtStart);
+        (Data, HoldAtStart) = (data, DiskHold.None);
         _keepers.Add(keeper);
         _keeper = keeper;
         return ["env", .. QuietRuntime, .. keeper.Command(command, Volatile.Read(ref _offsetNs))];
@@ -99,6 +111,8 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     public void HoldDisk(DiskHold hold) => Keeper?.HoldDisk(hold);
 
     public void ReleaseDiskCall() => Keeper?.ReleaseDiskCall();
+
+    public void FailDisk(DiskFault fault) => Keeper?.FailDisk(fault);
 
     /// <summary>
     /// Writes a mark into the pipes of the node's output. Other threads read those, and may be steps behind: only the order in the

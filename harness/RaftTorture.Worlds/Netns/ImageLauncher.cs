@@ -78,6 +78,9 @@ internal sealed class ImageLauncher(ExportedContainers containers, IReadOnlyList
         return (["sh", "-ec", $"{script}exec \"$@\"", "sh"], ["env", "-i", .. setup.Save($"{layer}/steps")]);
     }
 
+    /// <summary>Where a node has its disk, without links; empty if it has none.</summary>
+    public string DataPathOf(string node) => containers.DataPath is { } path ? containers.ForNode(node).Resolve(path) : "";
+
     public void Dispose()
     {
         if (Directory.Exists(_directory))

@@ -31,7 +31,7 @@ internal sealed class NetnsDisk(IKernel kernel, string directory) : INodeDisk
         await kernel.AskAsync(new MakeDirectory(directory), cancellation);
         var image = Path.Combine(directory, $"{ClearAbandonedDisks.ImageMark}.img");
         _disk = await kernel.AskAsync(new MakeLoopDisk(image, Bytes), cancellation);
-        await OpenAsync(cancellation);
+        await kernel.AskAsync(new MarkDisk(await OpenAsync(cancellation)), cancellation);
     }
 
     public async Task<string> OpenAsync(CancellationToken cancellation)
@@ -50,7 +50,7 @@ internal sealed class NetnsDisk(IKernel kernel, string directory) : INodeDisk
     {
         await ReleaseAsync(cancellation);
         await kernel.AskAsync(new FormatDisk(Disk.Device, Disk.Filesystem), cancellation);
-        await OpenAsync(cancellation);
+        await kernel.AskAsync(new MarkDisk(await OpenAsync(cancellation)), cancellation);
     }
 
     /// <summary>Copies the data to a permanent directory, so that users can inspect them after the run. The node must be stopped.</summary>

@@ -18,7 +18,7 @@ internal interface INodeNetwork : IDisposable
     string NamespaceOf(string node);
 
     /// <summary>The command that is started in the place of a node's own.</summary>
-    string[] Wrap(string node, string[] command) => command;
+    string[] Wrap(string node, DataPaths data, string[] command) => command;
 
     void Started(string node, int pid)
     {
@@ -105,3 +105,8 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
 
     private static string Joined(IEnumerable<string> lines) => string.Join('\n', lines) + "\n";
 }
+
+/// <summary>The data directory of a node, without symbolic links.</summary>
+/// <param name="Here">As the harness sees it.</param>
+/// <param name="ForNode">As the node sees it, which differs in an image; empty if that has none.</param>
+internal readonly record struct DataPaths(string Here, string ForNode);

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using RaftTorture.Linux;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Linux.Clocks.Faketime;
+using RaftTorture.Linux.Disks;
 using RaftTorture.Linux.Memory;
 using RaftTorture.Linux.Namespaces;
 using RaftTorture.Linux.Processes;
@@ -97,7 +98,9 @@ internal sealed class NetnsWorld : IWorld
         launch = WithFaketime(node.Node, launch);
         var (copy, program) = _images?.CreateCommand(node.Node, launch, _network.Environment)
             ?? ([], [.. isOtherVersion ? _options.OtherProgram ?? throw NoOther() : launch.InstalledProgram, .. launch.Arguments]);
-        string[] command = ["setsid", .. copy, .. _network.Wrap(node.Node, ["nsenter", $"--net={place}", "--", .. program])];
+        var here = SystemCalls.RealPathOf(DataOf(node.Node)) ?? DataOf(node.Node);
+        var data = new DataPaths(here, _images is null ? here : _images.DataPathOf(node.Node));
+        string[] command = ["setsid", .. copy, .. _network.Wrap(node.Node, data, ["nsenter", $"--net={place}", "--", .. program])];
         command = _options.Watched?.Command(command) ?? command;
         var started = _images is null
             ? await _launcher.StartAsync(node.Node, command, launch.Environment, launch.Directory)

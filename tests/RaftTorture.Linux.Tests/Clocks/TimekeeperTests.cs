@@ -9,6 +9,7 @@ namespace RaftTorture.Linux.Tests.Clocks;
 public sealed class TimekeeperTests
 {
     private const long Second = 1_000_000_000;
+    private const string OpenLog = "libc = ctypes.CDLL(None); file = os.open('disk/log', os.O_CREAT | os.O_RDWR); time.sleep(100)";
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     private TemporaryDirectory _directory;
@@ -20,7 +21,9 @@ public sealed class TimekeeperTests
     {
         Require.Programs("python3");
         Assume.That(Timekeeper.WhyMissing, Is.Null.Or.Not.Contain("x86-64"));
-        (_directory, _keeper) = (new TemporaryDirectory(), new Timekeeper());
+        _directory = new TemporaryDirectory();
+        _keeper = new Timekeeper(Path.Combine(_directory.Path, "disk"));
+        Directory.CreateDirectory(Path.Combine(_directory.Path, "disk"));
     }
 
     [TearDown]
@@ -99,7 +102,9 @@ public sealed class TimekeeperTests
     [TestCase("os.fdatasync(file)")]
     [TestCase("mmap.mmap(file, 1).flush()")]
     [TestCase("ctypes.CDLL(None).syncfs(os.pipe()[0])", Description = "of a pipe, because a whole disk may take long")]
-    [TestCase("ctypes.CDLL(None).sync_file_range(file, 0, 0, 7)")]
+    [TestCase("os.write(os.open('data', os.O_RDWR | os.O_DSYNC), b'y')")]
+    [TestCase("os.pwrite(os.dup(os.open('data', os.O_RDWR | os.O_SYNC)), b'y', 0)")]
+    [TestCase("os.pwritev(file, [b'y'], 0, os.RWF_DSYNC)")]
     public void A_held_flush_waits_until_it_is_allowed(string flush)
     {
         Start($"file = os.open('data', os.O_CREAT | os.O_RDWR); os.write(file, b'x'); time.sleep(100); {flush}; note('flushed')");
@@ -115,19 +120,98 @@ public sealed class TimekeeperTests
     [Test]
     public void Flushes_renames_and_unlinks_go_on_one_at_a_time()
     {
-        Start("file = os.open('a', os.O_CREAT | os.O_RDWR); time.sleep(100); "
-            + "os.fsync(file); os.rename('a', 'b'); os.unlink('b'); note('end')");
+        Start($"{OpenLog}; os.write(file, b'x'); os.fsync(file); os.symlink('disk', 'link'); os.rename('link/log', 'link/b'); "
+            + "os.unlink(os.path.abspath('disk/b')); os.fsync(os.open('disk', 0)); note('end')");
         var calls = new List<string>();
 
         _keeper.HoldDisk(DiskHold.AllCalls);
         for (_keeper.Advance(200 * Second, Limit); _keeper.HeldDiskCall is { } call && Notes().Length == 0; _keeper.Advance(0, Limit))
         {
-            calls.Add(call);
+            calls.Add($"{call}");
             _keeper.ReleaseDiskCall();
         }
 
-        Assert.That(calls, Is.EqualTo(["fsync", "rename", "unlink"]));
+        Assert.That(calls, Is.EqualTo(["fsync on 'log'", "rename on 'log'", "unlink on 'b'", "fsync on its data directory"]));
         Assert.That(Notes(), Is.EqualTo(["end"]));
+    }
+
+    [TestCase("libc.sync_file_range(file, 0, 0, 7)", DiskCallKind.Writeback)]
+    [TestCase("m = mmap.mmap(file, 1); libc.msync(ctypes.byref(ctypes.c_char.from_buffer(m)), 1, 1)", DiskCallKind.Writeback)]
+    [TestCase(
+        "c = ctypes.c_long(); libc.syscall(206, 1, ctypes.byref(c)); block = ctypes.c_char_p(struct.pack('16xHxxI40x', 3, file)); "
+        + "libc.syscall(209, c, ctypes.c_long(1), ctypes.byref(block))", DiskCallKind.AsyncFlush)]
+    public void A_call_that_returns_before_its_data_are_durable_is_a_step_but_no_flush(string call, DiskCallKind kind)
+    {
+        Start($"{OpenLog}; os.write(file, b'x')\nwhile True: {call}; note('passed'); time.sleep(100)");
+
+        _keeper.HoldDisk(DiskHold.Flushes);
+        _keeper.Advance(150 * Second, Limit);
+        _keeper.HoldDisk(DiskHold.AllCalls);
+        _keeper.Advance(100 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["passed"]));
+        Assert.That((_keeper.HeldDiskCall?.Kind, _keeper.HeldDiskCall?.File), Is.EqualTo((kind, "log")));
+    }
+
+    [Test]
+    public void A_held_call_fails_once_and_its_repetition_has_no_new_data()
+    {
+        Start($"{OpenLog}; os.write(file, b'x'); attempt(os.fsync, file); attempt(os.fsync, file)");
+        _keeper.HoldDisk(DiskHold.Flushes);
+        _keeper.Advance(200 * Second, Limit);
+
+        _keeper.FailDisk(DiskFault.IoError);
+        _keeper.Advance(0, Limit);
+        Assert.That((_keeper.FailedDiskCall?.HasNewData, _keeper.HeldDiskCall?.HasNewData), Is.EqualTo((true, false)));
+        _keeper.ReleaseDiskCall();
+        _keeper.Advance(0, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["EIO", "None"]));
+    }
+
+    [Test]
+    public void A_full_disk_takes_some_pages_and_then_refuses_only_what_needs_space_in_the_data()
+    {
+        Start($"""
+            {OpenLog}; attempt(os.write, file, bytes(9000)); attempt(os.write, file, bytes(9000))
+            attempt(os.mkdir, 'disk/new/'); attempt(open, 'disk/new', 'w'); attempt(os.posix_fallocate, file, 0, 99999)
+            open('disk/log', 'a'); open('disk-2', 'w'); os.write(os.open('disk/trace.ndjson', os.O_CREAT | os.O_RDWR), b'x')
+            time.sleep(200); attempt(os.write, file, bytes(9000))
+            """);
+
+        _keeper.FailDisk(DiskFault.Full);
+        _keeper.Advance(200 * Second, Limit);
+        _keeper.FailDisk(DiskFault.None);
+        _keeper.Advance(200 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["4096", "ENOSPC", "ENOSPC", "ENOSPC", "ENOSPC", "9000"]));
+    }
+
+    [TestCase("os.write, file, bytes(20000)", 8092)]
+    [TestCase("os.writev, file, [bytes(5000)] * 4", 8092)]
+    [TestCase("os.pwrite, file, bytes(100), 4090", 6)]
+    [TestCase("os.write, os.open('disk/log', os.O_WRONLY | os.O_APPEND), bytes(5000)", 3996)]
+    public void A_short_write_ends_with_a_page_and_is_reported_although_the_program_ends(string write, int stored)
+    {
+        Start($"{OpenLog}; attempt(os.write, file, bytes(100)); attempt({write})");
+
+        _keeper.FailDisk(DiskFault.ShortWrites);
+        _keeper.Advance(200 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["100", $"{stored}"]));
+        Assert.That(new FileInfo(Path.Combine(_directory.Path, "disk", "log")).Length % 4096, Is.Zero);
+        Assert.That((_keeper.HasEnded, $"{_keeper.FailedDiskCall}"), Is.EqualTo((true, "write on 'log'")));
+    }
+
+    [Test]
+    public void A_ring_of_io_uring_is_noted_if_the_kernel_gives_one()
+    {
+        Start($"{OpenLog}; note(libc.syscall(425, 4, ctypes.create_string_buffer(120)) >= 0)");
+        Assert.That(_keeper.UsesIoUring, Is.False);
+
+        _keeper.Advance(200 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo([$"{_keeper.UsesIoUring}"]));
     }
 
     [Test]
@@ -147,7 +231,7 @@ public sealed class TimekeeperTests
         _keeper.Advance(100 * Second, Limit);
 
         Assert.That(Notes(), Is.EqualTo(["200"]));
-        Assert.That(_keeper.HeldDiskCall, Is.EqualTo("fsync"));
+        Assert.That(_keeper.HeldDiskCall?.Name, Is.EqualTo("fsync"));
     }
 
     /// <remarks>It is never allowed, because it would flush all disks of the machine.</remarks>
@@ -188,9 +272,12 @@ public sealed class TimekeeperTests
     private void Start(string program)
     {
         const string start = """
-            import ctypes, mmap, os, resource, select, signal, struct, threading, time
+            import ctypes, errno, mmap, os, resource, select, signal, struct, threading, time
             notes = open('notes', 'w')
             def note(*words): print(*words, file=notes, flush=True)
+            def attempt(call, *arguments):
+                try: note(call(*arguments))
+                except OSError as error: note(errno.errorcode[error.errno])
 
             """;
         var command = _keeper.Command(["python3", "-c", start + program], Timekeeper.OffsetOfNow());

@@ -53,7 +53,7 @@ internal sealed class EpisodeTableTests
     [TestCaseSource(nameof(EachAccident))]
     public void An_accident_hits_and_has_a_sentence_in_the_story(string accident)
     {
-        var step = accident is "slow-disk" or "all-power-cut" or "requests" ? "disk 1" : "message 1";
+        var step = Accident.All.Single(each => each.Name == accident).Steps.HasFlag(StepKind.Message) ? "message 1" : "disk 1";
 
         var (verdict, trial, story) = Play(Operated, $"install-snapshot/behind: {accident} at {step}");
 
@@ -61,6 +61,63 @@ internal sealed class EpisodeTableTests
         var after = story.SkipWhile(sentence => !sentence.EndsWith($"({step}).", StringComparison.Ordinal)).Skip(1);
         Assert.That(after.First(), Does.Not.StartWith("All traffic"));
     }
+
+    [Test]
+    public void A_node_may_end_or_stop_working_when_its_disk_fails(
+        [Values("catch-up/behind", "take-snapshot/leader", "recovery/first-start", "recovery/torn")] string activity,
+        [Values("disk-error", "disk-full")] string accident, [Values] bool halts)
+    {
+        var (verdict, _, story) = Play(Operated with { HaltsAfterDiskError = halts }, $"{activity}: {accident} at disk 1", Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(story, Has.Some.Contains("calls fsync on 'log'").And.Some.EndsWith(halts ? " runs on." : " ends."));
+    }
+
+    [TestCase("recovery/first-start")]
+    [TestCase("recovery/torn")]
+    public void A_node_that_does_not_survive_a_crash_during_its_start_is_found(string activity)
+    {
+        var finding = Search(Operated with { FailsAfterInterruptedStart = true }, Operated, activity, episodes: 20).Findings.Single();
+
+        Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match($@"^{activity}: \S+ at disk \d+$"));
+        Assert.That(finding.Repeated, Is.EqualTo((3, 3)));
+    }
+
+    [Test]
+    public void A_node_that_acknowledges_what_only_its_page_cache_has_is_found_by_the_first_accident()
+    {
+        var finding = Search(Operated with { TrustsCacheAtStart = true }, Operated, "recovery/killed", episodes: 2).Findings[0];
+
+        Assert.That($"{finding.Sightings[0]}", Is.EqualTo("recovery/killed: power-cut at end"));
+    }
+
+    [Test]
+    public void A_node_that_hangs_after_its_first_start_is_blamed_only_if_other_clusters_have_worked()
+    {
+        var (system, episode) = (Plain with { HangsAfterPowerCut = true }, Episode.Parse("recovery/first-start: power-cut at disk 1"));
+
+        var (verdict, trial, _) = Play(system, new Habits(), [episode], seed: 2);
+
+        Assert.That(trial.WhyUnresolved(new TrialEnd(verdict)), Is.Not.Null);
+        Assert.That(Play(system, Plain.Measure(), [episode], seed: 2).Verdict.Validity, Is.EqualTo(Validity.Invalid));
+    }
+
+    [Test]
+    public void An_activity_without_a_disk_step_and_a_node_with_io_uring_are_named()
+    {
+        var blind = Plain with { HasVisibleFlushes = false, UsesIoUring = true };
+
+        Assert.That(Skipped(blind), Has.One.Contains("disk calls of catch-up").And.One.Contains("io_uring"));
+        Assert.That(Skipped(Plain), Is.Empty);
+
+        static IEnumerable<string> Skipped(MemorySystem system) =>
+            Play(system, "catch-up/behind").Trial.Outcomes.Single().SkippedChecks.Select(each => each.Check);
+    }
+
+    [Test]
+    public void A_kill_does_not_stand_in_for_a_torn_write() => Assert.That(
+        Play(Plain with { CanCutPower = false }, "catch-up/behind: torn-head at disk 1").Trial.Outcomes.Single().WhyNot,
+        Does.StartWith("needs a power cut"));
 
     [Test]
     public void The_receiver_of_delayed_bytes_sees_their_connection_end_before_the_audit()

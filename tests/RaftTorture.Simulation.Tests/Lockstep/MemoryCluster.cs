@@ -27,6 +27,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     private (Request Request, bool WasLeader)? _slow;
     private string? _crash, _starting;
     private int _step, _removals;
+    private bool _hasCutPower;
 
     public MemoryCluster(MemorySystem system, int nodes, ulong seed)
     {
@@ -43,6 +44,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public MemoryNode? Leader => _nodes.Values.Where(node => node.IsUp && node.Leads).MaxBy(node => node.Replica.Term);
 
     public IReadOnlyList<Burst> Held => _held;
+
+    public bool UsesIoUring => _system.UsesIoUring;
 
     public int HalfOpenConnections => _connections.Count(connection => connection.ClosedBy.Count == 1);
 
@@ -116,7 +119,13 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         Step(() => _nodes[node].HoldFlushes(holds && _system.OwnsClocks && _system.HasVisibleFlushes));
     }
 
-    public string? HeldDiskCall(string node) => _nodes[node].HeldDiskCall;
+    public DiskCall? HeldDiskCall(string node) => _nodes[node].HeldDiskCall;
+
+    public void FailDisk(string node, DiskFault fault) => Step(() => _nodes[node].FailDisk(fault));
+
+    public DiskCall? FailedDiskCall(string node) => _nodes[node].FailedDiskCall;
+
+    public bool HasEnded(string node) => _nodes[node].HasEnded;
 
     public void ReleaseDiskCall(string node) => Step(_nodes[node].ReleaseFlush);
 
@@ -223,17 +232,34 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void Abandon(Request request) => Complete(request, new Completion.Unknown("no answer"));
 
-    public string? Restart(string node, bool cutsPower, Action tick)
+    /// <remarks>The nodes run already, but have had no time. So the last one can begin again with an empty disk.</remarks>
+    public void StartAll(Action? startLast)
     {
-        _nodes[node].Stop(cutsPower);
+        if (startLast is null)
+            return;
+        _nodes.Values.Last().Wipe(joins: false);
+        startLast();
+    }
+
+    public NodeStop Stop(string node, PowerTail? tail)
+    {
+        _hasCutPower = tail is not null;
+        var isTorn = _nodes[node].Stop(tail);
         CloseAll(node);
-        if (cutsPower && _system.FailsAfterPowerCut)
+        return new(Failure: null, [], isTorn);
+    }
+
+    public string? Start(string node, Action tick, StartWatch? watch)
+    {
+        if (_hasCutPower && _system.FailsAfterPowerCut)
             return _crash = $"{node} does not start again: its id is empty";
-        if (cutsPower && (_system.HangsAfterPowerCut || _system.StartsOnlyWithPeers))
+        if (_hasCutPower && (_system.HangsAfterPowerCut || _system.StartsOnlyWithPeers))
             return $"{_starting = node} did not serve within 20 s";
         try
         {
-            Step(_nodes[node].Start);
+            HoldDisk(node, watch?.Hold ?? DiskHold.None);
+            _nodes[node].Start();
+            watch?.PassCalls();
             return null;
         }
         catch (NodeCrashException crash)
@@ -254,13 +280,11 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         return true;
     }
 
-    public void AllowExit(string node)
-    {
-    }
+    public void AllowExit(string node) => _nodes[node].MayExit = true;
 
     public void Wipe(string node)
     {
-        _nodes[node].Wipe();
+        _nodes[node].Wipe(joins: true);
         CloseAll(node);
     }
 

@@ -6,6 +6,7 @@ using RaftTorture.Lockstep;
 using RaftTorture.Raft;
 using RaftTorture.Replica;
 using RaftTorture.Replica.Storage;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Simulation.Disks;
 
@@ -28,7 +29,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries;
-    private bool _holdsFlushes, _isHanging, _isDying, _joins, _listsAll;
+    private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll;
     private long? _unansweredTransferMs;
     private NodeId? _lastKnownLeader;
     private string[] _forgotten = [];
@@ -57,12 +58,19 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         : Replica.AppliedIndex.Value - (system.FallsBackAsCandidate && Replica.Role == Role.Candidate ? 1 : 0),
         Snapshot: Replica.SnapshotIndex.Value);
 
-    /// <summary>False between a wipe and the next start.</summary>
+    /// <summary>False from its end until its next start is complete.</summary>
     public bool IsUp { get; private set; }
 
     public bool HasLostPower { get; private set; }
 
-    public string? HeldDiskCall => _isHanging ? "fsync" : null;
+    public DiskCall? HeldDiskCall => _isHanging ? new("fsync", DiskCallKind.Flush, "log", IsData: true, HasNewData: true) : null;
+
+    public DiskCall? FailedDiskCall { get; private set; }
+
+    public bool MayExit { get; set; }
+
+    /// <summary>Whether it has ended because its disk failed.</summary>
+    public bool HasEnded { get; private set; }
 
     public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty ? null : new(
         Replica.AppliedIndex.Value,
@@ -77,26 +85,20 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         : system.ListsLearnersAsVoters ? Replica.Configuration.Members.Select(member => member.Id)
         : Listed.Voters;
 
-    public void Start()
+    public void Start() => Run(Open);
+
+    /// <remarks>Only flushes are held here, so each fault hits that. A short write is completed at once.</remarks>
+    public void FailDisk(DiskFault fault)
     {
-        ImmutableArray<NodeId> founders = _joins ? [] : members;
-        var disk = system.Hooks.WrapDisk(new FlushOverrideDisk(_disk, Flush));
-        var options = new ReplicaOptions { NowMs = () => _replicaMs, Effects = system.Hooks.Effects, Rules = system.Hooks.ReplicaRules };
-        (_startedMs, _lastKnownLeader) = (NowMs, null);
-        Guard(() =>
-        {
-            _storage = ReplicaStorage.Open(disk, Configuration.Of(founders), (ulong)prng.Next63(), new() { SegmentBytes = 256 * 1024 });
-            Replica = new RaftReplica(system.ConfigOf(id, founders, (ulong)prng.Next63()), system.Hooks.Rules, _storage, this, options);
-        });
-        IsUp = true;
-        _forgotten = system.ForgetsJoinedMembers && Replica.SnapshotIndex.Value > 0
-            ? [.. Replica.Configuration.Members.Where(member => member.JoinedAt.Value > 0).Select(member => $"{member.Id}")]
-            : [];
-        Handle(new Batch([], []));
-        (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
+        _disk.IsFull = fault == DiskFault.Full;
+        if (fault == DiskFault.None)
+            return;
+        (FailedDiskCall, _disk.FailsNextFlush) = (HeldDiskCall, fault != DiskFault.ShortWrites);
+        ReleaseFlush();
     }
 
-    public void Stop(bool cutsPower)
+    /// <returns>Whether a write is torn.</returns>
+    public bool Stop(PowerTail? tail)
     {
         _isDying = true;
         HoldFlushes(false);
@@ -105,9 +107,13 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         _accepted.Clear();
         _polled.ForEach(each => cluster.Complete(each.Command, new Completion.Unknown("connection reset")));
         _polled.Clear();
-        HasLostPower |= cutsPower;
+        HasLostPower |= tail is not null;
+        (IsUp, HasEnded, MayExit, FailedDiskCall, _disk.IsFull) = (false, false, false, null, false);
         _storage.Dispose();
-        if (cutsPower)
+        var isTorn = tail is PowerTail.Head or PowerTail.Rest or PowerTail.Gap && !_disk.IsDurable("");
+        if (isTorn)
+            _disk.PowerCut(prng);
+        else if (tail is not null)
             _disk.PowerCut();
         else
             _disk.Kill();
@@ -115,12 +121,13 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             cluster.Complete(request, new Completion.Unknown("connection reset"));
         _asked.Clear();
         _unapplied.Clear();
+        return isTorn;
     }
 
-    public void Wipe()
+    public void Wipe(bool joins)
     {
-        Stop(cutsPower: false);
-        (_disk, _joins, IsUp) = (new MemoryDisk(), true, false);
+        Stop(tail: null);
+        (_disk, _joins) = (new MemoryDisk(), joins);
     }
 
     public void Tick(long ns)
@@ -260,6 +267,26 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
     }
 
+    private void Open()
+    {
+        ImmutableArray<NodeId> founders = _joins ? [] : members;
+        var disk = system.Hooks.WrapDisk(new FlushOverrideDisk(_disk, Flush));
+        var options = new ReplicaOptions { NowMs = () => _replicaMs, Effects = system.Hooks.Effects, Rules = system.Hooks.ReplicaRules };
+        (_startedMs, _lastKnownLeader) = (NowMs, null);
+        if (_isOpening && system.FailsAfterInterruptedStart)
+            throw new InvalidOperationException("the last start has left a file half-written");
+        _isOpening = true;
+        _storage = ReplicaStorage.Open(disk, Configuration.Of(founders), (ulong)prng.Next63(), new() { SegmentBytes = 256 * 1024 });
+        Replica = new RaftReplica(system.ConfigOf(id, founders, (ulong)prng.Next63()), system.Hooks.Rules, _storage, this, options);
+        _isOpening = false;
+        IsUp = true;
+        _forgotten = system.ForgetsJoinedMembers && Replica.SnapshotIndex.Value > 0
+            ? [.. Replica.Configuration.Members.Where(member => member.JoinedAt.Value > 0).Select(member => $"{member.Id}")]
+            : [];
+        Apply(new Batch([], []));
+        (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
+    }
+
     private void FireTimers(long beforeMs)
     {
         foreach (var due in _accepted.FindAll(each => each.DueMs <= NowMs).Where(_accepted.Remove))
@@ -309,38 +336,46 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private void Change(MembershipChange change) => Handle(new Batch([], [new ClientRequest.ChangeMembers(++_requests, change)]));
 
-    /// <summary>While flushes are held, a batch runs on another thread, which can wait in a flush. Only one of the two ever runs.</summary>
     private void Handle(Batch batch)
     {
-        if (!IsUp)
-            return;
-        if (_isHanging)
-        {
+        if (IsUp && _isHanging)
             _inbox.Enqueue(batch);
-        }
-        else if (_holdsFlushes)
-        {
-            new Thread(() =>
-            {
-                try
-                {
-                    Replica.Handle(batch);
-                }
-                catch (Exception thrown)
-                {
-                    _crash = _isDying ? null : thrown;
-                }
+        else if (IsUp)
+            Run(() => Apply(batch));
+    }
 
-                _isHanging = false;
-                _rests.Release();
-            })
-            { IsBackground = true }.Start();
-            AwaitRest();
-        }
+    private void Apply(Batch batch)
+    {
+        Replica.Handle(batch);
+        _committed = !_holdsFlushes && Replica.CommitIndex == Replica.LastIndex ? Replica.Configuration : _committed;
+    }
+
+    /// <summary>While flushes are held, work runs on another thread, which can wait in a flush. Only one of the two ever runs.</summary>
+    private void Run(Action work)
+    {
+        if (_holdsFlushes)
+            new Thread(Work) { IsBackground = true }.Start();
         else
+            Work();
+        AwaitRest();
+
+        void Work()
         {
-            Guard(() => Replica.Handle(batch));
-            _committed = Replica.CommitIndex == Replica.LastIndex ? Replica.Configuration : _committed;
+            try
+            {
+                work();
+            }
+            catch (Exception thrown) when (MayExit && _disk.HasInjected(thrown))
+            {
+                (IsUp, HasEnded) = (false, !system.HaltsAfterDiskError);
+            }
+            catch (Exception thrown)
+            {
+                _crash = _isDying ? null : thrown;
+            }
+
+            _isHanging = false;
+            _rests.Release();
         }
     }
 
@@ -353,6 +388,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private void Flush(IDiskFile file)
     {
+        if (_isOpening && system.TrustsCacheAtStart && file.LengthBytes > RaftTorture.Lockstep.Clients.TearingBytes)
+            return;
         if (_holdsFlushes)
         {
             _isHanging = true;
@@ -363,17 +400,5 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         if (_isDying)
             throw new IOException("the node is stopped");
         file.Flush();
-    }
-
-    private void Guard(Action action)
-    {
-        try
-        {
-            action();
-        }
-        catch (Exception thrown)
-        {
-            throw new Nodes.NodeCrashException(id, thrown);
-        }
     }
 }

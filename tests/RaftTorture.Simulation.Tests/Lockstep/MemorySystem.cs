@@ -123,8 +123,13 @@ internal sealed record MemorySystem(string Name)
     /// <summary>What every node reports in place of a working digest, given its name; null if it works.</summary>
     public Func<string, string>? FalseDigest { get; init; }
 
-    /// <summary>Whether a flush can be held. One by O_DSYNC cannot.</summary>
+    /// <summary>Whether a flush can be held. One by io_uring cannot.</summary>
     public bool HasVisibleFlushes { get; init; } = true;
+
+    public bool UsesIoUring { get; init; }
+
+    /// <summary>A node whose disk has failed runs on, and does nothing until it is restarted. Otherwise it ends.</summary>
+    public bool HaltsAfterDiskError { get; init; }
 
     /// <summary>Bytes that come first on each new connection, as those of TLS do.</summary>
     public int GreetingBytes { get; init; }
@@ -192,6 +197,12 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>Another one: a node runs after a power cut, and never becomes ready.</summary>
     public bool HangsAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a node exits at every start once a start was cut short.</summary>
+    public bool FailsAfterInterruptedStart { get; init; }
+
+    /// <summary>Another one: a node does not flush the log that it reads at its start.</summary>
+    public bool TrustsCacheAtStart { get; init; }
 
     /// <summary>No bug: after a power cut, a node becomes ready only when it hears its peers.</summary>
     public bool StartsOnlyWithPeers { get; init; }

@@ -16,6 +16,7 @@ internal sealed class RuleTableTests
     [
         Mutant("one-vote", "E04"),
         Mutant("durable-vote", "E01"),
+        Mutant("durable-vote", "D07"),
         Mutant("own-vote", "E01"),
         Mutant("durable-term", "E02"),
         ("old-vote", "old votes count", system => system with { CountsOld = typeof(Message.VoteReply) }),
@@ -29,6 +30,7 @@ internal sealed class RuleTableTests
         Mutant("figure-8", "C01"),
         ("old-reply", "old replies count", system => system with { CountsOld = typeof(Message.AppendReply) }),
         Mutant("durable-entry", "D01"),
+        Mutant("durable-entry", "D07"),
         Mutant("first-read", "Q03"),
         Mutant("deposed-read", "Q01"),
         Mutant("read-quorum", "Q05"),
@@ -97,6 +99,23 @@ internal sealed class RuleTableTests
     [Test]
     public void Without_a_flush_that_was_seen_to_hang_durable_entry_is_not_tested() =>
         AssertOutcome(Test("durable-entry", Plain with { HasVisibleFlushes = false }), RuleState.Untestable, "needs an fsync");
+
+    [TestCase("durable-vote")]
+    [TestCase("durable-entry")]
+    public void A_node_may_stop_working_after_a_failed_flush(string rule) =>
+        AssertOutcome(Test(rule, Plain with { HaltsAfterDiskError = true }), RuleState.Held, "failed flush");
+
+    [Test]
+    public void A_vote_whose_flush_cannot_fail_is_held_with_that_check_named_as_skipped()
+    {
+        var system = Plain with { HasVisibleFlushes = false };
+        var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [Rule.Find("durable-vote")!]);
+
+        MemoryCluster.Sweep(search, _ => system, system.Measure());
+
+        Assert.That(search.Tallies[0].Outcome, Has.Property("State").EqualTo(RuleState.Held).And.Property("Why").Not.Contains("failed"));
+        Assert.That(search.Ledger.SkippedChecks().Select(each => each.Check.Check), Does.Contain(DiskMoves.FailedFlush));
+    }
 
     [Test]
     public void A_greeting_is_not_taken_for_the_late_request()

@@ -21,7 +21,7 @@ public sealed class PowerInjectorTests
         await File.WriteAllTextAsync(rig.PathOf("unflushed"), "acknowledged too early");
         var effect = await ApplyAsync(rig, new Fault.CutPower(["n1"], tail));
         Assert.That(effect.Confirmed, Is.True, effect.Evidence);
-        Assert.That(effect.Evidence, Does.Contain("lost 4096 unflushed bytes").And.Contain("kept 4096 flushed"));
+        Assert.That(effect.Evidence, Does.Contain("lost 4096 unflushed bytes").And.Contain("kept 512 flushed"));
         Assert.That(rig.Node.Process!.IsAlive, Is.False);
         Assert.That(File.Exists(rig.PathOf("unflushed")) ? await File.ReadAllTextAsync(rig.PathOf("unflushed")) : "", Is.Empty);
     }
@@ -63,6 +63,17 @@ public sealed class PowerInjectorTests
         var effect = await ApplyAsync(rig, new Fault.RestorePower(["n1"]));
         Assert.That(effect.Confirmed, Is.True, effect.Evidence);
         Assert.That(rig.Node.Process!.IsAlive, Is.True);
+    }
+
+    [Test]
+    public async Task A_cut_that_loses_the_flushed_witness_is_not_confirmed()
+    {
+        await using var rig = await DiskRig.StartAsync();
+        var kernel = new ShutdownWatcher(rig.Kernel, () => rig.Kernel.AskAsync(new MarkDisk(rig.Disk.DataDirectory), default));
+
+        var effect = await new PowerInjector(kernel, rig.Node.Alone, rig.DiskOf, rig).ApplyAsync(new Fault.CutPower(["n1"]), default);
+
+        Assert.That(effect, Has.Property("Confirmed").False.And.Property("Evidence").Contains("the flushed witness is lost"));
     }
 
     [Test]

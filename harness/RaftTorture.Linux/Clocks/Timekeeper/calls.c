@@ -6,27 +6,14 @@
 #include <linux/seccomp.h>
 #include "timekeeper.h"
 
-static enum disk_hold disk_hold;
+static const short disk_calls[] = {
+    __NR_fsync, __NR_fdatasync, __NR_msync, __NR_sync, __NR_syncfs, __NR_sync_file_range, __NR_io_submit,
+    __NR_rename, __NR_renameat, __NR_renameat2, __NR_unlink, __NR_unlinkat,
+    __NR_write, __NR_pwrite64, __NR_writev, __NR_pwritev, __NR_pwritev2,
+    __NR_open, __NR_openat, __NR_creat, __NR_mkdir, __NR_mkdirat, __NR_fallocate,
+};
 
-static void begin_flush(struct thread *t, registers *r) { t->held_call = disk_hold == FLUSHES || disk_hold == ALL_CALLS ? r->orig_rax : 0; }
-
-static void begin_rename(struct thread *t, registers *r) { t->held_call = disk_hold == ALL_CALLS ? r->orig_rax : 0; }
-
-int held_disk_call(void) {
-    EACH_THREAD(t) if (t->held_call) return t->held_call;
-    return 0;
-}
-
-void release_disk_call(void) {
-    EACH_THREAD(t) if (t->held_call) return t->held_call = 0, (void)CALL(ptrace, PTRACE_CONT, t->id);
-}
-
-void hold_disk(enum disk_hold hold) {
-    disk_hold = hold;
-    while (hold == NO_CALLS && held_disk_call()) release_disk_call();
-}
-
-/* Besides the timed calls of waits.c. */
+/* Besides these, and the timed calls of waits.c. */
 static const struct {
     short number;
     void (*begin)(struct thread *, registers *);
@@ -36,15 +23,14 @@ static const struct {
     {__NR_timerfd_settime, begin_timer_call},  {__NR_timerfd_gettime, begin_timer_call}, {__NR_alarm, begin_timer_call},
     {__NR_setitimer, begin_timer_call},        {__NR_getitimer, begin_timer_call},       {__NR_timer_create, begin_timer_call},
     {__NR_timer_settime, begin_timer_call},    {__NR_timer_gettime, begin_timer_call},   {__NR_timer_delete, begin_timer_call},
-    {__NR_timer_getoverrun, begin_timer_call}, {__NR_fsync, begin_flush},                {__NR_fdatasync, begin_flush},
-    {__NR_msync, begin_flush},                 {__NR_sync, begin_flush},                 {__NR_syncfs, begin_flush},
-    {__NR_sync_file_range, begin_flush},       {__NR_rename, begin_rename},              {__NR_renameat, begin_rename},
-    {__NR_renameat2, begin_rename},            {__NR_unlink, begin_rename},              {__NR_unlinkat, begin_rename},
+    {__NR_timer_getoverrun, begin_timer_call}, {__NR_io_uring_setup, begin_io_uring},
 };
 
 void begin_call(struct thread *t, registers *r) {
     for (int n = 0; n < COUNT(handlers); n++)
         if (handlers[n].number == (i64)r->orig_rax) return handlers[n].begin(t, r);
+    for (int n = 0; n < COUNT(disk_calls); n++)
+        if (disk_calls[n] == (i64)r->orig_rax) return begin_disk_call(t, r);
     begin_wait(t, r);
 }
 
@@ -87,6 +73,14 @@ static void allow_by_arguments(int number) {
         load_argument(0, UPPER_HALF), allow_if(EQUALS, REAL_CLOCK_MARK);
         load_argument(0, 0), allow_if(BPF_JMP | BPF_JGT, TAI), allow_if(EQUALS, PROCESS_CLOCK), allow_if(EQUALS, THREAD_CLOCK);
         break;
+    case __NR_open:
+    case __NR_openat:
+        load_argument(number == __NR_open ? 1 : 2, 0), emit(BPF_ALU | BPF_AND, O_CREAT, 0, 0), allow_if(EQUALS, 0);
+        break;
+    case __NR_write:
+    case __NR_writev:
+        load_argument(0, 0), allow_if(EQUALS, STDOUT), allow_if(EQUALS, STDERR);
+        break;
     case __NR_setsockopt:
     case __NR_getsockopt:
         load_argument(1, 0), allow_unless_among(level, COUNT(level));
@@ -107,6 +101,7 @@ i64 install_filter(void) {
     static const unsigned architecture[] = {AUDIT_ARCH_X86_64};
     emit(LOAD, ARCHITECTURE, 0, 0), allow_unless_among(architecture, COUNT(architecture)), emit(LOAD, NUMBER, 0, 0);
     for (int n = 0; n < COUNT(handlers); n++) emit_block(handlers[n].number, 0);
+    for (int n = 0; n < COUNT(disk_calls); n++) emit_block(disk_calls[n], 0);
     for (int n = 0; n < timed_call_count; n++) emit_block(timed_calls[n].number, &timed_calls[n]);
     emit(BPF_RET, SECCOMP_RET_ALLOW, 0, 0);
     struct sock_fprog all = {filter_length, filter};

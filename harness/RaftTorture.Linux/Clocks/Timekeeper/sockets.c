@@ -2,7 +2,7 @@
  * The timeouts of sockets, SO_RCVTIMEO and SO_SNDTIMEO.
  *
  * The kernel gets a timeout that is longer by decades. So it never fires, and still follows the socket through dup, fork and accept.
- * Stopping each read and write would be slow. Instead, before the clock moves, /proc shows which threads sleep in one. A thread is still in
+ * Following each read and write would be slow. Instead, before the clock moves, /proc shows which threads sleep in one. A thread is still in
  * the same wait if it has not gone to sleep again since.
  */
 #include "timekeeper.h"
@@ -94,7 +94,8 @@ void interrupt_socket_wait(struct thread *t, registers *r, int signal) {
 
     /* This stop and the restarted call are two more sleeps of the same wait. After a handler, the next call is a new wait. */
     if (is_due || (signal && has_signal(t->id, "SigCgt:", signal))) return;
-    if (count_sleeps(t) == t->socket.sleeps + 1) t->socket.sleeps += 2;
+    int stops_at_filter = (r->orig_rax == __NR_write || r->orig_rax == __NR_writev) && r->rdi != STDOUT && r->rdi != STDERR;
+    if (count_sleeps(t) == t->socket.sleeps + 1) t->socket.sleeps += 2 + stops_at_filter;
 }
 
 i64 next_socket_deadline(void) {

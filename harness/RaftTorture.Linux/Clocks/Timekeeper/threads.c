@@ -19,14 +19,19 @@ int starts_with(const char *text, const char *start) {
     return !*start;
 }
 
-/* Opens a path in which each # stands for the id. */
-int open_proc(const char *pattern, int id, int flags) {
-    char path[64], *to = path;
+/* Writes a path in which each # stands for the id. Returns its end. */
+char *expand_proc(char *to, const char *pattern, int id) {
     for (; *pattern; pattern++) {
         if (*pattern != '#') *to++ = *pattern;
         else for (int power = 1000000000; power; power /= 10) if (id >= power || power == 1) *to++ = '0' + id / power % 10;
     }
     *to = 0;
+    return to;
+}
+
+int open_proc(const char *pattern, int id, int flags) {
+    char path[64];
+    expand_proc(path, pattern, id);
     return CALL(open, path, flags);
 }
 
@@ -117,6 +122,8 @@ u64 *argument(registers *r, int index) {
 int get_registers(const struct thread *t, registers *r) { return !CALL(ptrace, PTRACE_GETREGS, t->id, 0, r); }
 
 void set_registers(const struct thread *t, const registers *r) { CALL(ptrace, PTRACE_SETREGS, t->id, 0, r); }
+
+void resume(const struct thread *t, int signal) { CALL(ptrace, t->on_return ? PTRACE_SYSCALL : PTRACE_CONT, t->id, 0, signal); }
 
 /* Answers the call in place of the kernel. */
 void skip_call(const struct thread *t, registers *r, i64 result) {

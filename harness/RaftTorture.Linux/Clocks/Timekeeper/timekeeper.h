@@ -13,7 +13,12 @@ struct thread {
     i64 patch;         /* of such a process: the address of the patch */
 
     void (*on_return)(struct thread *, registers *); /* null unless the end of its system call is awaited */
-    short held_call;                                 /* the number of the disk call before which it is stopped, or 0 */
+    char is_held;                                    /* whether it is stopped before a disk call */
+
+    struct {
+        u64 count;           /* the original third argument */
+        i64 address, length; /* of a writev: where the length of a buffer was changed, and what it was */
+    } short_write;
 
     struct {
         const struct timed_call *call; /* null unless it waits in one, or is about to restart it */
@@ -36,6 +41,7 @@ extern int thread_count;
 
 i64 parse(const char *digits, int base);
 int starts_with(const char *text, const char *start);
+char *expand_proc(char *to, const char *pattern, int id);
 int open_proc(const char *pattern, int id, int flags);
 i64 read_proc(const char *pattern, int id, void *to, int bytes);
 i64 proc_field(const char *pattern, int id, const char *label, int base);
@@ -50,6 +56,7 @@ int borrow_file(int process, int file);
 u64 *argument(registers *r, int index);
 int get_registers(const struct thread *t, registers *r);
 void set_registers(const struct thread *t, const registers *r);
+void resume(const struct thread *t, int signal);
 void skip_call(const struct thread *t, registers *r, i64 result);
 
 /* --- clock.c: the held clocks --- */
@@ -116,13 +123,36 @@ i64 next_timer_deadline(void);
 i64 before_second_expiry(void);
 void fire_due_timers(void);
 
-/* --- calls.c: which system calls are stopped, and who handles them --- */
+/* --- disk.c: disk calls, which can be held and can fail --- */
 
-/* Which calls wait from now on: flushes, or also renames and unlinks. With WAITING_CALLS, new ones pass those that wait already. */
-enum disk_hold { NO_CALLS, FLUSHES, ALL_CALLS, WAITING_CALLS };
+/* These three are DiskHold, DiskCallKind and DiskFault in C#, which describe them. */
+enum disk_hold { NO_CALLS, FLUSHES, ALL_CALLS, WAITING_CALLS, CALLS_AND_WRITES };
+enum disk_kind { NO_DISK_CALL, FLUSH, NAME, WRITEBACK, SYNC_WRITE, ASYNC_FLUSH, WRITE, ALLOCATION };
+enum disk_fault { NO_FAULT, IO_ERROR, FULL, SHORT_WRITES };
+
+enum { O_CREAT = 0100, PATH_BYTES = 1024 };
+
+struct disk_call {
+    i64 kind, number, thread;
+    i64 address;           /* of an msync, which has no path */
+    i64 follows_write;     /* whether a file of the node's data was written since the last call that was held */
+    char path[PATH_BYTES]; /* empty if it has none */
+};
+
+struct disk_report {
+    i64 uses_io_uring;
+    struct disk_call held, failed; /* the first that waits, and the first that the last fault has hit */
+};
+
+void start_disk(const char *data_directory);
+void begin_disk_call(struct thread *t, registers *r);
+void begin_io_uring(struct thread *t, registers *r);
+void hold_disk(enum disk_hold hold);
+void fail_disk(enum disk_fault fault);
+void release_disk_call(void);
+const struct disk_report *report_disk(void);
+
+/* --- calls.c: which system calls are stopped, and who handles them --- */
 
 i64 install_filter(void);
 void begin_call(struct thread *t, registers *r);
-void hold_disk(enum disk_hold hold);
-int held_disk_call(void);
-void release_disk_call(void);

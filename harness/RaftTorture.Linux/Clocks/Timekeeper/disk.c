@@ -1,0 +1,254 @@
+/*
+ * Disk calls: they wait until the harness lets them go on, or fail.
+ *
+ * A filter cannot tell a file from a socket, so each write stops here. It is looked at only while calls are held or fail.
+ */
+#include <asm/stat.h>
+#include <linux/aio_abi.h>
+#include "timekeeper.h"
+
+enum { AT_FDCWD = -100, F_GETFL = 3, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
+enum { SYNC_FLAGS = RWF_DSYNC | RWF_SYNC, PAGE_BYTES = 4096 };
+
+static enum disk_hold disk_hold;
+static enum disk_fault disk_fault;
+static struct disk_report report;
+static const char *data;
+static int has_written;
+
+/* --- What a call does, and to which file --- */
+
+static char *append(char *to, const char *text) {
+    while ((*to = *text++)) to++;
+    return to;
+}
+
+static char *link_of(char *to, int id, int file) {
+    return expand_proc(expand_proc(to, "/proc/#", id), file == AT_FDCWD ? "/cwd" : "/fd/#", file);
+}
+
+/* Returns the end of the path, after which the name of a file still fits. */
+static char *read_link(const char *link, char *path) {
+    enum { NAME_BYTES = 257 };
+    i64 length = CALL(readlink, link, path, PATH_BYTES - NAME_BYTES - 1);
+    return append(path + (length > 0 ? length : 0), "");
+}
+
+static void find_open_path(const struct thread *t, int file, char *path) {
+    char link[64];
+    link_of(link, t->id, file), read_link(link, path);
+}
+
+/* Finds the path of a name in the program's memory, without links in its directory. Returns whether there is such a file. */
+static int find_named_path(const struct thread *t, int directory, i64 address, char *path) {
+    char name[PATH_BYTES], whole[64 + PATH_BYTES], link[64];
+    i64 first = earlier(PATH_BYTES - 1, PAGE_BYTES - address % PAGE_BYTES); /* The next page need not be mapped. */
+    name[first] = name[PATH_BYTES - 1] = 0;
+    if (read_memory(t->id, address, name, first)) return 0;
+    read_memory(t->id, address + first, name + first, PATH_BYTES - 1 - first);
+
+    char *start = *name == '/' ? expand_proc(whole, "/proc/#/root", t->id) : link_of(whole, t->id, directory);
+    char *end = append(append(start, "/"), name), *last = end - 1;
+    int exists = !CALL(access, whole, 0);
+    while (*--last != '/') continue;
+    *last++ = 0;
+    int parent = CALL(open, whole, O_PATH);
+    if (parent >= 0 && end - last <= 256) expand_proc(link, "/proc/self/fd/#", parent), append(append(read_link(link, path), "/"), last);
+    CALL(close, parent);
+    return exists;
+}
+
+/* The trace is evidence for the harness. */
+static int is_data(const char *path) {
+    const char *rest = data;
+    while (*rest && *path == *rest) path++, rest++;
+    return *data && !*rest && *path == '/' && !starts_with(path, "/trace.ndjson");
+}
+
+struct open_file { i64 is_regular, flags, position, length; };
+
+static struct open_file inspect(const struct thread *t, int file) {
+    enum { TYPE = 0170000, REGULAR = 0100000 };
+    char link[64];
+    struct stat status;
+    link_of(link, t->id, file);
+    if (CALL(stat, link, &status) || (status.st_mode & TYPE) != REGULAR) return (struct open_file){0};
+    int copy = borrow_file(t->process, file);
+    struct open_file found = {copy >= 0, CALL(fcntl, copy, F_GETFL), CALL(lseek, copy, 0, SEEK_CURRENT), status.st_size};
+    CALL(close, copy);
+    return found;
+}
+
+static int write_flags(const registers *r) { return r->orig_rax == __NR_pwritev2 ? r->r9 : 0; }
+
+/* O_SYNC has the bit of O_DSYNC too. */
+static enum disk_kind classify_write(const struct thread *t, int file, int flags, char *path) {
+    struct open_file open = inspect(t, file);
+    if (!open.is_regular) return NO_DISK_CALL;
+    find_open_path(t, file, path);
+    return open.flags & O_DSYNC || flags & SYNC_FLAGS ? SYNC_WRITE : is_data(path) ? WRITE : NO_DISK_CALL;
+}
+
+static enum disk_kind classify_submission(const struct thread *t, const registers *r, char *path) {
+    struct iocb block;
+    for (i64 n = 0, address; n < (i64)r->rsi; n++) {
+        if (read_memory(t->id, r->rdx + 8 * n, &address, 8) || read_memory(t->id, address, &block, sizeof block)) break;
+        int command = block.aio_lio_opcode;
+        if (command == IOCB_CMD_FSYNC || command == IOCB_CMD_FDSYNC) return find_open_path(t, block.aio_fildes, path), ASYNC_FLUSH;
+        if (command != IOCB_CMD_PWRITE && command != IOCB_CMD_PWRITEV) continue;
+        if (classify_write(t, block.aio_fildes, block.aio_rw_flags, path) == SYNC_WRITE) return ASYNC_FLUSH;
+    }
+    return NO_DISK_CALL;
+}
+
+static enum disk_kind classify(const struct thread *t, const registers *r, char *path) {
+    enum { KEEP_SIZE = 1 };
+    *path = 0;
+    switch (r->orig_rax) {
+    case __NR_sync: case __NR_syncfs:
+        return FLUSH;
+    case __NR_msync:
+        return r->rdx & MS_SYNC ? FLUSH : WRITEBACK;
+    case __NR_fsync: case __NR_fdatasync:
+        return find_open_path(t, r->rdi, path), FLUSH;
+    case __NR_sync_file_range:
+        return find_open_path(t, r->rdi, path), WRITEBACK;
+    case __NR_rename: case __NR_unlink:
+        return find_named_path(t, AT_FDCWD, r->rdi, path), NAME;
+    case __NR_renameat: case __NR_renameat2: case __NR_unlinkat:
+        return find_named_path(t, r->rdi, r->rsi, path), NAME;
+    case __NR_open: case __NR_creat: case __NR_mkdir:
+        return find_named_path(t, AT_FDCWD, r->rdi, path) ? NO_DISK_CALL : ALLOCATION;
+    case __NR_openat: case __NR_mkdirat:
+        return find_named_path(t, r->rdi, r->rsi, path) ? NO_DISK_CALL : ALLOCATION;
+    case __NR_fallocate:
+        return find_open_path(t, r->rdi, path), (int)r->rsi & ~KEEP_SIZE ? NO_DISK_CALL : ALLOCATION;
+    case __NR_io_submit:
+        return classify_submission(t, r, path);
+    default:
+        return r->rdx ? classify_write(t, r->rdi, write_flags(r), path) : NO_DISK_CALL;
+    }
+}
+
+static void describe(const struct thread *t, const registers *r, struct disk_call *call) {
+    call->kind = classify(t, r, call->path);
+    call->number = r->orig_rax, call->thread = t->id, call->address = r->rdi, call->follows_write = has_written;
+}
+
+/* --- Faults --- */
+
+static void end_short_write(struct thread *t, registers *r) {
+    if (t->short_write.address) write_memory(t->id, t->short_write.address, &t->short_write.length, sizeof(i64));
+    r->rdx = t->short_write.count;
+    set_registers(t, r);
+}
+
+static i64 write_offset(const struct thread *t, const registers *r) {
+    struct open_file open = inspect(t, r->rdi);
+    if (open.flags & O_APPEND || write_flags(r) & RWF_APPEND) return open.length;
+    return r->orig_rax == __NR_write || r->orig_rax == __NR_writev || (i64)r->r10 < 0 ? open.position : (i64)r->r10;
+}
+
+/*
+ * Lets the kernel write up to the end of a page near the middle. Linux cuts a write nowhere else, and logs rely on that. Returns 0 if the
+ * write lies within one page.
+ */
+static int shorten(struct thread *t, registers *r) {
+    static struct { i64 base, length; } buffers[1024];
+    int is_vector = r->orig_rax != __NR_write && r->orig_rax != __NR_pwrite64;
+    i64 bytes = is_vector ? 0 : r->rdx, offset = write_offset(t, r), last = 0;
+    if (is_vector && (r->rdx > COUNT(buffers) || read_memory(t->id, r->rsi, buffers, r->rdx * sizeof *buffers))) return 0;
+    for (u64 n = 0; is_vector && n < r->rdx; n++) bytes += buffers[n].length;
+    i64 kept = PAGE_BYTES - offset % PAGE_BYTES;
+    if (kept >= bytes) return 0;
+    kept += (bytes - kept) / 2 / PAGE_BYTES * PAGE_BYTES;
+
+    while (is_vector && buffers[last].length < kept) kept -= buffers[last++].length;
+    t->short_write.count = r->rdx, t->short_write.length = buffers[last].length;
+    t->short_write.address = is_vector ? r->rsi + last * sizeof *buffers + sizeof(i64) : 0;
+    if (is_vector && write_memory(t->id, t->short_write.address, &kept, sizeof kept)) return 0;
+    r->rdx = is_vector ? last + 1 : kept;
+    set_registers(t, r);
+    t->on_return = end_short_write;
+    return 1;
+}
+
+/* The first write to a full disk gets the last free pages. Returns whether the fault has hit the call. */
+static int apply_fault(struct thread *t, registers *r, const struct disk_call *call) {
+    int is_write = call->kind == WRITE || call->kind == SYNC_WRITE;
+    if (!disk_fault || !(is_write || call->kind == ALLOCATION) || !is_data(call->path)) return 0;
+    if (is_write && (disk_fault == SHORT_WRITES || !report.failed.kind) && shorten(t, r)) return 1;
+    if (disk_fault == FULL) skip_call(t, r, -ENOSPC);
+    return disk_fault == FULL;
+}
+
+static void let_pass(struct thread *t, registers *r, const struct disk_call *call) {
+    if (apply_fault(t, r, call) && !report.failed.kind) report.failed = *call;
+    has_written |= call->kind == WRITE;
+}
+
+/* --- Holding --- */
+
+/* An asynchronous flush is a step, but cannot hang: that would also stop a node that does not wait for it. */
+static int must_wait(enum disk_kind kind) {
+    if (disk_hold == FLUSHES) return kind == FLUSH || kind == SYNC_WRITE;
+    if (kind == WRITE) return disk_hold == CALLS_AND_WRITES;
+    return (disk_hold == ALL_CALLS || disk_hold == CALLS_AND_WRITES) && kind != NO_DISK_CALL && kind != ALLOCATION;
+}
+
+void begin_disk_call(struct thread *t, registers *r) {
+    struct disk_call call;
+    if (!disk_hold && !disk_fault) return;
+    describe(t, r, &call);
+    if (!(t->is_held = must_wait(call.kind))) let_pass(t, r, &call);
+}
+
+/* The one that was reported last stays the first, so that a request is about the call that the harness has seen. */
+static struct thread *first_held(void) {
+    EACH_THREAD(t) if (t->is_held && t->id == report.held.thread) return t;
+    EACH_THREAD(t) if (t->is_held) return t;
+    return 0;
+}
+
+static void release(struct thread *t, int fails) {
+    struct disk_call call;
+    registers r;
+    if (!t) return;
+    t->is_held = report.held.thread = 0;
+    if (!get_registers(t, &r)) return;
+    describe(t, &r, &call);
+    has_written &= call.kind == WRITEBACK;
+    if (fails) report.failed = call, skip_call(t, &r, -EIO);
+    else let_pass(t, &r, &call);
+    resume(t, 0);
+}
+
+void release_disk_call(void) { release(first_held(), 0); }
+
+void hold_disk(enum disk_hold hold) {
+    has_written &= disk_hold != NO_CALLS;
+    disk_hold = hold;
+    while (hold == NO_CALLS && first_held()) release_disk_call();
+}
+
+void fail_disk(enum disk_fault fault) {
+    if (fault) report.failed.kind = NO_DISK_CALL;
+    if (fault == IO_ERROR) release(first_held(), 1);
+    else disk_fault = fault;
+}
+
+const struct disk_report *report_disk(void) {
+    registers r;
+    for (struct thread *t; (t = first_held()); release(t, 0)) {
+        /* It is no disk call any more if its thread was killed, or if another one has closed its file. */
+        if (get_registers(t, &r) && (describe(t, &r, &report.held), report.held.kind)) return &report;
+    }
+    report.held.kind = NO_DISK_CALL;
+    return &report;
+}
+
+void start_disk(const char *data_directory) { data = data_directory; }
+
+static void end_io_uring(struct thread *t, registers *r) { (void)t, report.uses_io_uring |= (i64)r->rax >= 0; }
+
+void begin_io_uring(struct thread *t, registers *r) { (void)r, t->on_return = end_io_uring; }

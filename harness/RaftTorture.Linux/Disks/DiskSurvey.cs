@@ -1,0 +1,188 @@
+using System.Collections.Immutable;
+using Microsoft.Win32.SafeHandles;
+using RaftTorture.Linux.Cleanup;
+using RaftTorture.Scenarios.Faults;
+
+namespace RaftTorture.Linux.Disks;
+
+/// <summary>Notes the files of a killed node before a power cut, and lets the kernel write those pages that a torn write keeps.</summary>
+/// <param name="Path">The node's data directory.</param>
+/// <param name="Spared">The name of a file in it that is evidence for the harness, and no data. It is put back after the cut.</param>
+internal sealed record SurveyDisk(string Path, PowerTail Tail, string Spared) : KernelRequest<EmptyReply>
+{
+    protected override Task<EmptyReply> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        var image = services.Get<DiskImages>().Find(Path) ?? throw new KernelException($"{Path} is on no disk of this run");
+        image.BeforePowerCut = DiskSurvey.Guard(Path, () => new DiskSurvey(Path, image, Tail, Spared));
+        return Task.FromResult(EmptyReply.It);
+    }
+}
+
+/// <summary>Compares a disk that is mounted again with what <see cref="SurveyDisk"/> has noted.</summary>
+internal sealed record FindLosses(string Path) : KernelRequest<DiskLosses>
+{
+    protected override Task<DiskLosses> PerformAsync(KernelServices services, CancellationToken cancellation)
+    {
+        if (services.Get<DiskImages>().Find(Path) is not { BeforePowerCut: { } survey } image)
+            throw new KernelException($"the files in {Path} were not noted before the power cut");
+        image.BeforePowerCut = null;
+        return Task.FromResult(DiskSurvey.Guard(Path, survey.Finish));
+    }
+}
+
+/// <summary>What a power cut was seen to do to the files of a node.</summary>
+/// <param name="Clauses">One for each lost change, such as <c>the rename of 'a' to 'b' was not flushed</c>.</param>
+/// <param name="IsTorn">Whether a file has kept some of its unflushed pages, and lost others.</param>
+internal sealed record DiskLosses(ImmutableArray<string> Clauses, bool IsTorn);
+
+/// <summary>The files of a node before a power cut. Only the difference to those after it says what was lost.</summary>
+internal sealed class DiskSurvey
+{
+    private const int MaxClauses = 5;
+
+    private readonly string _directory, _spared;
+    private readonly byte[]? _sparedContent;
+    private readonly List<(Entry Entry, List<UnflushedPage> Pages)> _before = [];
+
+    public DiskSurvey(string directory, DiskImage image, PowerTail tail, string spared)
+    {
+        (_directory, _spared) = (directory, spared);
+        foreach (var (entry, file) in OpenEach())
+        {
+            if (entry.Name == spared)
+            {
+                RandomAccess.Read(file, _sparedContent = new byte[entry.Bytes], 0);
+                continue;
+            }
+
+            var pages = entry.Bytes > 0 ? image.FindUnflushed(file) : [];
+            _before.Add((entry, pages));
+            foreach (var kept in KeptRanges(pages, tail).Where(range => range.Count > 0))
+                SystemCalls.WriteBack(file, kept[0].Offset, kept[^1].Offset - kept[0].Offset + 1);
+        }
+    }
+
+    /// <exception cref="KernelException">The files cannot be read.</exception>
+    public static T Guard<T>(string directory, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            throw new KernelException($"cannot compare the files in {directory}: {refused.Message}", refused);
+        }
+    }
+
+    /// <summary>Compares the files as they are now, and puts the spared one back.</summary>
+    public DiskLosses Finish()
+    {
+        var (before, after, writes) = (_before.ToLookup(each => each.Entry.Id), new List<Entry>(), new List<string?>());
+        var isTorn = false;
+        foreach (var (entry, file) in OpenEach().Where(each => each.Entry.Name != _spared))
+        {
+            after.Add(entry);
+            foreach (var (earlier, pages) in before[entry.Id].Take(1))
+            {
+                var areKept = pages.ConvertAll(page => HasPage(file, page));
+                isTorn |= areKept.Contains(true) && areKept.Contains(false);
+                writes.Add(DescribeContent(earlier, entry.Bytes, areKept));
+            }
+        }
+
+        RestoreSpared();
+        List<string> all = [.. DescribeNames(_before.ConvertAll(each => each.Entry), after), .. writes.OfType<string>()];
+        if (all.Count > MaxClauses)
+            all = [.. all[..(MaxClauses - 1)], $"{all.Count - MaxClauses + 1} more changes were not flushed"];
+        return new([.. all], isTorn);
+    }
+
+    private static List<UnflushedPage>[] KeptRanges(List<UnflushedPage> pages, PowerTail tail) => pages.Count < 2 ? [] : tail switch
+    {
+        PowerTail.Head => [pages[..(pages.Count / 2)]],
+        PowerTail.Rest => [pages[1..]],
+        PowerTail.Gap => [pages[..((pages.Count - 1) / 2)], pages[((pages.Count + 1) / 2)..]],
+        _ => [],
+    };
+
+    private static bool HasPage(SafeFileHandle file, UnflushedPage page)
+    {
+        var now = new byte[page.Cached.Length];
+        return RandomAccess.Read(file, now, page.Offset) == now.Length && now.AsSpan().SequenceEqual(page.Cached);
+    }
+
+    /// <summary>A directory that was created, renamed or deleted stands for all that is in it.</summary>
+    private static IEnumerable<string> DescribeNames(List<Entry> before, List<Entry> after)
+    {
+        var undone = before.ExceptBy(after.Select(each => (each.Id, each.Name)), each => (each.Id, each.Name)).ToList();
+        var back = after.ExceptBy(before.Select(each => (each.Id, each.Name)), each => (each.Id, each.Name)).ToList();
+        var (backById, changed) = (back.ToLookup(each => each.Id), undone.Concat(back).Select(each => each.Name).ToHashSet());
+        foreach (var entry in undone.Where(IsOutermost))
+        {
+            yield return backById[entry.Id].FirstOrDefault() is { } old
+                ? $"the rename of '{old.Name}' to '{entry.Name}' was not flushed"
+                : $"the creation of '{entry.Name}' was not flushed";
+        }
+
+        var deleted = back.ExceptBy(undone.Select(each => each.Id), each => each.Id).ExceptBy(undone.Select(e => e.Name), e => e.Name);
+        foreach (var entry in deleted.Where(IsOutermost))
+            yield return $"the unlink of '{entry.Name}' was not flushed";
+
+        bool IsOutermost(Entry entry) => !changed.Contains(Path.GetDirectoryName(entry.Name)!);
+    }
+
+    /// <param name="areKept">For each page that was not flushed, whether the file has it now.</param>
+    /// <returns>Null if nothing is lost.</returns>
+    private static string? DescribeContent(Entry before, long bytes, List<bool> areKept)
+    {
+        var (name, first, lost) = (before.Name, areKept.IndexOf(false), areKept.Count(isKept => !isKept));
+        var rest = bytes == before.Bytes ? "the file keeps its length, with zeros or old bytes there"
+            : bytes == 0 ? "the file is empty (with the mount option noauto_da_alloc, ext4 does not flush a file that replaces another)"
+            : $"the file has {bytes:N0} of its {before.Bytes:N0} bytes";
+        var pages = lost == 1 ? $"page {first + 1} of {areKept.Count} is lost"
+            : $"{lost} of {areKept.Count} pages are lost, from page {first + 1}";
+        return bytes > before.Bytes ? $"the truncation of '{name}' was not flushed"
+            : lost > 0 && lost < areKept.Count ? $"a write to '{name}' is torn: {pages}, and {rest}"
+            : lost > 0 || bytes < before.Bytes ? $"a write to '{name}' was not flushed, and {rest}"
+            : null;
+    }
+
+    private IEnumerable<(Entry Entry, SafeFileHandle File)> OpenEach()
+    {
+        const uint getGeneration = 0x80087601;
+        var all = Directory.Exists(_directory) ? DataFiles.WithLinksBelow(_directory, hasDirectories: true) : [];
+        foreach (var path in all.Select(each => each.FullName).Order(StringComparer.Ordinal))
+        {
+            using var file = SystemCalls.TryOpenData(path);
+            var generation = new byte[sizeof(long)];
+            if (file is null || SystemCalls.InodeOf(path) is not { } inode || SystemCalls.Control(file, getGeneration, generation) != 0)
+                continue;
+            var bytes = Directory.Exists(path) ? 0 : RandomAccess.GetLength(file);
+            yield return (new(Path.GetRelativePath(_directory, path), (inode, BitConverter.ToInt64(generation)), bytes), file);
+        }
+    }
+
+    /// <summary>If even its name is lost, the file is made anew, for a node that may run as any user.</summary>
+    private void RestoreSpared()
+    {
+        const UnixFileMode everybodyMayWrite = (UnixFileMode)0b110_110_110;
+        if (_sparedContent is null || !OperatingSystem.IsLinux())
+            return;
+        var path = Path.Combine(Directory.CreateDirectory(_directory).FullName, _spared);
+        if (SystemCalls.InodeOf(path) is null || new FileInfo(path).LinkTarget is not null)
+        {
+            File.Delete(path);
+            File.WriteAllBytes(path, []);
+            File.SetUnixFileMode(path, everybodyMayWrite);
+        }
+
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
+        RandomAccess.Write(file, _sparedContent, 0);
+        RandomAccess.SetLength(file, _sparedContent.Length);
+    }
+
+    /// <param name="Id">The same under any name. The generation tells a new file from a deleted one whose inode it has got.</param>
+    /// <param name="Bytes">0 for a directory.</param>
+    private sealed record Entry(string Name, (ulong Inode, long Generation) Id, long Bytes);
+}

@@ -1,0 +1,79 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>A system call of a node that concerns its disk.</summary>
+/// <param name="Name">Such as <c>fsync</c>.</param>
+/// <param name="File">Relative to the node's data directory if it is in there; empty if the call has none.</param>
+/// <param name="IsData">Whether it is in there, or is that directory.</param>
+/// <param name="HasNewData">Whether it writes, or whether the node has written to its data since the last call that was held.</param>
+public sealed record DiskCall(string Name, DiskCallKind Kind, string File, bool IsData, bool HasNewData)
+{
+    /// <summary>Whether a broken disk would make this very call return an error.</summary>
+    public bool CanFail => IsData && Kind is DiskCallKind.Flush or DiskCallKind.Name or DiskCallKind.SyncWrite;
+
+    public override string ToString() => File switch
+    {
+        "" => Name,
+        "." => $"{Name} on its data directory",
+        _ => $"{Name} on '{File}'",
+    };
+}
+
+/// <summary>The values are those of the tracer.</summary>
+public enum DiskCallKind
+{
+    None,
+
+    /// <summary>fsync, fdatasync, sync, syncfs, and msync with MS_SYNC.</summary>
+    Flush,
+
+    /// <summary>A rename or an unlink.</summary>
+    Name,
+
+    /// <summary>sync_file_range, or any other msync. They make nothing durable.</summary>
+    Writeback,
+
+    /// <summary>A write with O_DSYNC, O_SYNC, RWF_DSYNC or RWF_SYNC.</summary>
+    SyncWrite,
+
+    /// <summary>An io_submit of such a write, or of a flush.</summary>
+    AsyncFlush,
+
+    /// <summary>Any other write to the node's data.</summary>
+    Write,
+
+    /// <summary>A call that creates a file or a directory, or allocates space. It is never held.</summary>
+    Allocation,
+}
+
+/// <summary>Which disk calls of a node wait. The values are those of the tracer.</summary>
+public enum DiskHold
+{
+    None,
+
+    /// <summary>Those that return when data are durable: flushes and synchronous writes.</summary>
+    Flushes,
+
+    /// <summary>Also renames, unlinks, and the calls that only begin a flush.</summary>
+    AllCalls,
+
+    /// <summary>Only those that wait already.</summary>
+    WaitingCalls,
+
+    /// <summary>As <see cref="AllCalls"/>, and all writes to the node's data.</summary>
+    CallsAndWrites,
+}
+
+/// <summary>How a disk fails. The values are those of the tracer.</summary>
+public enum DiskFault
+{
+    None,
+
+    /// <summary>The call that waits fails with EIO. If it is a flush, no later one stores its data unless they are written again.</summary>
+    IoError,
+
+    /// <summary>Writes and allocations fail with ENOSPC. The first write may store some of its pages.</summary>
+    Full,
+
+    /// <summary>Each write of several pages stores only some of them, and returns their length.</summary>
+    ShortWrites,
+}

@@ -1,0 +1,98 @@
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The moves that make a disk fail. The node may then end or stop working, so it must be restarted before the audit.</summary>
+internal static class DiskMoves
+{
+    /// <summary>The name of a check that may be skipped.</summary>
+    public const string FailedFlush = "what a node does after a failed flush";
+
+    /// <summary>Makes the disk of a node fail. It takes no step of the conductor, so a watcher may call it.</summary>
+    public static void FailDisk(this Conductor c, Member node, DiskFault fault)
+    {
+        c.Cluster.AllowExit(node.Name);
+        (node.HasDiskFailed, node.IsReportOld) = (true, true);
+        foreach (var peer in c.Others(node))
+            peer.Miss(node.Name);
+        var text = fault switch
+        {
+            DiskFault.IoError => $"{c.Cluster.Nodes.HeldDiskCall(node.Name)?.Name} fails",
+            DiskFault.Full => "disk full",
+            _ => "short writes",
+        };
+        c.Cluster.Record(new LockstepMove(MoveKind.DiskCall, node.Name) { Text = text });
+        c.Cluster.Nodes.FailDisk(node.Name, fault);
+    }
+
+    /// <summary>Makes moves while each flush of new data fails. A flush that is only repeated succeeds, as it does on Linux.</summary>
+    /// <param name="spared">So many flushes succeed first.</param>
+    /// <returns>The first that has failed; null if none has.</returns>
+    public static DiskCall? WhileFlushesFail(this Conductor c, Member node, int spared, Action moves)
+    {
+        var failing = new FailingFlushes(c, node, spared);
+        c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
+        c.Watcher = failing;
+        try
+        {
+            moves();
+        }
+        finally
+        {
+            c.Watcher = null;
+        }
+
+        c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
+        if (failing.First is { } call)
+            c.SayFailure(node, call, DiskFault.IoError);
+        return failing.First;
+    }
+
+    public static bool HasEnded(this Conductor c, Member node) => c.Cluster.Nodes.HasEnded(node.Name);
+
+    public static void SayFailure(this Conductor c, Member node, DiskCall call, DiskFault fault)
+    {
+        var result = fault switch
+        {
+            DiskFault.IoError => "fails with EIO",
+            DiskFault.Full => "meets a full disk (ENOSPC)",
+            _ => "stores only its first pages, and returns their length",
+        };
+        c.Say($"{node} calls {call}, which {result}. {node} {(c.HasEnded(node) ? "ends" : "runs on")}.");
+    }
+
+    private sealed class FailingFlushes(Conductor c, Member node, int spared) : IStepWatcher
+    {
+        /// <summary>A sound node may write and flush again and again, until that works.</summary>
+        private const int MaxCalls = 16;
+
+        private int _calls, _flushesOfData;
+
+        public DiskCall? First { get; private set; }
+
+        public void BeforeDelivery(Burst burst)
+        {
+        }
+
+        public void AfterStep()
+        {
+            while (c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call)
+            {
+                node.IsReportOld = true;
+                if (++_calls > MaxCalls)
+                {
+                    c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None);
+                }
+                else if (call is { CanFail: true, HasNewData: true } && ++_flushesOfData > spared)
+                {
+                    First ??= call;
+                    c.FailDisk(node, DiskFault.IoError);
+                }
+                else
+                {
+                    c.Cluster.Nodes.ReleaseDiskCall(node.Name);
+                }
+            }
+        }
+    }
+}

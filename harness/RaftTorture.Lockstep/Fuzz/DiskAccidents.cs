@@ -1,0 +1,110 @@
+using RaftTorture.Scenarios.Faults;
+using static RaftTorture.Lockstep.Habits;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>The accidents whose harm shows only at a later start. Each returns whether it was seen to hit.</summary>
+/// <remarks>They spare a node that is being removed, because that need not start again.</remarks>
+internal static class DiskAccidents
+{
+    /// <summary>A node that only skips a torn record starts once. It then appends behind that record, and loses the rest.</summary>
+    public static bool Tear(EpisodeRun run, PowerTail tail)
+    {
+        if (run.Node.IsLeaving || !run.Restart(run.Node, tail).IsTorn)
+            return false;
+        CutPowerAndPeer(run, PowerTail.Lost, CommitAfterRestart(run));
+        return true;
+    }
+
+    /// <summary>After a kill the node reads what it has never flushed. It gets no new entry, whose flush would store that too.</summary>
+    public static bool KillAndCutPower(EpisodeRun run)
+    {
+        var (c, node) = (run.Conductor, run.Node);
+        if (node.IsLeaving)
+            return false;
+        run.Restart(node, tail: null);
+        if (run.CurrentLeader is { } leader)
+        {
+            c.Drive(leader, run.FollowersWithNode(leader), () => false, elections: 0.5);
+            c.Say($"{leader} talks to {node} for half an election timeout.");
+        }
+
+        run.Restart(node, PowerTail.Lost);
+        return true;
+    }
+
+    /// <summary>The node may end, or refuse all work until it is restarted. But it must keep what it goes on to acknowledge.</summary>
+    public static bool Fail(EpisodeRun run, DiskFault fault)
+    {
+        var (c, node, nodes) = (run.Conductor, run.Node, run.Conductor.Cluster.Nodes);
+        if (node.IsLeaving)
+            return false;
+        if (fault == DiskFault.IoError && nodes.HeldDiskCall(node.Name) is not { CanFail: true })
+        {
+            run.Restart(node, PowerTail.Metadata); // It may be in the middle of a start, for which nobody waits any more.
+            return false;
+        }
+
+        c.FailDisk(node, fault);
+        c.Step(() => nodes.HoldDisk(node.Name, DiskHold.None));
+        c.Drive(node, [], () => c.HasEnded(node), elections: 0.1);
+        var hasHit = SayIfHit();
+        var other = CommitWithNode(run);
+        hasHit = hasHit || SayIfHit();
+        if (fault != DiskFault.IoError)
+        {
+            c.Step(() => nodes.FailDisk(node.Name, DiskFault.None));
+            c.Say("The disk works again.");
+            other = CommitWithNode(run) ?? other;
+        }
+
+        // After a failed flush the page cache has data that the disk lacks, and no program can tell. So only a power cut may follow that.
+        if (fault != DiskFault.IoError && other is null)
+        {
+            run.Restart(node, tail: null);
+            other = CommitAfterRestart(run);
+        }
+
+        CutPowerAndPeer(run, PowerTail.Metadata, other);
+        return hasHit;
+
+        bool SayIfHit()
+        {
+            if (nodes.FailedDiskCall(node.Name) is not { } call)
+                return false;
+            c.SayFailure(node, call, fault);
+            return true;
+        }
+    }
+
+    /// <summary>After the power cut the other copy of the last writes is cut off, so they are lost if the node lacks them.</summary>
+    /// <param name="other">Null if no write was acknowledged.</param>
+    private static void CutPowerAndPeer(EpisodeRun run, PowerTail tail, Member? other)
+    {
+        run.Restart(run.Node, tail);
+        if (other is not null)
+            Accident.CutOff(run, other);
+    }
+
+    /// <inheritdoc cref="CommitWithNode"/>
+    private static Member? CommitAfterRestart(EpisodeRun run)
+    {
+        if (run.CurrentLeader is null && !run.Conductor.IsFounding)
+            run.Conductor.Elapse(run.Reachable, 2 * LongestTimeout, () => run.CurrentLeader is not null);
+        return CommitWithNode(run);
+    }
+
+    /// <summary>Tries to commit writes with a majority that needs the node. What the leader sends to the rest is lost.</summary>
+    /// <returns>Another node of that majority; null if the writes were not acknowledged.</returns>
+    private static Member? CommitWithNode(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        if (c.HasEnded(run.Node) || run.CurrentLeader is not { } leader || run.FollowersWithNode(leader) is not [var first, ..] followers)
+            return null;
+        var isCommitted = c.Chains.TryExtend(leader, followers, Chains.Count, elections: 0.5);
+        c.Lose([leader], c.Others([leader, .. followers]));
+        var outcome = isCommitted ? "commits" : "does not commit";
+        c.Say($"{leader} reaches only {Member.Names(followers)}, and {outcome} {Chains.Count} writes.");
+        return !isCommitted ? null : leader == run.Node ? first : leader;
+    }
+}

@@ -1,0 +1,42 @@
+using RaftTorture.Scenarios.Faults;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>The activities in which a node starts. Their steps are the disk calls of that start.</summary>
+internal static class RecoveryActivities
+{
+    /// <summary>Runs while the cluster is founded. The other nodes start as always.</summary>
+    public static void FirstStart(EpisodeRun run)
+    {
+        var node = run.Conductor.All[^1];
+        run.CountStart(node, run.Leader, $"{node} starts for the first time", _ => { });
+    }
+
+    /// <summary>A follower ends before it flushes an entry that only it and the leader have. It starts, and acknowledges that.</summary>
+    /// <remarks>After an accident the leader is cut off, so the entry is lost if the follower no longer has it.</remarks>
+    /// <param name="tail">What the power cut leaves of the entry; null for a kill, after which the node reads it from the cache.</param>
+    public static void Recover(EpisodeRun run, PowerTail? tail)
+    {
+        var (c, leader, node, _) = run;
+        var followers = run.FollowersWithNode(leader);
+        c.HoldFlushes(node);
+        var write = c.Write(leader, bytes: Clients.TearingBytes)[0];
+        var key = write.Operation.Key;
+        run.LargeKeys.Add(key);
+        c.Elapse([leader, .. followers], elections: 0.3, () => !write.IsOpen || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
+        var flush = c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call ? $" {node} is about to call {call}." : "";
+        c.Say($"{leader} gets a write of {key}, and reaches only {Member.Names(followers)}.{flush}");
+        if (!c.Stop(node, tail).IsTorn && tail is not null)
+            c.Skip("a start after a torn write", c.CutsPower ? "no entry had two unflushed pages" : "that needs a power cut");
+
+        run.CountStart(node, leader, $"{node} starts again, and {leader} sends it that entry", Resend);
+        if (!write.IsOk && !run.IsDisturbed)
+            c.Skip("whether a node keeps what it acknowledges right after its start", "the write that waited for it did not succeed");
+        if (!write.IsOk || !run.IsDisturbed)
+            return;
+        c.Say($"{leader} has acknowledged the write of {key}.");
+        Accident.CutOff(run, leader);
+
+        void Resend(Func<bool> until) => c.Drive(leader, followers, () => until() || !write.IsOpen);
+    }
+}
