@@ -62,7 +62,7 @@ internal static class Audit
             yield return new(EachMajority, "the cluster was not seen to commit with exactly a majority");
         if (c.Cluster.Nodes.UsesIoUring)
             yield return new("the timers and disk calls that go through io_uring", "the nodes use it, and the tracer cannot see into it");
-        if (habits.FailsAfterPowerCut)
+        if (habits.FailsAfterPowerCut && !c.HasCutPower)
             yield return new("what a power cut loses", "a node did not start after one, so a kill stood in for it");
     }
 

@@ -23,7 +23,7 @@ internal sealed class Conductor
 
     private readonly List<Burst> _trickling = [];
     private readonly List<Member> _hanging = [];
-    private bool _hasLostConnection, _hasReconnected, _hasCutPower;
+    private bool _hasLostConnection, _hasReconnected;
 
     public Conductor(ILockstepCluster cluster, Plan plan, Habits habits)
     {
@@ -88,6 +88,9 @@ internal sealed class Conductor
 
     /// <summary>Whether a restart loses what was not flushed.</summary>
     public bool CutsPower => Abilities.WhyNoPowerCut is null && !Habits.FailsAfterPowerCut;
+
+    /// <summary>Whether the last restart did.</summary>
+    public bool HasCutPower { get; private set; }
 
     private IReadOnlyList<Burst> Held => Cluster.Nodes.Held;
 
@@ -413,21 +416,21 @@ internal sealed class Conductor
 
     private (NodeStop Stop, string How) End(Member node, PowerTail? tail)
     {
-        _hasCutPower = CutsPower && tail is not null;
-        var how = _hasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
+        HasCutPower = CutsPower && tail is not null;
+        var how = HasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
         Awaited = $"{node} to start again";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
         (node.LastReport, node.HighestApplied, node.HasDiskFailed) = (node.LastReport with { Leads = false }, null, false);
         _hanging.RemoveAll(each => each == node);
         foreach (var leader in All.Where(each => each.LastReport.Leads))
             leader.Miss(node.Name); // It may wait for a while before it connects again.
-        return (Cluster.Stop(node.Name, _hasCutPower ? tail : null), how);
+        return (Cluster.Stop(node.Name, HasCutPower ? tail : null), how);
     }
 
     private void RequireStarted(Member node, string? failure)
     {
         if (failure is not null)
-            throw new RestartFailedException(failure) { IsAfterPowerCut = _hasCutPower, Hanging = Hangs(node, failure) ? node : null };
+            throw new RestartFailedException(failure) { IsAfterPowerCut = HasCutPower, Hanging = Hangs(node, failure) ? node : null };
         Started(node);
     }
 

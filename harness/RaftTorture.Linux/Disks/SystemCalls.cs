@@ -34,7 +34,7 @@ internal static class SystemCalls
     public static SafeFileHandle? TryOpenDevice(string path, bool forWriting) => TryOpen(path, forWriting ? ReadWrite : ReadOnly)
         ?? (Marshal.GetLastPInvokeError() is Busy or NoSuchDevice ? null : throw Failure($"open {path}"));
 
-    /// <summary>Opens a regular file or a directory of a node, and keeps its access time. Null for anything else, or if it is gone.</summary>
+    /// <summary>Opens a regular file or a directory, and keeps its access time. Null for anything else, or if it is gone.</summary>
     public static SafeFileHandle? TryOpenData(string path)
     {
         const int modeAt = 28, typeBits = 0xf000, regular = 0x8000, directory = 0x4000, nonBlocking = 0x800, noAccessTime = 0x40000;

@@ -12,7 +12,7 @@ internal static class DiskAccidents
     {
         if (run.Node.IsLeaving || !run.Restart(run.Node, tail).IsTorn)
             return false;
-        CutPowerAndPeer(run, PowerTail.Lost, CommitAfterRestart(run));
+        CutPowerAndCutOff(run, PowerTail.Lost, CommitAfterRestart(run));
         return true;
     }
 
@@ -65,7 +65,7 @@ internal static class DiskAccidents
             other = CommitAfterRestart(run);
         }
 
-        CutPowerAndPeer(run, PowerTail.Metadata, other);
+        CutPowerAndCutOff(run, PowerTail.Metadata, other);
         return hasHit;
 
         bool SayIfHit()
@@ -79,7 +79,7 @@ internal static class DiskAccidents
 
     /// <summary>After the power cut the other copy of the last writes is cut off, so they are lost if the node lacks them.</summary>
     /// <param name="other">Null if no write was acknowledged.</param>
-    private static void CutPowerAndPeer(EpisodeRun run, PowerTail tail, Member? other)
+    private static void CutPowerAndCutOff(EpisodeRun run, PowerTail tail, Member? other)
     {
         run.Restart(run.Node, tail);
         if (other is not null)

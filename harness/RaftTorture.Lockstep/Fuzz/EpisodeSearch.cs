@@ -14,7 +14,10 @@ internal sealed class EpisodeSearch
     /// <summary>A new cluster costs as much as a few episodes. A longer trial would follow the findings of the others too late.</summary>
     private const int EpisodesOfTrial = 30;
 
-    /// <summary>While steps are counted, and on more nodes than most episodes need. A long trial would get ahead of all others.</summary>
+    /// <summary>
+    /// While an activity waits to be counted or for its first accident, which may need a new cluster; and on more nodes than most episodes
+    /// need. A long trial would get ahead of all others.
+    /// </summary>
     private const int EpisodesOfShortTrial = 10;
 
     /// <summary>The share of the time for shrinking findings, and also that for meeting them again.</summary>
@@ -88,12 +91,10 @@ internal sealed class EpisodeSearch
             return new(countings, Shrinks: null);
 
         var (episodes, nodes) = (new List<Episode>(), (int?)null);
-        var length = Tallies.Any(tally => tally.MayBeCounted) ? EpisodesOfShortTrial : EpisodesOfTrial;
-        while (episodes.Count < length && Choose(nodes, isFirst: episodes is []) is { } episode)
+        while (episodes.Count < MaxEpisodes(nodes) && Choose(nodes, isFirst: episodes is []) is { } episode)
         {
             episodes.Add(episode);
             nodes = HasFixedSize ? null : episodes[0].MinNodes;
-            length = nodes > Episode.NodeCount ? Math.Min(length, EpisodesOfShortTrial) : length;
         }
 
         // It comes last if it can, because a starting state that is not built may spoil the cluster.
@@ -146,6 +147,11 @@ internal sealed class EpisodeSearch
 
     private static long MedianCostNs(List<ActivityTally> tallies) =>
         tallies.Select(tally => tally.CostNs).Order().ElementAtOrDefault((tallies.Count - 1) / 2);
+
+    private int MaxEpisodes(int? nodes) => nodes > Episode.NodeCount || Tallies.Any(IsWaiting) ? EpisodesOfShortTrial : EpisodesOfTrial;
+
+    private bool IsWaiting(ActivityTally tally) =>
+        tally.MayBeCounted || (tally is { LacksPair: true, Accidents: [_, ..] } && tally.Activity.MinNodes <= MaxNodes);
 
     /// <summary>
     /// One trial counts the starting states of an activity, because they need the same measurements. Changes of members are slow, and their

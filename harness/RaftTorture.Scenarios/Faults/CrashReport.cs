@@ -178,7 +178,7 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
         return new(assertion.Groups["message"].Value, $"{assertion.Groups["file"].Value}:{name}");
     }
 
-    /// <summary>Of chained exceptions, the first is the cause.</summary>
+    /// <summary>Goes back to the exception that <c>raise from</c> names as the cause. One that was only being handled is none.</summary>
     private static CrashReport ReadPython(IReadOnlyList<string> lines, int start)
     {
         while (start >= 4 && PythonChain().IsMatch(lines[start - 2]) && EarlierTraceback(lines, start) is { } earlier)
@@ -228,7 +228,7 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
     [GeneratedRegex(@"^Exception in thread [^""].*:$")]
     private static partial Regex PythonThread();
 
-    [GeneratedRegex("^(The above exception was the direct cause|During handling of the above exception)", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex("^The above exception was the direct cause")]
     private static partial Regex PythonChain();
 
     /// <summary>The name of a class, unlike the level of a logger, has a small letter after a capital.</summary>

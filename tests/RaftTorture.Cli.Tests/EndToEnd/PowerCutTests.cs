@@ -27,7 +27,7 @@ public class PowerCutTests
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
         Assert.That(run.Part("linearizable"), Is.EqualTo("invalid"));
-        Assert.That(Evidence(run, "cut-power"), Has.All.Contains("lost 4096 unflushed bytes").And.All.Contains("kept 4096 flushed"));
+        Assert.That(Evidence(run, "cut-power"), Has.All.Contains("lost 4096 unflushed bytes").And.All.Contains("kept 512 flushed"));
     }
 
     [Test, Nightly]

@@ -21,8 +21,11 @@ public sealed class EpisodeTests
         new(Lockstep with { Episodes = ["catch-up/behind: lost at disk 1"] }, "lost cannot happen at disk 1"),
         new(Lockstep with { Episodes = ["catch-up/behind: lost at message 0"] }, "is not an accident at 'message N'"),
         new(Lockstep with { Episodes = ["catch-up/behind:"] }, "is not an accident at 'message N'"),
+        new(Lockstep with { Episodes = ["recovery/torn: slow-disk at disk 1"] }, "slow-disk cannot happen at a start: choose from"),
+        new(Lockstep with { Episodes = ["catch-up/behind", "recovery/first-start"] }, "it must be the first of its cluster"),
     ];
 
+    [TestCase("recovery/first-start: disk-error at sync-write 2")]
     [TestCase("transfer/equal")]
     [TestCase("members/join: snapshot-power-cut at end")]
     [TestCase(Episode.Example)]

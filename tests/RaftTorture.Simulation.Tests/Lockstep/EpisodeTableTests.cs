@@ -326,9 +326,9 @@ internal sealed class EpisodeTableTests
         Search(Operated, Operated, "catch-up", episodes: 120, given);
 
         var singles = given.Where(episode => episode is { Accidents: [{ Accident.Weight: 1 }], MinNodes: 3 }).ToList();
-        Assert.That(singles.Take(15).Select(episode => episode.Accidents[0].Accident), Is.Unique);
-        Assert.That(singles.Take(15).Select(episode => episode.Activity).Distinct().Count(), Is.EqualTo(3));
-        Assert.That(singles.Take(15).Select(episode => episode.Accidents[0].Step).Distinct().Count(), Is.GreaterThan(2));
+        Assert.That(singles.Take(25).Select(episode => episode.Accidents[0].Accident), Is.Unique);
+        Assert.That(singles.Take(25).Select(episode => episode.Activity).Distinct().Count(), Is.EqualTo(3));
+        Assert.That(singles.Take(25).Select(episode => episode.Accidents[0].Step).Distinct().Count(), Is.GreaterThan(2));
         Assert.That(given, Has.Some.Matches<Episode>(episode => episode.Accidents.Length > 1));
     }
 
@@ -350,6 +350,19 @@ internal sealed class EpisodeTableTests
             search.Add(counting, Play(Operated, Operated.Measure(), counting.Episodes, seed: 2).Trial.Outcomes, null, false);
             return [.. search.Next(isEnding: false)!.Episodes.Where(each => each.Accidents.Length == 1).Select(each => $"{each}")];
         }
+    }
+
+    [Test]
+    public void Trials_stay_short_while_an_activity_waits_for_a_cluster_of_its_own()
+    {
+        var search = new EpisodeSearch(Activity.Select(["recovery", "catch-up", "members/remove-fourth"]), seed: 1);
+        foreach (var counting in Enumerable.Range(0, 3).Select(_ => search.Next(isEnding: false)!))
+            search.Add(counting, Play(Operated, Operated.Measure(), counting.Episodes, seed: 2).Trial.Outcomes, null, false);
+
+        var (first, second) = (search.Next(isEnding: false)!.Episodes, search.Next(isEnding: false)!.Episodes);
+
+        Assert.That((first[0].Activity.Id, first.Length), Is.EqualTo(("recovery/first-start", 10)));
+        Assert.That(second[0].Activity.Id, Is.EqualTo("members/remove-fourth"));
     }
 
     [Test]

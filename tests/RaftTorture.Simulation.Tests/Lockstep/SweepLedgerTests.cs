@@ -25,7 +25,7 @@ internal sealed class SweepLedgerTests
         var (random, verdicts) = (new Random(seed), new Dictionary<string, Verdict>());
         TrialSearch search = isFuzz ? Fuzz("catch-up") : Rules("durable-vote", "own-vote", "durable-term", "previous-entry");
 
-        MemoryCluster.Sweep(search, _ => random.Next(4) == 0 ? Plain : Broken[random.Next(Broken.Length)], Plain.Measure(), (trial, end) =>
+        MemoryCluster.Sweep(search, DrawSystem, Plain.Measure(), (trial, end) =>
         {
             verdicts.Add(trial.Name, end);
             return verdicts.Count == 20;
@@ -38,6 +38,10 @@ internal sealed class SweepLedgerTests
         Assert.That(search.Ledger.Failures.Select(failure => failure.Harm).ToHashSet(), Is.Not.Empty.And.EquivalentTo(met.Distinct()));
         Assert.That(shown.Select(each => each.Id).Distinct(), Is.EquivalentTo(search.Ledger.Failures.Select(each => each.Id).Distinct()));
         Assert.That(search.Ledger.Decide(countsNeeds: false), Is.EqualTo(Validity.Invalid));
+
+        // The first trial of the rules forgets its vote, so that no seed draws only bugs that its trials do not meet.
+        MemorySystem DrawSystem(int trial) =>
+            trial == 0 && !isFuzz ? Broken[0] : random.Next(4) == 0 ? Plain : Broken[random.Next(Broken.Length)];
     }
 
     [Test]

@@ -71,6 +71,15 @@ public sealed class CrashNameTests
         Assert.That(Recorded("erlang", kind).Select(crash => Logged(crash.Lines)), Is.Not.Empty.And.All.Null);
 
     [Test]
+    public void An_exception_that_Python_was_only_handling_does_not_name_the_crash()
+    {
+        const string chain = "During handling of the above exception, another exception occurred:";
+        string[] lines = [.. Recorded("python", "plain")[0].Lines, "", chain, "", .. Recorded("python", "assert")[0].Lines];
+
+        Assert.That(IdOfExit(1, lines), Is.EqualTo("crash-assertionerror-in-node-install"));
+    }
+
+    [Test]
     public void The_first_report_counts()
     {
         var crashes = Recorded("rust", "plain");

@@ -2,7 +2,7 @@
  * The timeouts of sockets, SO_RCVTIMEO and SO_SNDTIMEO.
  *
  * The kernel gets a timeout that is longer by decades. So it never fires, and still follows the socket through dup, fork and accept.
- * Following each read and write would be slow. Instead, before the clock moves, /proc shows which threads sleep in one. A thread is still in
+ * Tracing each read and write would be slow. Instead, before the clock moves, /proc shows which threads sleep in one. A thread is still in
  * the same wait if it has not gone to sleep again since.
  */
 #include "timekeeper.h"
