@@ -28,14 +28,12 @@ internal sealed class Timekeeper : IDisposable
     private readonly string _name = $"raft-torture-{Guid.NewGuid():n}";
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly string _data;
-    private readonly DiskHold _firstHold;
     private Socket? _connection;
 
     /// <param name="data">The directory in which disk calls may fail, as the program sees it and without links; empty for none.</param>
-    /// <param name="firstHold">Which disk calls wait from the start.</param>
-    public Timekeeper(string data = "", DiskHold firstHold = DiskHold.None)
+    public Timekeeper(string data = "")
     {
-        (_data, _firstHold) = (data.TrimEnd('/'), firstHold);
+        _data = data.TrimEnd('/');
         _listener.Bind(new UnixDomainSocketEndPoint($"\0{_name}"));
         _listener.Listen();
     }
@@ -80,9 +78,10 @@ internal sealed class Timekeeper : IDisposable
 
     /// <summary>The command that starts a program under this timekeeper, in the network namespace of this process.</summary>
     /// <param name="offsetNs">From <see cref="OffsetOfNow"/>, plus the time that has passed for earlier processes of the same node.</param>
-    public string[] Command(IReadOnlyList<string> command, long offsetNs) =>
+    /// <param name="hold">Which disk calls wait from the start.</param>
+    public string[] Command(IReadOnlyList<string> command, long offsetNs, DiskHold hold = DiskHold.None) =>
     [
-        Program.Path, _name, $"{offsetNs}", $"{(int)_firstHold}", _data,
+        Program.Path, _name, $"{offsetNs}", $"{(int)hold}", _data,
         ExternalProgram.Locate(command[0]) ?? command[0], .. command.Skip(1),
     ];
 

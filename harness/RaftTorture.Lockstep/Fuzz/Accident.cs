@@ -72,7 +72,7 @@ public sealed record Accident(string Name, StepKind Steps)
         TornWrite("torn-gap", PowerTail.Gap),
         FailingDisk("disk-error", DiskFault.IoError, call => call.CanFail),
         FailingDisk("disk-full", DiskFault.Full, call => call.IsData),
-        FailingDisk("short-write", DiskFault.ShortWrites, call => call.HasNewData),
+        FailingDisk("short-write", DiskFault.ShortWrites, call => call is { HasNewData: true, Kind: not DiskCallKind.AsyncFlush }),
     ];
 
     internal bool Restarts { get; private init; }

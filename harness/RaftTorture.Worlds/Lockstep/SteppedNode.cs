@@ -75,11 +75,11 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     {
         if (!ownsClock)
             return command;
-        var keeper = new Timekeeper(data.ForNode, HoldAtStart);
+        var (keeper, hold) = (new Timekeeper(data.ForNode), HoldAtStart);
         (Data, HoldAtStart) = (data, DiskHold.None);
         _keepers.Add(keeper);
         _keeper = keeper;
-        return ["env", .. QuietRuntime, .. keeper.Command(command, Volatile.Read(ref _offsetNs))];
+        return ["env", .. QuietRuntime, .. keeper.Command(command, Volatile.Read(ref _offsetNs), hold)];
     }
 
     /// <summary>Forgets the process, which is about to be killed.</summary>

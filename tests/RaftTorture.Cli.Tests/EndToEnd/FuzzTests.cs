@@ -53,7 +53,7 @@ public class FuzzTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.Zero, output + error);
-        Assert.That(output, Does.Contain("is about to call fsync (disk 1)").And.Contain("is killed, and starts again"));
+        Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (disk 1)").And.Contain("is killed, and starts again"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }
 
