@@ -430,6 +430,9 @@ internal sealed class MemberChanges(Conductor c)
             return true;
         }
 
+        // Its command names all nodes as members, and it may compare that with the cluster, as etcd does.
+        if (!IsOrderUnknown && Open.Any(each => each != replacement && (each.Stage > Stage.Removing || each.Attempts > 0)))
+            throw Excuse("whether a node joins while another is out", "it did not start, and its command may name the other", failure);
         NotBuiltException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
         c.Wipe(replacement.Node);
         replacement.IsAddedFirst = true;

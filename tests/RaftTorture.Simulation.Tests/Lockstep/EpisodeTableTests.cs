@@ -366,6 +366,17 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
+    public void A_node_may_refuse_to_join_while_another_is_out()
+    {
+        const string walk = "walk/four: remove third +40, remove fourth +40";
+
+        var (verdict, trial, _) = Play(Operated with { JoinsOnlyWithAllMembers = true }, walk, Operated);
+
+        Assert.That((verdict.Validity, trial.WhyUnresolved(new TrialEnd(verdict))), Is.EqualTo((Validity.Unknown, (string?)null)));
+        Assert.That(trial.SkippedChecks.Select(each => each.Check), Has.One.Contains("while another is out"));
+    }
+
+    [Test]
     public void Only_one_trial_learns_how_members_are_changed()
     {
         var search = new EpisodeSearch(Activity.All, seed: 1);

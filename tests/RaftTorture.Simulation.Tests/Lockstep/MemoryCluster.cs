@@ -290,6 +290,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public string? Join(string node, Action tick)
     {
+        if (_system.JoinsOnlyWithAllMembers && _nodes.Keys.Any(other => other != node && Leader?.Members?.Has(other) is false))
+            return "member count is unequal";
         Step(_nodes[node].Start);
         return null;
     }

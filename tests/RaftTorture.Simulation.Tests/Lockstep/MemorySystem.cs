@@ -126,6 +126,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>Whether a flush can be held. One by io_uring cannot.</summary>
     public bool HasVisibleFlushes { get; init; } = true;
 
+    /// <summary>A new member does not start if the cluster lacks one of the other nodes.</summary>
+    public bool JoinsOnlyWithAllMembers { get; init; }
+
     public bool UsesIoUring { get; init; }
 
     /// <summary>A node whose disk has failed runs on, and does nothing until it is restarted. Otherwise it ends.</summary>
