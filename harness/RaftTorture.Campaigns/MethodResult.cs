@@ -63,6 +63,9 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
 
     /// <summary>Of an activity: the episodes of those that were seen to hit. Later searches leave them out.</summary>
     public IReadOnlyList<string> Tried { get; init; } = [];
+
+    /// <summary>Of an activity: how many drawn episodes with several accidents were seen to hit. There is no end to those.</summary>
+    public int Combined { get; init; }
 }
 
 /// <summary>A failure as one method has met it.</summary>

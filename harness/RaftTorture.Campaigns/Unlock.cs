@@ -77,7 +77,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         var pairs = answer.Activities.Where(item => item.LackedTime).Sum(item => Math.Max(0, item.Pairs - item.Tried.Count));
         var time = Create(
             answer.HasStopped ? $"Leave out {Validation.StopFlag}" : "The time was up; a larger budget tests more", late,
-            answer.HasStopped ? "everything after the first finding" : pairs > 0 ? $"{ValidationAnswer.Count(pairs, "accident")}" : null);
+            answer.HasStopped ? "everything after the first finding" : pairs > 0 ? ValidationAnswer.Count(pairs, "single accident") : null);
         var undecided = answer.ResultsOf(Method.Run).Where(result => result.Validity == Validity.Unknown).ToList();
         return answer.FailedCheck is not null ? [] :
         [

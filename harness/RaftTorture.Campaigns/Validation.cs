@@ -152,6 +152,7 @@ public static class TriedPairs
             ['m', .. var n] => $"message {n}",
             ['r', .. var n] => $"repeat {n}",
             ['d', .. var n] => $"disk {n}",
+            ['s', .. var n] => $"sync-write {n}",
             "e" => "end",
             _ => step,
         }

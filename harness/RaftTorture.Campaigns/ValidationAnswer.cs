@@ -93,6 +93,9 @@ public sealed class ValidationAnswer
     public (int Tried, int All) Pairs =>
         (Activities.Sum(item => item.Accidents.Values.Sum()), Activities.Sum(item => Math.Max(item.Pairs, item.Accidents.Values.Sum())));
 
+    /// <inheritdoc cref="TestedItem.Combined"/>
+    public int Combined => Activities.Sum(item => item.Combined);
+
     /// <summary>What lockstep has ignored of the system's description.</summary>
     public IEnumerable<string> Warnings => _results.SelectMany(same => same).SelectMany(each => each.Details?.Warnings ?? []).Distinct();
 
@@ -189,7 +192,8 @@ public sealed class ValidationAnswer
             string[] tested =
             [
                 $"{Count(Rules.Count(IsValid), "rule")} held",
-                Pairs.All == 0 ? "no accident tried" : $"{Pairs.Tried:N0} of {Count(Pairs.All, "accident")} tried",
+                Pairs.All == 0 ? "no accident tried"
+                    : $"{Pairs.Tried:N0} of {Count(Pairs.All, "single accident")} and {Count(Combined, "combination")} tried",
                 $"{Count(ResultsOf(Method.Run).Count(result => result.Validity == Validity.Valid), "run")} valid",
             ];
             var leftOut = LeftOut.Any() ? $"; left out: {string.Join(", ", LeftOut.Select(each => each.Method.Word()))}" : "";
@@ -262,9 +266,13 @@ public sealed class ValidationAnswer
 
             var hits = same.SelectMany(item => item.Accidents).AggregateBy(each => each.Key, 0, (sum, each) => sum + each.Value);
             var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
+            var combined = same.Sum(item => item.Combined);
+            var counts = $"{tried.Count} of {Math.Max(pairs, tried.Count)} pairs"
+                + (combined > 0 ? $" and {Count(combined, "combination")}" : "");
             return best with
             {
-                Why = pairs > 0 && IsValid(best) ? $"no finding in {tried.Count} of {Math.Max(pairs, tried.Count)} pairs" : best.Why,
+                Why = pairs > 0 && IsValid(best) ? $"no finding in {counts}" : best.Why,
+                Combined = combined,
                 LackedTime = same.All(item => item.LackedTime),
                 Accidents = hits.ToDictionary(),
                 Pairs = pairs,

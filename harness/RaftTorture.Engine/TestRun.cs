@@ -10,6 +10,7 @@ using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Execution;
 using RaftTorture.Running.Files;
+using RaftTorture.Running.Lockstep;
 using RaftTorture.Running.Recording;
 using RaftTorture.Running.TestData;
 using RaftTorture.Scenarios.Faults;
@@ -141,9 +142,17 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
             await teardown.DisposeAsync();
         }
 
+        var plan = (schedule as LockstepSchedule)?.CompletePlan(Plan) ?? Plan;
+        if (!ReferenceEquals(plan, Plan))
+        {
+            directory.WritePlan(plan);
+            var repeat = KeyValuePair.Create(RepeatCommand.EnvironmentName, (this with { Plan = plan }).Repeat);
+            environment = [.. environment.Select(entry => entry.Key == repeat.Key ? repeat : entry)];
+        }
+
         var verdict = startFailure is null ? await DecideAsync() : RunVerdict.FailedStart(startFailure);
         var record = new RunRecord(
-            Plan, evidence.History, evidence.Receipts, [.. journal.Leaders], [.. journal.Phases], verdict, [.. environment])
+            plan, evidence.History, evidence.Receipts, [.. journal.Leaders], [.. journal.Phases], verdict, [.. environment])
         {
             Claims = [.. journal.Claims],
             Statuses = directory.ReadStatuses(),

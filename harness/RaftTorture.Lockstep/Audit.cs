@@ -25,6 +25,7 @@ internal static class Audit
         var first = Heal(c);
         var areEqual = CompareDigests(c);
         CompareMembers(c, c.All);
+        c.Links.LimitBuffers(null);
         if (isShort)
             first = RequireMajoritiesWith(c, first, c.All);
 
@@ -60,6 +61,8 @@ internal static class Audit
             yield return new("whether the nodes list the same members", "at most one lists them, or they differ without any accident");
         if (!isWhole)
             yield return new(EachMajority, "the cluster was not seen to commit with exactly a majority");
+        if (c.RunsEpisodes && !isWhole && !c.Quorums.IsOn)
+            yield return new(QuorumCheck.Name, "the cluster was not seen to commit with exactly a majority");
         if (c.Cluster.Nodes.UsesIoUring)
             yield return new("the timers and disk calls that go through io_uring", "the nodes use it, and the tracer cannot see into it");
         if (habits.FailsAfterPowerCut && !c.HasCutPower)
@@ -68,26 +71,26 @@ internal static class Audit
 
     /// <summary>Each follower in turn is one of the few with which the leader must commit, while the rest hears nothing.</summary>
     /// <param name="voters">Those that the system has demoted or removed by itself are left out.</param>
-    /// <param name="isOutdated">Whether these are no longer the voters.</param>
+    /// <param name="change">Null unless the operator has asked for other voters.</param>
     /// <returns>The leader afterwards.</returns>
     /// <exception cref="FindingException">A majority does not serve.</exception>
-    public static Member RequireMajoritiesWith(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
+    public static Member RequireMajoritiesWith(Conductor c, Member leader, Member[] voters, OpenChange? change = null)
     {
         voters = Voters.Among(c, voters);
         Member[] followers = [.. voters.Except([leader])];
         foreach (var first in Enumerable.Range(0, followers.Length > 1 ? followers.Length : 0))
-            RequireMajority(c, [leader, .. followers.Concat(followers).Skip(first).Take(voters.Length / 2)], voters, isOutdated);
+            RequireMajority(c, [leader, .. followers.Concat(followers).Skip(first).Take(voters.Length / 2)], voters, change);
         c.Flow(voters);
         return Service.LeaderAmong(voters) ?? leader;
     }
 
     /// <summary>The followers must elect one of them, and serve. Then the old leader hears of it.</summary>
     /// <inheritdoc cref="RequireMajoritiesWith"/>
-    public static Member RequireMajorityWithout(Conductor c, Member leader, Member[] voters, Func<bool>? isOutdated = null)
+    public static Member RequireMajorityWithout(Conductor c, Member leader, Member[] voters, OpenChange? change = null)
     {
         (var before, voters) = (voters.Length, Voters.Among(c, voters));
         if (voters.Length > 2)
-            RequireMajority(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, isOutdated);
+            RequireMajority(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, change);
         else if (before > 2)
             c.Skip(EachMajority, VoterDropped);
         c.Elapse(voters, Habits.LongestTimeout, () => voters.Count(node => node.Leads) == 1 && Service.LeaderAmong(voters) is not null);
@@ -130,10 +133,10 @@ internal static class Audit
     }
 
     /// <summary>Nothing is demanded of a system in which a majority has not sufficed before anything was disturbed.</summary>
-    private static void RequireMajority(Conductor c, Member[] majority, Member[] voters, Func<bool>? isOutdated)
+    private static void RequireMajority(Conductor c, Member[] majority, Member[] voters, OpenChange? change)
     {
         if (!c.Habits.IsNeverWhole)
-            c.TryAwaitService(majority, voters, isOutdated);
+            c.TryAwaitService(majority, voters, change);
     }
 
     /// <summary>Lets go of all that is held, and waits for every node. No leader is deposed: that would cure a stuck follower.</summary>
@@ -182,7 +185,11 @@ internal static class Audit
 
     /// <summary>Makes a node the leader, and asks it for the keys.</summary>
     /// <returns>Null, or what could not be done.</returns>
-    private static string? ReadAsLeader(Conductor c, Member node)
+    private static string? ReadAsLeader(Conductor c, Member node) =>
+        TryMakeLeader(c, node) ? ReadKeys(c, node) : $"{node} did not become the leader";
+
+    /// <summary>Makes a node the leader of a healthy cluster, by a transfer or else by an election.</summary>
+    public static bool TryMakeLeader(Conductor c, Member node)
     {
         var leader = Service.LeaderAmong(c.All) ?? c.Stabilize();
         if (leader != node && c.Abilities.CanTransfer)
@@ -208,7 +215,7 @@ internal static class Audit
             leader = c.Stabilize();
         }
 
-        return leader == node ? ReadKeys(c, node) : $"{node} did not become the leader";
+        return leader == node;
     }
 
     /// <summary>The leader has just committed a write with all others, so no lease is in doubt.</summary>

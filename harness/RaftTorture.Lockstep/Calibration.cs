@@ -293,6 +293,7 @@ internal static class Calibration
         var lags = c.All.Any(node => node.Applied < leader.Applied);
         var isComparable = leader.Applied is not null && c.AwaitApplied(leader.Applied, elections: 2 * LongestTimeout);
         c.Habits = c.Habits with { AppliedLags = lags, IsAppliedComparable = isComparable };
+        c.Habits = c.Habits with { LacksApplied = c.All.All(node => node.Applied is null) };
         c.Habits = c.Habits with { AppliedOnlyRises = isComparable && c.Abilities.ChecksApplied && AwaitsCommit(c, c.Stabilize()) };
 
         leader = c.Stabilize();

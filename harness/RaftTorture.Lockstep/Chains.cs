@@ -27,6 +27,9 @@ internal sealed class Chains(Conductor c)
     /// <summary>Whether the last round of each extension has two values of <see cref="Clients.TearingBytes"/>.</summary>
     public bool HasLargeValues { get; set; }
 
+    /// <summary>The least size of all values in that round, and so in the state.</summary>
+    public int LastBytes { get; set; }
+
     /// <summary>Commits at least so many entries at a leader that talks only to these followers.</summary>
     /// <param name="bytes">The size of each value; 0 for a short one.</param>
     /// <param name="elections">How long the leader may take for some of them.</param>
@@ -34,7 +37,7 @@ internal sealed class Chains(Conductor c)
     public bool TryExtend(Member leader, Member[] followers, int count, int bytes = 0, double elections = Habits.LongestTimeout)
     {
         c.Awaited = $"{leader} to commit {count} writes";
-        var (width, rounds) = (Count, Math.Clamp(c.Abilities.MaxOpenRequests / (Count + 1), 1, MaxRounds));
+        var (width, rounds) = (Math.Min(count, Count), Math.Clamp(c.Abilities.MaxOpenRequests / (Count + 1), 1, MaxRounds));
         for (var (done, failures) = (0, 0); done < count;)
         {
             if (failures > 1 || !TryResume(leader, followers, elections))
@@ -63,6 +66,7 @@ internal sealed class Chains(Conductor c)
     /// <summary>Sends a link of the first so many chains, and does not wait for the answers.</summary>
     public Request[] SendRound(Member leader, int width = Count, int bytes = 0, bool isLast = true)
     {
+        bytes = Math.Max(bytes, isLast ? LastBytes : 0);
         Operation[] links = [.. _chains.Take(width).Select((chain, n) => NextLink(chain, IsLarge(n) ? Clients.TearingBytes : bytes))];
         Request[] requests;
         if (width > 1 && links[0] is { F: Functions.Cas, Key: var key })

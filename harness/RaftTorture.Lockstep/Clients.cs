@@ -97,7 +97,9 @@ internal sealed class Clients(Conductor conductor, long seed)
     {
         var operation = new Operation(command, member.Name, Value.Absent);
         node.IsReportOld = true;
-        return LastCommand = Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
+        var request = LastCommand = Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
+        conductor.Transfers.NoteCommand(request, node, member);
+        return request;
     }
 
     /// <returns>Whether the last byte of a slow write was still waiting.</returns>
@@ -129,6 +131,7 @@ internal sealed class Clients(Conductor conductor, long seed)
             _open.Remove(request);
             var text = $"{Describe(request.Operation)}: {AnswerOf(request)}";
             Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node) { Text = text });
+            conductor.Quorums.CheckAnswer(request);
         }
     }
 
@@ -145,7 +148,12 @@ internal sealed class Clients(Conductor conductor, long seed)
         foreach (var operation in operations)
             Cluster.Record(new LockstepMove(MoveKind.Request, node.Name) { Text = Describe(operation) });
         Request[] requests = [];
-        conductor.Step(() => _open.AddRange(requests = send()));
+        conductor.Step(() =>
+        {
+            _open.AddRange(requests = send());
+            Array.ForEach(requests, conductor.Quorums.NoteRequest);
+            Array.ForEach(requests, conductor.Transfers.NoteRequest);
+        });
         return requests;
     }
 }

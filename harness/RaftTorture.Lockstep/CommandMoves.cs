@@ -66,6 +66,21 @@ internal static class CommandMoves
             c.Say($"The leader hands over, and {c.AwaitService(c.All)} acknowledges a write.");
     }
 
+    /// <summary>Whether transfers in a row each make their successor the next leader. A random choice passes once in 1,000 times.</summary>
+    public static bool ChoosesSuccessor(Conductor c)
+    {
+        const int transfers = 10;
+        c.Say($"As a control, the leaders are asked for {transfers} undisturbed transfers.");
+        return Enumerable.Range(0, transfers).All(attempt =>
+        {
+            var leader = c.Stabilize();
+            var limitNs = (long)(c.Habits.ElectionsFor(Commands.Transfer) * c.Habits.ElectionNs);
+            return TryOnce(c, Commands.Transfer, leader, c.Others(leader)[attempt / 3 % 2], limitNs, Tick);
+        });
+
+        void Tick(Func<bool> until) => c.Elapse(c.All, (double)c.Habits.TickNs / c.Habits.ElectionNs, until);
+    }
+
     /// <summary>Whether a node has the snapshot for which a command has asked.</summary>
     /// <param name="before">The index of its snapshot before that.</param>
     public static bool HasSnapshot(Member node, Request? command, long? before)

@@ -31,6 +31,7 @@ internal sealed class Conductor
         All = [.. plan.Nodes.Select(name => new Member(name, AskRole))];
         Clients = new Clients(this, plan.Seed);
         Chains = new Chains(this);
+        (Links, Quorums, Transfers) = (new LinkFaults(this), new QuorumCheck(this), new TransferCheck(this));
     }
 
     public ILockstepCluster Cluster { get; }
@@ -40,6 +41,12 @@ internal sealed class Conductor
     public Clients Clients { get; }
 
     public Chains Chains { get; }
+
+    public LinkFaults Links { get; }
+
+    public QuorumCheck Quorums { get; }
+
+    public TransferCheck Transfers { get; }
 
     public Habits Habits { get; set; }
 
@@ -109,7 +116,7 @@ internal sealed class Conductor
     public void BeginScenario()
     {
         foreach (var node in All)
-            (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot) = (0, 0, 0, false);
+            (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot, node.WasReplaced) = (0, 0, 0, false, false);
         (EarlierWrites, HasBegunScenario) = (Clients.Writes, true);
         SkippedChecks.Clear();
         foreach (var burst in Held)
@@ -117,10 +124,10 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(MoveKind.Scenario));
     }
 
-    /// <summary>The bursts on these links that are not parked, oldest first. Those of a node that is away are left out.</summary>
+    /// <summary>The bursts on these links that are not parked or held, oldest first, without those of a node that is away.</summary>
     public Burst[] Waiting(Member[] senders, Member[] receivers) =>
     [
-        .. Held.Where(burst => !IsParked(burst))
+        .. Held.Where(burst => !IsParked(burst) && !Links.Blocks(burst))
             .Where(burst => senders.Any(node => node.Name == burst.From && !node.IsAway))
             .Where(burst => receivers.Any(node => node.Name == burst.To && !node.IsAway)),
     ];
@@ -138,6 +145,7 @@ internal sealed class Conductor
         PassTime(node, ns ?? Habits.TickNs, MoveKind.Tick);
         var sent = Step(() => Cluster.Nodes.Tick(node.Name, ns ?? Habits.TickNs));
         node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0;
+        node.IsReportOld |= All.All(peer => peer == node || peer.WasReplaced); // The only voter elects itself without a message.
         return [.. sent.Where(burst => burst.From == node.Name && burst.Bytes > 0)];
     }
 
@@ -152,7 +160,7 @@ internal sealed class Conductor
     /// <summary>Releases bursts in their order, and stops in the very step that fulfils the condition.</summary>
     public bool Release(IEnumerable<Burst> bursts, Func<bool>? until = null)
     {
-        if (RunsEpisodes && until is null && Watcher is null)
+        if (RunsEpisodes && until is null && Watcher is null && Links.BufferBytes is null)
         {
             ReleaseTogether([.. bursts.Where(Held.Contains)]);
             return false;
@@ -169,7 +177,7 @@ internal sealed class Conductor
                 continue;
             if (Habits.ReactionNs > 0 && burst.Bytes > 0)
                 receivers.Add(burst.To);
-            Release(burst, burst.Bytes);
+            ReleaseWithRest(burst);
         }
 
         foreach (var receiver in receivers.Distinct())
@@ -192,6 +200,7 @@ internal sealed class Conductor
         receiver.CausalNs = Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0);
         receiver.IsReportOld = true;
         Record(MoveKind.Release, burst, Math.Min(bytes, before));
+        Quorums.NoteDelivery(burst);
         Step(() => hasArrived = Cluster.Nodes.Release(burst, bytes));
         var arrived = hasArrived ? before - (Held.Contains(burst) ? burst.Bytes : 0) : 0;
         receiver.CountReceived(burst.From, arrived);
@@ -272,25 +281,28 @@ internal sealed class Conductor
     }
 
     /// <summary>Makes a node's calls of fsync wait until <see cref="AllowFlushes"/>, or until it restarts.</summary>
-    public void HoldFlushes(Member node)
+    /// <param name="hold">Which calls wait.</param>
+    public void HoldFlushes(Member node, DiskHold hold = DiskHold.Flushes)
     {
         NotBuiltException.Need(Abilities.OwnsClocks, "a hanging fsync, but this machine cannot trace the nodes");
         Cluster.Record(new LockstepMove(MoveKind.HoldFlushes, node.Name));
         _hanging.Add(node);
-        Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
+        Step(() => Cluster.Nodes.HoldDisk(node.Name, hold));
     }
+
+    /// <summary>Whether <see cref="HoldFlushes"/> is in effect.</summary>
+    public bool IsHanging(Member node) => _hanging.Contains(node);
 
     /// <summary>Lets the flushes of all nodes go on.</summary>
     public void AllowFlushes()
     {
-        foreach (var node in _hanging.Distinct())
+        while (_hanging is [var node, ..])
         {
+            StopHanging(node);
             Cluster.Record(new LockstepMove(MoveKind.AllowFlushes, node.Name));
             Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
             node.IsReportOld = true;
         }
-
-        _hanging.Clear();
     }
 
     /// <summary>Connects the nodes that are away, and lets go of all flushes and bursts that are held back.</summary>
@@ -305,7 +317,7 @@ internal sealed class Conductor
         AllowFlushes();
         Unpark();
         CloseHalfOpen();
-        return wasHeld;
+        return Links.Heal() || wasHeld;
     }
 
     /// <summary>Restarts a node. What it has sent is still on its way.</summary>
@@ -343,9 +355,10 @@ internal sealed class Conductor
     {
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "loses its disk" });
         Cluster.Wipe(node.Name);
+        Links.Forget(node);
         (node.LastReport, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
         (node.IsWiped, node.IsAway, node.HighestApplied) = (true, false, null);
-        _hanging.RemoveAll(each => each == node);
+        StopHanging(node);
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
         Lose([.. Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
         Say($"{node} is shut down, and its disk is emptied.");
@@ -359,7 +372,7 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "starts empty" });
         if (Cluster.Join(node.Name, () => TickWhileStarting(node, All)) is { } failure)
             return $"{node} did not start as a new member: {failure}";
-        (node.IsWiped, node.IsLeaving) = (false, false);
+        (node.IsWiped, node.IsLeaving, node.HasJoined) = (false, false, true);
         Started(node);
         Say($"{node} starts as a new member.");
         return null;
@@ -385,9 +398,27 @@ internal sealed class Conductor
             var sender = Named(burst.From);
             (burst.SentAtNs, sender.IsReportOld) = (sender.CausalNs, true);
             _hasReconnected |= _hasLostConnection && burst.IsOpening;
+            Links.NoteSent(burst);
         }
 
+        Transfers.AfterStep();
         return sent;
+    }
+
+    public void Record(MoveKind kind, Burst burst, int bytes) =>
+        Cluster.Record(new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Amount = bytes });
+
+    /// <summary>What a small buffer has kept in the sender follows at once. A small buffer is no slow link.</summary>
+    private void ReleaseWithRest(Burst burst)
+    {
+        const int maxParts = 1000;
+        for (var part = 0; Release(burst, burst.Bytes) > 0 && burst.FillsBuffer && part < maxParts; part++)
+        {
+            var next = Held.FirstOrDefault(each => (each.Connection, each.From) == (burst.Connection, burst.From));
+            if (next is null || !IsFree(next))
+                return;
+            burst = next;
+        }
     }
 
     private void ReleaseTogether(Burst[] bursts)
@@ -400,6 +431,7 @@ internal sealed class Conductor
             var receiver = Named(burst.To);
             (receiver.CausalNs, receiver.IsReportOld) = (Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0), true);
             Record(MoveKind.Release, burst, burst.Bytes);
+            Quorums.NoteDelivery(burst);
         }
 
         Burst[] arrived = [];
@@ -410,18 +442,25 @@ internal sealed class Conductor
             Tick(Named(receiver), Habits.ReactionNs);
     }
 
+    private void StopHanging(Member node)
+    {
+        if (_hanging.RemoveAll(each => each == node) > 0 && Cluster.Nodes.HeldDiskCall(node.Name) is not null)
+            node.HungCalls++;
+    }
+
     private bool IsParked(Burst burst) => _parked.Contains((burst.Connection, burst.From));
 
-    private bool IsFree(Burst burst) => Held.Contains(burst) && !IsParked(burst);
+    private bool IsFree(Burst burst) => Held.Contains(burst) && !IsParked(burst) && !Links.Blocks(burst);
 
     private (NodeStop Stop, string How) End(Member node, PowerTail? tail)
     {
+        Transfers.NoteFault();
         HasCutPower = CutsPower && tail is not null;
         var how = HasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
         Awaited = $"{node} to start again";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
         (node.LastReport, node.HighestApplied, node.HasDiskFailed) = (node.LastReport with { Leads = false }, null, false);
-        _hanging.RemoveAll(each => each == node);
+        StopHanging(node);
         foreach (var leader in All.Where(each => each.LastReport.Leads))
             leader.Miss(node.Name); // It may wait for a while before it connects again.
         return (Cluster.Stop(node.Name, HasCutPower ? tail : null), how);
@@ -479,6 +518,7 @@ internal sealed class Conductor
     {
         node.ReconnectTicks = ReconnectTicks;
         node.Miss(burst.PeerOf(node.Name));
+        Transfers.NoteFault();
         _hasLostConnection |= !burst.IsDatagram;
         Step(() => Cluster.Nodes.Cut(burst.Connection, node.Name));
     }
@@ -488,6 +528,7 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(kind, node.Name) { Amount = ns });
         node.TickedNs += ns;
         node.CausalNs += ns;
+        node.ClockNs += ns;
         NoteSilence(node, ns);
     }
 
@@ -495,7 +536,14 @@ internal sealed class Conductor
     private void NoteSilence(Member node, long ns)
     {
         foreach (var burst in Held.Where(burst => burst.From == node.Name || burst.To == node.Name))
+        {
             node.Miss(burst.PeerOf(node.Name));
+            if ((burst.WaitedNs += ns) > Habits.ElectionNs / 4)
+                Transfers.NoteFault();
+        }
+
+        if (Transfers.IsWatching && All.Any(each => !each.IsPresent || Cluster.Nodes.HeldDiskCall(each.Name) is not null))
+            Transfers.NoteFault();
         foreach (var peer in All.Where(peer => peer != node))
         {
             if (Cluster.Nodes.HeldDiskCall(peer.Name) is not null)
@@ -503,9 +551,6 @@ internal sealed class Conductor
             peer.WasSilent |= node.GoOnMissing(peer.Name, ns) > Habits.ElectionNs / 2;
         }
     }
-
-    private void Record(MoveKind kind, Burst burst, int bytes) =>
-        Cluster.Record(new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Amount = bytes });
 
     /// <exception cref="TwoLeadersException">Another node has led this term.</exception>
     /// <exception cref="AppliedFellException">It has reported a higher applied index before.</exception>
@@ -523,8 +568,10 @@ internal sealed class Conductor
         node.LastReport = report;
         node.HasSentSnapshot |= report.SendsSnapshot;
         var counts = report.Leads && !node.IsClaimDoubtful && Habits.HasTerms;
-        if (counts && !_leaders.TryAdd(report.Term, node) && _leaders[report.Term] != node)
+        var isNewLeader = counts && _leaders.TryAdd(report.Term, node);
+        if (counts && _leaders[report.Term] != node)
             throw new TwoLeadersException(_leaders[report.Term], node, report.Term);
+        Quorums.CheckRole(node, report, isNewLeader);
 
         // A node may report 0, or anything else, while it replaces its state by a snapshot.
         if (!WatchesApplied || !Habits.AppliedOnlyRises || node.IsLeaving || report.Applied is not (> 0 and var applied))

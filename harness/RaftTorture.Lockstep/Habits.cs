@@ -52,6 +52,9 @@ internal sealed record Habits
     /// <summary>Whether the answer to a pre-vote does not bring a later term; null before that was tried.</summary>
     public bool? PreVotesKeepTerm { get; init; }
 
+    /// <summary>Whether nodes report their role, and no applied index.</summary>
+    public bool LacksApplied { get; init; }
+
     /// <summary>Whether followers of an idle cluster stay behind the leader's applied index.</summary>
     public bool AppliedLags { get; init; }
 
@@ -106,6 +109,12 @@ internal sealed record Habits
     /// <summary>Whether a leader lists a removal only when it is committed, and not as soon as it is in its log.</summary>
     public bool ListsCommittedRemovals { get; init; }
 
+    /// <summary>Whether a majority has stalled, because the system was taking the vote of one of its nodes.</summary>
+    public bool DropsVoters { get; init; }
+
+    /// <summary>Whether an undisturbed cluster has shrunk to one voter, and has grown again; null before that was tried.</summary>
+    public bool? ShrinksToOne { get; init; }
+
     /// <summary>The times, for the report.</summary>
     public string Times => string.Join(", ", new[]
     {
@@ -140,5 +149,17 @@ internal sealed record Habits
         PreVotesKeepTerm = PreVotesKeepTerm ?? after.PreVotesKeepTerm,
         AddsBeforeStart = AddsBeforeStart ?? after.AddsBeforeStart,
         ListsCommittedRemovals = ListsCommittedRemovals || after.ListsCommittedRemovals,
+        DropsVoters = DropsVoters || after.DropsVoters,
+        ShrinksToOne = ShrinksToOne ?? after.ShrinksToOne,
+    };
+
+    /// <summary>What a later sweep of the same system can begin with. What has failed is tried anew.</summary>
+    /// <remarks>Rules and episodes write values of different sizes, so only the absence of snapshots holds for both.</remarks>
+    public Habits ForNextSweep() => IsNeverWhole ? new() : this with
+    {
+        SnapshotEntries = SnapshotEntries == 0 ? 0 : null,
+        FailsAfterPowerCut = false,
+        CommandNs = CommandNs.RemoveRange(CommandNs.Where(each => each.Value is null).Select(each => each.Key)),
+        ShrinksToOne = ShrinksToOne is true ? true : null,
     };
 }

@@ -31,6 +31,10 @@ internal interface ISteppedNodes
     /// <summary>Ends a connection for one of its nodes. What was on its way to that node is lost.</summary>
     void Cut(int connection, string node);
 
+    /// <summary>Lets each connection take only about so many bytes that are not delivered. Its sender must then wait.</summary>
+    /// <param name="bytes">Null for megabytes.</param>
+    void LimitBuffers(int? bytes);
+
     /// <summary>Makes a node's disk calls wait, or lets them go on. A restart ends that.</summary>
     void HoldDisk(string node, DiskHold hold);
 
@@ -188,6 +192,15 @@ internal sealed record LockstepAbilities(
 
     /// <summary>False if the target file switches off <c>rising-applied</c>.</summary>
     public bool ChecksApplied { get; init; } = true;
+
+    /// <param name="command">One of <see cref="Commands"/>, or null for none.</param>
+    public bool Has(string? command) => command switch
+    {
+        null => true,
+        Commands.Snapshot => CanSnapshot,
+        Commands.Transfer => CanTransfer,
+        _ => CanChangeMembers,
+    };
 }
 
 /// <summary>What an operator can ask of a node.</summary>
@@ -230,6 +243,12 @@ internal abstract class Burst(int connection, string from, string to)
 
     public bool IsDatagram { get; init; }
 
+    /// <summary>Whether it has filled a small buffer, so that its sender may still be writing.</summary>
+    public bool FillsBuffer { get; set; }
+
+    /// <summary>The time that has passed for its two nodes while it waited.</summary>
+    public long WaitedNs { get; set; }
+
     /// <summary>The <see cref="Member.CausalNs"/> of the sender; null until the conductor has seen it.</summary>
     public long? SentAtNs { get; set; }
 
@@ -251,6 +270,8 @@ internal sealed class Request(string node, Operation operation)
         get => _completion;
         set => _completion = value;
     }
+
+    public bool IsWrite => operation.F is Functions.Write or Functions.Cas;
 
     public bool IsOpen => Completion is null;
 

@@ -39,6 +39,9 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>How far its clock has moved since the scenario began.</summary>
     public long TickedNs { get; set; }
 
+    /// <summary>How far its clock has moved since the cluster was founded.</summary>
+    public long ClockNs { get; set; }
+
     /// <summary>The longest chain of ticks, of any nodes, that has led to its state: so much real time must have passed.</summary>
     public long CausalNs { get; set; }
 
@@ -59,6 +62,12 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether the operator replaces it, and its addition is not yet committed. Lists need not have it then.</summary>
     public bool IsBeingReplaced { get; set; }
 
+    /// <summary>Whether that has begun in this scenario. Some node may not count it as a voter then.</summary>
+    public bool WasReplaced { get; set; }
+
+    /// <summary>Whether it has ever started as a new member.</summary>
+    public bool HasJoined { get; set; }
+
     /// <summary>Whether the leader has listed all nodes as voters at the start. Otherwise its absence from a list means nothing.</summary>
     public bool BeganAsVoter { get; set; }
 
@@ -76,6 +85,9 @@ internal sealed class Member(string name, Action<Member> askRole)
 
     /// <summary>The highest applied index that its present process has reported.</summary>
     public long? HighestApplied { get; set; }
+
+    /// <summary>How often a hold of its flushes has ended with a call that waited.</summary>
+    public int HungCalls { get; set; }
 
     public int ReconnectTicks { get; set; }
 

@@ -232,10 +232,13 @@ public sealed record Rule(string Name, string Statement, string Source)
         : NodeCount > abilities.Voters ? $"needs {NodeCount} voters, but 'voters' is {abilities.Voters}"
         : null;
 
-    internal string? WhyUntestable(Conductor conductor) =>
-        Needs.HasFlag(Terms) && !conductor.Habits.HasTerms ? "needs 'term' under 'leader' in the target file, with the node's current term"
-        : Needs.HasFlag(Applied) && conductor.All.All(node => node.Applied is null) ? "needs 'applied' under 'leader' in the target file"
-        : WhyUntestable(conductor.Abilities);
+    /// <summary>What earlier trials have found missing; null for nothing.</summary>
+    internal string? WhyUntestable(Habits habits) =>
+        Needs.HasFlag(Terms) && habits is { IsMeasured: true, HasTerms: false }
+            ? "needs 'term' under 'leader' in the target file, with the node's current term"
+        : Needs.HasFlag(Applied) && habits.LacksApplied ? "needs 'applied' under 'leader' in the target file"
+        : NeedsSnapshots && habits.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
+        : null;
 }
 
 [Flags]

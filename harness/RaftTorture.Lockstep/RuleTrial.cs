@@ -55,14 +55,14 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             throw new FindingException(RuleOutcome.Elections, sentence);
     }
 
-    public override string? WhyUntestable() => rule.WhyUntestable(Conductor.Abilities);
+    public override string? WhyUntestable() => rule.WhyUntestable(Conductor.Abilities) ?? rule.WhyUntestable(Conductor.Habits);
 
     protected override void Play()
     {
         var c = Conductor;
         var leader = c.Stabilize();
         c.EqualizeLogs(leader);
-        if (rule.WhyUntestable(c) is { } missing)
+        if (WhyUntestable() is { } missing)
         {
             Situation = Untestable(missing);
             return;

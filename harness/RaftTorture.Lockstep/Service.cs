@@ -50,29 +50,47 @@ internal static class Service
 
     /// <summary>Like <see cref="AwaitService"/>, but null if they are no majority of the voters that the system lists.</summary>
     /// <param name="voters">Those of which they are taken to be a majority, for the finding; null for all nodes.</param>
-    /// <param name="isOutdated">Whether the operator's change has made others the voters.</param>
-    public static Member? TryAwaitService(this Conductor c, Member[] majority, Member[]? voters = null, Func<bool>? isOutdated = null)
+    /// <param name="change">Null unless other voters may be on their way.</param>
+    /// <param name="isRepeat">Whether they have stalled on their clocks, and no change of voters has explained that.</param>
+    public static Member? TryAwaitService(
+        this Conductor c, Member[] majority, Member[]? voters = null, OpenChange? change = null, bool isRepeat = false)
     {
         c.Awaited = $"{Names(majority)} to serve";
-        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+
+        // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
+        var expectsExcuse = !isRepeat && (change is not null || (c.Habits.DropsVoters && MayHideChange()));
+        var (deadline, write) = (new Deadline(c) { WaitsInRealTime = !expectsExcuse }, new ProbeWrite(c));
         var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
         try
         {
             while (!write.IsOkAt(majority))
             {
-                if (isOutdated?.Invoke() is true || (deadline.HasPassedElection && HasLostMajority()))
+                if (change?.IsListed() is true || (deadline.HasPassedElection && HasLostMajority()))
                     return GiveUp("the voters changed while it was asked");
                 deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority{ofVoters}");
             }
 
             return write.Node;
         }
-        catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader && MayHideChange())
+        catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
         {
             // A change counts once it is in a node's log, and may be listed only when it is committed.
-            if (!c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
+            var wasLinkHeld = c.Links.AreKept;
+            c.Links.AreKept = false;
+            c.Links.Heal();
+            if (change?.Completes() is true)
+                return GiveUp("one did not, while a change of members was under way");
+            if (wasLinkHeld ? c.Elapse(c.All, 4 * LongestTimeout, () => Voters.Among(c, c.All).Length < c.All.Length)
+                : MayHideChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
+            {
+                c.Habits = c.Habits with { DropsVoters = true };
+                return GiveUp("one did not, while the system was changing its voters");
+            }
+
+            if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom))
                 throw;
-            return GiveUp("one did not, while the system was changing its voters");
+            c.Skip(Audit.EachMajority, "one served only after all nodes had been connected, while the voters could change");
+            return c.TryAwaitService(majority, voters, change, isRepeat: true);
         }
 
         Member? GiveUp(string why)
@@ -98,7 +116,7 @@ internal static class Service
         {
             var write = new ProbeWrite(c);
             while (!write.IsOkAt(c.All))
-                deadline.Tick(c.All, () => $"no write succeeded{ErrorOf(write.LastFailed)}{Leaderless()}");
+                deadline.Tick(c.All, () => Straggler() ?? $"no write succeeded{ErrorOf(write.LastFailed)}{Leaderless()}");
             if (!c.Abilities.ReportsLeader)
                 c.Presume(FindLeader(c, write.Node));
             for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
@@ -112,6 +130,11 @@ internal static class Service
         }
 
         Member? Leader() => LeaderAmong(c.All);
+
+        string? Straggler() => Leader() is null && c.All.Where(node => node.Leads).MaxBy(node => node.Term) is { } leader
+            && c.All.MaxBy(node => node.Term) is { } ahead && ahead.Term > leader.Term
+                ? $"{ahead} is in term {ahead.Term}, and {leader} still leads term {leader.Term}: they did not come to the same term"
+                : null;
 
         string Leaderless() => Leader() is null ? ", and no node leads" : "";
 
@@ -187,6 +210,11 @@ internal static class Service
     }
 }
 
+/// <summary>A change of voters that was asked for, and may take effect at any time.</summary>
+/// <param name="IsListed">Whether the nodes show it.</param>
+/// <param name="Completes">Lets all members serve, and says whether they show it then.</param>
+internal sealed record OpenChange(Func<bool> IsListed, Func<bool> Completes);
+
 /// <summary>Keeps one write open at the leader, or at one node after the other if leaders are not known.</summary>
 internal sealed class ProbeWrite(Conductor c)
 {
@@ -218,8 +246,12 @@ internal sealed class ProbeWrite(Conductor c)
     }
 
     private Member? Target(Member[] nodes) => c.Abilities.ReportsLeader
-        ? Service.LeaderAmong(nodes) ?? InTurn([.. nodes.Where(node => node.ClaimsToLead && node.IsClaimDoubtful)])
+        ? LeaderAmong(nodes) ?? InTurn([.. nodes.Where(node => node.ClaimsToLead && node.IsClaimDoubtful)])
         : InTurn(nodes);
+
+    /// <summary>Behind a held link, a node may be in a later term that the leader never hears of.</summary>
+    private Member? LeaderAmong(Member[] nodes) =>
+        c.Links.AreKept ? nodes.Where(node => node.Leads).MaxBy(node => node.Term) : Service.LeaderAmong(nodes);
 
     private Member? InTurn(Member[] nodes) => nodes.Length == 0 ? null : nodes[_attempts % nodes.Length];
 
@@ -252,6 +284,9 @@ internal sealed class Deadline(Conductor c)
     /// <summary>The symptom if the cluster serves, and something else is awaited; otherwise null.</summary>
     public string? Symptom { get; init; }
 
+    /// <summary>False if the stall is not about to be reported.</summary>
+    public bool WaitsInRealTime { get; init; } = true;
+
     /// <summary>The limit on the nodes' clocks is at least this.</summary>
     public long MinLimitNs { get; init; }
 
@@ -266,20 +301,17 @@ internal sealed class Deadline(Conductor c)
         var repairNs = _writes * habits.HeartbeatNs;
         var limitNs = Math.Max(Math.Max(c.LivenessNs, MinLimitNs), (habits.IsMeasured ? 15 : 200) * habits.ElectionNs)
             + repairNs + (3 * habits.CatchUpNs) + _letGoNs;
-        if (c.RunsEpisodes && TickedNs - _letGoNs > LetGoElections * habits.ElectionNs && c.LetGo())
-        {
-            c.Say("All traffic is delivered again.");
+        if (c.RunsEpisodes && TickedNs - _letGoNs > LetGoElections * habits.ElectionNs && LetGo(nodes))
             _letGoNs = TickedNs;
-        }
-
         if (HasPassedElection)
             Voters.Refresh(c);
         if (TickedNs > limitNs)
         {
             var symptom = Symptom ?? (nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader);
-            if (c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
+            if (!WaitsInRealTime || c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
             {
-                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered";
+                var but = c.Links.HasAny ? $" but that between {Names(c.Links.Ends)}" : "";
+                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered{but}";
                 throw new FindingException(LivenessVerdict.Name, message) { Symptom = symptom };
             }
 
@@ -298,5 +330,20 @@ internal sealed class Deadline(Conductor c)
             if (c.Tick(node, ns).Length > 0 && c.Exchange(node, nodes, until, rounds: 2))
                 return;
         }
+    }
+
+    /// <summary>A sender may block on a peer that reads nothing. So buffers stay limited only while all nodes are connected.</summary>
+    /// <returns>Whether anything has changed.</returns>
+    private bool LetGo(Member[] nodes)
+    {
+        var wasHeld = c.LetGo();
+        if (wasHeld)
+            c.Say("All traffic is delivered again.");
+        int? bytes = c.Links.HasAny || c.Others(nodes).Length > 0 ? null : LinkFaults.OrdinaryBufferBytes;
+        if (c.Links.BufferBytes is null || c.Links.BufferBytes >= bytes)
+            return wasHeld;
+        c.Links.LimitBuffers(bytes);
+        c.Say($"From now on each connection takes {(bytes is null ? "megabytes" : $"{bytes:N0} bytes")}.");
+        return true;
     }
 }

@@ -88,6 +88,8 @@ internal sealed class Lag
 
     public const string Advice = "let nodes take them sooner and keep fewer entries, or describe 'operator.snapshot'";
 
+    public static readonly string NoSnapshots = $"snapshots, but {ManyWrites} writes caused none: {Advice}";
+
     private readonly Func<long> _received;
     private readonly long _entryBytes;
     private readonly long? _appliedBefore;
@@ -119,7 +121,7 @@ internal sealed class Lag
     /// <summary>The writes that are known to cause a snapshot, or else a guess. Later attempts take more.</summary>
     public static int CountFor(Conductor c, int attempt)
     {
-        Need(c.Habits.SnapshotEntries != 0, $"snapshots, but {ManyWrites} writes caused none: {Advice}");
+        Need(c.Habits.SnapshotEntries != 0, NoSnapshots);
         return c.Habits.SnapshotEntries is { } known ? Math.Min(known * (1 + attempt), ManyWrites) : attempt == 0 ? FewWrites : ManyWrites;
     }
 

@@ -28,6 +28,9 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     /// <summary>Whether the situation is so far built that a failure is charged to it.</summary>
     protected bool HasBegun { get; set; }
 
+    /// <summary>Whether the cluster was seen to need exactly a majority, or another one was, and this one lists all as voters.</summary>
+    protected bool DoAllVote => _isWhole || (_wereOthersWhole && Conductor.All.All(node => node.BeganAsVoter));
+
     /// <summary>Starts the last node while the cluster is founded; null if that starts like the others.</summary>
     protected virtual Action? StartLast => null;
 
@@ -150,7 +153,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             return;
         }
 
-        var serves = finding.Symptom == Symptoms.StuckCommand;
+        var serves = finding.Symptom is Symptoms.StuckCommand or Symptoms.FalseTransfer;
         var why = serves ? finding.Message : WithConnections(finding.Message);
         HasBegun &= serves || !Conductor.NeverReconnected;
         Situation = NotBuilt(why);
@@ -165,6 +168,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     {
         var (c, node, habits) = (Conductor, claim.Later, Conductor.Habits);
         c.Habits = habits with { HasTerms = false }; // That ends the check which has thrown.
+        (c.Quorums.IsOn, c.Watcher) = (false, null);
         var (heartbeatNs, ledNs) = (Math.Min(habits.HeartbeatNs, habits.ElectionNs / 8), 0L);
         for (; ledNs < Habits.LongestTimeout * habits.ElectionNs && node.ClaimsToLead && node.Term == claim.Term; ledNs += heartbeatNs)
             c.Tick(node, heartbeatNs);
@@ -177,7 +181,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     private bool IsLasting(AppliedFellException fall)
     {
         var (c, node) = (Conductor, fall.Node);
-        (c.WatchesApplied, c.Watcher, node.IsAway) = (false, null, false);
+        (c.WatchesApplied, c.Quorums.IsOn, c.Watcher, node.IsAway) = (false, false, null, false);
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
         c.Tick(node, c.Habits.HeartbeatNs);
         c.Tick(node, c.Habits.HeartbeatNs);
@@ -207,6 +211,10 @@ public static class Symptoms
     public const string Members = "lists of members differ";
 
     public const string StuckCommand = "a command no longer works", AppliedFalls = "an applied index goes back";
+
+    public const string MinorityCommit = "a write without a majority", MinorityLeader = "a leader without a majority";
+
+    public const string FalseTransfer = "a failed transfer reports success";
 
     /// <summary>The history is not linearizable, or digests differ. One mistake may show as either.</summary>
     public const string State = "wrong state";

@@ -7,6 +7,9 @@ namespace RaftTorture.Lockstep;
 /// <remarks>It has no clock and no files, so tests run it on clusters in memory. Its members are called one at a time.</remarks>
 internal abstract class TrialSearch
 {
+    /// <summary>Lets a running trial call the search. The action gets the share of the time limit that has passed.</summary>
+    public Action<Action<double>> Enter { get; set; } = action => action(0);
+
     public abstract Ledger Ledger { get; }
 
     /// <summary>Whether there is a finding, and no trial of it is still to come.</summary>
@@ -24,7 +27,11 @@ internal abstract class TrialSearch
 /// <param name="Name">That of its folder.</param>
 /// <param name="Create">Takes the cluster, and what is known of the system.</param>
 /// <param name="Add">Records how it has ended, and returns a line for the log.</param>
-internal sealed record SweepTrial(string Name, Plan Plan, Func<ILockstepCluster, Habits, SteppedTrial> Create, Func<TrialEnd, string> Add);
+internal sealed record SweepTrial(string Name, Plan Plan, Func<ILockstepCluster, Habits, SteppedTrial> Create, Func<TrialEnd, string> Add)
+{
+    /// <summary>Adds to the plan what the trial has been given while it ran.</summary>
+    public Func<Plan, Plan> CompletePlan { get; init; } = plan => plan;
+}
 
 /// <param name="WhyStopped">Why the sweep has cut the trial short; null if it has not.</param>
 internal sealed record TrialEnd(Verdict Verdict, string? WhyStopped = null, double Seconds = 0);

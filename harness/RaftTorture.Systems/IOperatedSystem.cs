@@ -40,6 +40,9 @@ internal sealed record MembershipBehavior(bool IsForGood, TimeSpan Patience)
 
     /// <summary>Whether a new member asks to join when it starts. Nobody else can ask for it.</summary>
     public bool JoinsByItself { get; init; }
+
+    /// <summary>Whether the command of a new member must name exactly the present members. Otherwise it names all nodes.</summary>
+    internal bool JoinsWithExactMembers { get; init; }
 }
 
 /// <summary>Status queries to a node. The answers are the node's claims, in the format of the reference node.</summary>

@@ -91,4 +91,7 @@ internal interface IStarter
 internal sealed record StartHow(bool? Joins = null, bool? IsOtherVersion = null, bool IsDamaged = false)
 {
     public static readonly StartHow Again = new();
+
+    /// <summary>The nodes that its command leaves out, because they are no members. This applies to one start only.</summary>
+    public IReadOnlyList<string> Unnamed { get; init; } = [];
 }

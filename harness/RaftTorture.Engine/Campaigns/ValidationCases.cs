@@ -4,6 +4,7 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Methods;
+using RaftTorture.Lockstep;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 
@@ -20,6 +21,9 @@ public sealed class ValidationCases(
     int? maxJobs = null) : ICaseRunner
 {
     private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
+
+    /// <summary>The system is measured once. A resumed validation may be on another machine, and measures it again.</summary>
+    private volatile Habits? _habits;
 
     /// <summary>One sweep, and a paced run for every two cores. Fewer while the runs are late.</summary>
     public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + Math.Max(1, Environment.ProcessorCount / 2)), _ => { });
@@ -48,13 +52,15 @@ public sealed class ValidationCases(
         }
 
         var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
-        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs));
+        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs) { Habits = _habits });
         _running[each.Number] = files;
         var problem = await startAsync(plan, files, interrupt);
         _running.TryRemove(each.Number, out _);
 
         // What a sweep had found before its process failed still counts.
         var report = MethodRun.ReadReport(files);
+        if (report?.Habits is { } learned)
+            _habits = learned;
         var result = report?.Result ?? new CaseResult(each.Number, Validity.Unknown);
         if (report is not { Progress: null } || (problem is not null && result.Validity != Validity.Invalid))
         {

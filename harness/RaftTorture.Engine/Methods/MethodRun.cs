@@ -60,7 +60,7 @@ public sealed class MethodRun
             {
                 Method.Check => new(await CheckAsync(template, interrupt)),
                 Method.Points => new(await StrikeAsync(template, interrupt)),
-                _ when Sweep.IsFor(template.Plan) => new(await SweepAsync(template, interrupt)),
+                _ when Sweep.IsFor(template.Plan) => await SweepAsync(template, interrupt),
                 _ => await RunOnceAsync(template, interrupt),
             });
         }
@@ -125,16 +125,17 @@ public sealed class MethodRun
     private CaseResult NoStart(Verdict verdict) =>
         LeftOut(Case, $"the cluster does not start in lockstep: {verdict.Summary}", isUnusable: true);
 
-    private async Task<CaseResult> SweepAsync(TestRun template, CancellationToken interrupt)
+    private async Task<MethodReport> SweepAsync(TestRun template, CancellationToken interrupt)
     {
         var sweep = Sweep.For(template);
-        (sweep.Jobs, sweep.Earlier) = (_request.Jobs, (Case.Tried, Case.Explained));
-        sweep.Changed = (counts, result) => Write(new(new(Case.Number, Validity.Unknown) { Details = result }) { Progress = counts });
+        (sweep.Jobs, sweep.Earlier, sweep.Habits) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
+        sweep.Changed = (counts, soFar) => Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts });
         var (record, _, startFailure) = await sweep.RunAsync(interrupt);
         var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
-        return startFailure is null
+        var result = startFailure is null
             ? RealCases.ResultOf(Case, record, ".") with { Details = sweep.Result with { Warnings = [.. warnings] } }
             : NoStart(record.Verdict);
+        return new(result) { Habits = sweep.Habits.ForNextSweep() };
     }
 
     /// <summary>A paced run, or the episodes of a known finding.</summary>
@@ -228,12 +229,19 @@ public sealed class MethodRun
 
 /// <summary>What a method needs to know besides its plan.</summary>
 /// <param name="Jobs">How many trials or strikes run at once; null for the default.</param>
-internal sealed record MethodRequest(CampaignCase Case, int? Jobs);
+internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
+{
+    /// <summary>What an earlier sweep has learned of the system; null for nothing.</summary>
+    public Habits? Habits { get; init; }
+}
 
 /// <summary>The file that a method leaves.</summary>
 internal sealed record MethodReport(CaseResult Result)
 {
     public Overload Overload { get; init; }
+
+    /// <summary>What a sweep has learned of the system; null for any other method.</summary>
+    public Habits? Habits { get; init; }
 
     /// <summary>The counts of a sweep that is still running; null at its end.</summary>
     public string? Progress { get; init; }

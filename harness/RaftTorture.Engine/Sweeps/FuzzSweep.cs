@@ -34,6 +34,7 @@ internal sealed class FuzzSweep : Sweep
     private protected override string Tally =>
         $"{Episodes.Episodes} {(Episodes.Episodes == 1 ? "episode" : "episodes")}, "
         + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
+        + $"{Episodes.Tallies.Sum(each => each.Combinations)} combined, "
         + $"{Episodes.Findings.Count} {(Episodes.Findings.Count == 1 ? "finding" : "findings")}";
 
     private protected override IEnumerable<Sighting> Failures =>
@@ -46,7 +47,7 @@ internal sealed class FuzzSweep : Sweep
     {
         get
         {
-            if (Search.Abilities is not { } has)
+            if (Episodes.Abilities is not { } has)
                 return [];
             var system = Template.System ?? SystemCatalog.Find(Plan);
             var (isDescribed, restarts) = (system?.Title is not null, has.WhyNoRestart is null);
@@ -81,6 +82,7 @@ internal sealed class FuzzSweep : Sweep
             LackedTime = IsCutShort && (row.IsPartial || tally.MayBeCounted),
             Accidents = row.Accidents,
             Pairs = tally.Accidents.Sum(each => each.Pairs),
+            Combined = tally.Combinations,
             Tried = [.. tally.TriedPairs.Select(episode => $"{episode}")],
         };
 
@@ -144,7 +146,7 @@ internal sealed class FuzzSweep : Sweep
 
     private IEnumerable<string> Gaps()
     {
-        if (Search.Abilities is not { ReportsLeader: true } abilities)
+        if (Episodes.Abilities is not { ReportsLeader: true } abilities)
             yield break;
         if (abilities.WhyNoRestart is { } why)
             yield return $"restarts, because {WorldCatalog.WithoutAdviceToOmit(why)}";

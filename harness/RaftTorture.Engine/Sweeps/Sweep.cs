@@ -28,7 +28,6 @@ public abstract class Sweep
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<string, TestRunResult> _kept = [];
-    private Habits _habits = new();
     private TestRunResult? _first;
     private int _trials, _failedMeasurements;
 
@@ -49,6 +48,9 @@ public abstract class Sweep
 
     /// <summary>The episodes that earlier searches have tried, and the ids of the findings that they have explained.</summary>
     internal (IReadOnlyList<string> Tried, IReadOnlyList<string> Explained) Earlier { get; set; } = ([], []);
+
+    /// <summary>What is known of the system. If an earlier sweep has measured it, all trials begin at once.</summary>
+    internal Habits Habits { get; set; } = new();
 
     /// <summary>What it has found and tested so far. The paths are relative to its directory.</summary>
     internal MethodResult Result
@@ -86,7 +88,7 @@ public abstract class Sweep
     /// <summary>What would let the system be tested further, as far as this sweep can tell.</summary>
     private protected virtual IEnumerable<Unlock> Lacks => [];
 
-    private protected Habits Habits => _habits;
+    private double ElapsedShare => _watch.Elapsed.TotalSeconds / Plan.TimeLimitSeconds;
 
     private bool IsStopped => Plan.StopAtViolation && Search.HasFinding;
 
@@ -106,10 +108,13 @@ public abstract class Sweep
         PlanValidation.Demand(Plan);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         stop.CancelAfter(TimeSpan.FromSeconds(Plan.TimeLimitSeconds));
+        Search.Enter = Enter;
+        if (Habits.IsMeasured)
+            _measured.SetResult();
         var first = Task.Run(WorkAsync, CancellationToken.None);
         var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : (Jobs ?? Environment.ProcessorCount + 2) - 1;
         await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
-        if (!_habits.IsMeasured && _first is { StartFailure: not null })
+        if (!Habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         (IsCutShort, WhyNotRun) = stop.IsCancellationRequested ? (true, WhyStopped()) : (false, "no trial got as far as its scenario");
         return Finish(Decide());
@@ -163,10 +168,13 @@ public abstract class Sweep
     private SweepTrial? TakeNext()
     {
         lock (_gate)
-        {
-            var elapsedShare = _watch.Elapsed.TotalSeconds / Plan.TimeLimitSeconds;
-            return IsStopped || _failedMeasurements >= MaxFailedMeasurements ? null : Search.Next(elapsedShare);
-        }
+            return IsStopped || _failedMeasurements >= MaxFailedMeasurements ? null : Search.Next(ElapsedShare);
+    }
+
+    private void Enter(Action<double> action)
+    {
+        lock (_gate)
+            action(ElapsedShare);
     }
 
     private RunDirectory CreateDirectory()
@@ -181,7 +189,7 @@ public abstract class Sweep
 
     private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
     {
-        var known = _habits;
+        var known = Habits;
         var run = Template with
         {
             Plan = trial.Plan,
@@ -189,7 +197,11 @@ public abstract class Sweep
             Observe = _ => new NoObserver(),
             WritesReport = validity => validity == Validity.Invalid && Template.WritesReport(validity),
             Warn = _trials == 0 && !known.IsMeasured ? Template.Warn : _ => { },
-            Schedule = new LockstepSchedule(trial.Name, cluster => trial.Create(cluster, known)) { Learned = Learn },
+            Schedule = new LockstepSchedule(trial.Name, cluster => trial.Create(cluster, known))
+            {
+                Learned = Learn,
+                CompletePlan = trial.CompletePlan,
+            },
         };
         var result = await run.RunAsync(stop);
         lock (_gate)
@@ -197,7 +209,7 @@ public abstract class Sweep
             if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp))
             {
                 _first = _first is not null && Facts(_first).Any() ? _first : result;
-                _failedMeasurements += _habits.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
+                _failedMeasurements += Habits.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
             }
 
             var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9);
@@ -218,7 +230,7 @@ public abstract class Sweep
         void Learn(Habits habits)
         {
             lock (_gate)
-                _habits = _habits.Merge(known, habits);
+                Habits = Habits.Merge(known, habits);
             if (habits.IsMeasured)
                 _measured.TrySetResult();
         }
@@ -233,7 +245,7 @@ public abstract class Sweep
             .Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart or RunRecord.Lateness));
         if (string.Join(',', Lacks.Select(unlock => unlock.Id)) is { Length: > 0 } lacks)
             environment = environment.Append(new(Unlock.EnvironmentName, lacks));
-        KeyValuePair<string, string>[] digest = _habits.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
+        KeyValuePair<string, string>[] digest = Habits.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
             verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. digest] },

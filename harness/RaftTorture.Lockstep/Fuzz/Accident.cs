@@ -12,11 +12,11 @@ public sealed record Accident(string Name, StepKind Steps)
 {
     /// <summary>
     /// "The node" is the one that the activity is about, and its peer is mostly the leader. The bystander is the last of four or five
-    /// nodes. In a walk, each move names its node.
+    /// nodes. A move names its node.
     /// </summary>
     public static ImmutableArray<Accident> All { get; } =
     [
-        new("power-cut", Disk | Message | End | Move) { Strike = run => Restart(run, run.Node), Restarts = true, Weight = 3 },
+        new("power-cut", Disk | Message | End | Move) { Strike = run => Restart(run, run.Node), Restarts = true },
         new("lost", Message | Move) { Strike = Lose, NeedsBurst = true },
         new("cut-off", Message | Move) { Strike = run => CutOff(run, run.Node) },
         new("slow-disk", Disk) { Strike = SlowDisk },
@@ -24,7 +24,7 @@ public sealed record Accident(string Name, StepKind Steps)
         new("delayed", Message | Move) { Strike = Delay, NeedsBurst = true },
         new("writes", Message | Move) { Strike = run => WriteWithout(run, run.Node, 2 * Chains.Count), NeedsLeader = true },
         new("peer-power-cut", Message) { Strike = run => Restart(run, run.Peer), Restarts = true },
-        new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer), Weight = 3 },
+        new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer) },
         new("snapshot-power-cut", Message | End) { Strike = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
         new("all-power-cut", Disk | End | Move) { Strike = run => Restart(run, run.Reachable), Restarts = true, HitsAll = true },
         new("give-up", Message) { Strike = GiveUp },
@@ -50,17 +50,16 @@ public sealed record Accident(string Name, StepKind Steps)
             NeedsLeader = true, MinNodes = 4,
         },
 
-        // In an episode, these would be the same as one of the above.
-        new("isolate", Move) { Strike = Isolate },
-        new("hang", Move) { Strike = Hang },
-        new("heal", Move) { Strike = Heal },
+        // At a step, these would be the same as one of the above.
+        new("isolate", Move) { Strike = LastingAccidents.Isolate, Lasts = true },
+        new("heal", Move) { Strike = LastingAccidents.Heal },
         new("read", Move) { Strike = StartRead },
         new("rejoin", Move) { Strike = run => Seen(run.Members.TryContinue()), Command = Commands.Remove },
 
         // The power cuts above keep the file system's journal. These leave other states, or let the disk fail.
         new("power-cut-lost", Disk | Message | End | Move)
         {
-            Strike = run => Restart(run, PowerTail.Lost, run.Node), Restarts = true, NeedsPowerCut = true, Weight = 2,
+            Strike = run => Restart(run, PowerTail.Lost, run.Node), Restarts = true, NeedsPowerCut = true,
         },
         new("all-power-cut-lost", Disk | End)
         {
@@ -73,6 +72,18 @@ public sealed record Accident(string Name, StepKind Steps)
         FailingDisk("disk-error", DiskFault.IoError, call => call.CanFail),
         FailingDisk("disk-full", DiskFault.Full, call => call.IsData),
         FailingDisk("short-write", DiskFault.ShortWrites, call => call is { HasNewData: true, Kind: not DiskCallKind.AsyncFlush }),
+
+        new("hold-in", Message | Move) { Strike = run => LastingAccidents.Hold(run, run.Peer, run.Node), Lasts = true },
+        new("hold-out", Message | Move) { Strike = run => LastingAccidents.Hold(run, run.Node, run.Peer), Lasts = true },
+        new("hold-both", Message | Move) { Strike = run => LastingAccidents.HoldBoth(run, run.Peer), Lasts = true },
+        new("hold-third", Move)
+        {
+            Strike = run => LastingAccidents.HoldBoth(run, run.Reachable.Except([run.Node, run.Peer]).FirstOrDefault()),
+            Lasts = true, NeedsLeader = true,
+        },
+        new("silent", Message | Move) { Strike = LastingAccidents.Silence, Lasts = true },
+        new("hang", Disk | Move) { Strike = run => LastingAccidents.Hang(run, run.Node), Lasts = true },
+        new("peer-hang", Message) { Strike = run => LastingAccidents.Hang(run, run.Peer), Lasts = true },
     ];
 
     internal bool Restarts { get; private init; }
@@ -86,8 +97,8 @@ public sealed record Accident(string Name, StepKind Steps)
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
 
-    /// <summary>Its share of a search, compared with others. A restart and the loss of the leader differ most from step to step.</summary>
-    internal int Weight { get; private init; } = 1;
+    /// <summary>Whether it is one of the <see cref="LastingAccidents"/>.</summary>
+    internal bool Lasts { get; private init; }
 
     /// <summary>What must happen before the activity; null for nothing.</summary>
     internal Action<EpisodeRun>? Prepare { get; private init; }
@@ -112,13 +123,8 @@ public sealed record Accident(string Name, StepKind Steps)
 
     internal bool IsPossible(LockstepAbilities abilities) =>
         !((Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null)
-        && !(NeedsPowerCut && abilities.WhyNoPowerCut is not null) && Command switch
-        {
-            Commands.Snapshot => abilities.CanSnapshot,
-            Commands.Transfer => abilities.CanTransfer,
-            Commands.Remove => abilities.CanChangeMembers && !(Prepare is not null && abilities.JoinsByItself),
-            _ => true,
-        };
+        && !(NeedsPowerCut && abilities.WhyNoPowerCut is not null)
+        && abilities.Has(Command) && !(Command == Commands.Remove && Prepare is not null && abilities.JoinsByItself);
 
     /// <summary>Whether a search tries it in an activity. Changes of members have starting states of their own for a bystander.</summary>
     internal bool Suits(Activity activity) => activity.IsWalk ? Steps.HasFlag(Move)
@@ -234,8 +240,9 @@ public sealed record Accident(string Name, StepKind Steps)
 
     private static Func<bool> WriteWithout(EpisodeRun run, Member absent, int count)
     {
-        Member[] others = [.. run.Reachable.Where(node => node != absent && node != run.CurrentLeader)];
-        if (run.CurrentLeader is not { } leader || others is [] || !run.Conductor.Chains.TryExtend(leader, others, count, elections: 1))
+        var leader = run.LeaderWithout(absent);
+        Member[] others = [.. run.Reachable.Where(node => node != absent && node != leader)];
+        if (leader is null || others is [] || !run.Conductor.Chains.TryExtend(leader, others, count, elections: 1))
             return Seen(false);
         run.Conductor.Say($"Meanwhile {leader} commits {count} writes with {Names(others)}.");
         return Seen(true);
@@ -245,7 +252,7 @@ public sealed record Accident(string Name, StepKind Steps)
     {
         var c = run.Conductor;
         var count = c.Habits.SnapshotEntries ?? (c.Abilities.CanSnapshot ? LogActivities.SomeWrites : Lag.FewWrites);
-        if (count == 0 || run.CurrentLeader is not { } leader || !WriteWithout(run, absent, count)())
+        if (count == 0 || run.LeaderWithout(absent) is not { } leader || !WriteWithout(run, absent, count)())
             return Seen(false);
         var before = leader.Snapshot;
         var isTaken = LogActivities.TryCompact(c, leader, [.. run.Reachable.Except([leader, absent])]);
@@ -317,7 +324,14 @@ public sealed record Accident(string Name, StepKind Steps)
         var (c, wasAway, sent) = (run.Conductor, node.IsAway, 0);
         node.IsAway = false;
         for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout); tick++)
+        {
             sent += c.Tick(node).Length;
+
+            // A node that elects itself need send nothing. Its reports on the way show for how long it had heard nobody.
+            node.IsReportOld |= tick % c.Habits.Ticks(0.25) == 0;
+            _ = node.Report;
+        }
+
         c.Lose([.. c.Waiting([node], c.All), .. c.Waiting(c.All, [node])]);
         node.IsAway = wasAway;
         c.Say($"{node} hears nobody for some election timeouts, and what it sends is lost.");
@@ -349,32 +363,5 @@ public sealed record Accident(string Name, StepKind Steps)
         var c = run.Conductor;
         if (run.Members.Begin(run.Bystander) is { } replacement)
             run.Members.Reach(replacement, c.Habits.AddsBeforeStart ?? c.Abilities.AddsBeforeStart ? Stage.Empty : Stage.Adding);
-    }
-
-    /// <summary>One node at a time, so that the next one is cut off before the last has caught up.</summary>
-    private static Func<bool> Isolate(EpisodeRun run)
-    {
-        if (run.Conductor.All.Any(node => node.IsAway))
-            Heal(run);
-        run.Node.IsAway = true;
-        run.Conductor.Say($"{run.Node} is cut off, and stays so.");
-        return Seen(true);
-    }
-
-    private static Func<bool> Hang(EpisodeRun run)
-    {
-        if (!run.Conductor.Abilities.OwnsClocks)
-            return Seen(false);
-        run.Conductor.HoldFlushes(run.Node);
-        run.Conductor.Say($"From now on the flushes of {run.Node} hang.");
-        return Seen(true);
-    }
-
-    private static Func<bool> Heal(EpisodeRun run)
-    {
-        var wasHeld = run.Conductor.LetGo();
-        if (wasHeld)
-            run.Conductor.Say("Nothing is cut off or held back any more.");
-        return Seen(wasHeld);
     }
 }

@@ -106,6 +106,14 @@ public sealed record Activity(string Name, string Start, string Description)
         },
         new("members", "join", "A node joins with an empty disk.") { Script = MemberActivities.Join, Command = Commands.Remove },
         new("members", "promote", "A learner is promoted.") { Script = MemberActivities.Promote, Command = Commands.Remove },
+        new("members", "shrink", "One of two voters is removed.")
+        {
+            Script = MemberActivities.Shrink, Command = Commands.Remove, HasOneVoter = true,
+        },
+        new("members", "grow", "A node joins the only voter.")
+        {
+            Script = MemberActivities.Grow, Command = Commands.Remove, HasOneVoter = true,
+        },
         new("members", "remove-fourth", "One of four nodes is removed.")
         {
             Script = run => MemberActivities.Remove(run, run.Third), Command = Commands.Remove, MinNodes = 4,
@@ -131,11 +139,11 @@ public sealed record Activity(string Name, string Start, string Description)
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
 
-    /// <summary>Its share of a search, compared with others. Half of the fixes in production Rafts concern snapshots or members.</summary>
-    internal int Weight => Name is "install-snapshot" or "take-snapshot" or "members" ? 2 : 1;
+    /// <summary>Whether a node that was left behind catches up, by the log or by a snapshot.</summary>
+    internal bool IsCatchUp => Name is "catch-up" or "install-snapshot";
 
-    /// <summary>The starting states of its name that need as many nodes, with this one.</summary>
-    internal Activity[] Siblings => [.. All.Where(other => (other.Name, other.MinNodes) == (Name, MinNodes))];
+    /// <summary>Whether its cluster of three has only one voter for a while.</summary>
+    internal bool HasOneVoter { get; private init; }
 
     internal bool NeedsTerms => Name == "election";
 
@@ -162,19 +170,19 @@ public sealed record Activity(string Name, string Start, string Description)
 
     public override string ToString() => Id;
 
-    /// <summary>What every activity needs and is known to be missing before a node has started; null for nothing.</summary>
-    internal static string? WhyAllUntestable(LockstepAbilities abilities) =>
+    /// <summary>What is known to be missing, from the description and from earlier trials. No node is asked.</summary>
+    internal string? WhyUntestable(LockstepAbilities abilities, Habits habits) =>
         !abilities.ReportsLeader ? "needs 'leader' in the target file"
         : abilities.Voters < Episode.NodeCount ? $"needs {Episode.NodeCount} voters, but 'voters' is {abilities.Voters}"
-        : null;
-
-    internal string? WhyUntestable(Conductor c) =>
-        Command == Commands.Transfer && !c.Abilities.CanTransfer ? "needs 'transfer' under 'operator' in the target file"
-        : Command == Commands.Snapshot && !c.Abilities.CanSnapshot ? "needs 'snapshot' under 'operator' in the target file"
-        : Command == Commands.Remove && !c.Abilities.CanChangeMembers ? "needs 'remove' and 'add' under 'operator' in the target file"
-        : (EndsWithRestart || Command == Commands.Remove) && c.Abilities.WhyNoRestart is { } why
+        : Command == Commands.Transfer && !abilities.CanTransfer ? "needs 'transfer' under 'operator' in the target file"
+        : Command == Commands.Snapshot && !abilities.CanSnapshot ? "needs 'snapshot' under 'operator' in the target file"
+        : Command == Commands.Remove && !abilities.CanChangeMembers ? "needs 'remove' and 'add' under 'operator' in the target file"
+        : (EndsWithRestart || Command == Commands.Remove) && abilities.WhyNoRestart is { } why
             ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
-        : IsRecovery && !c.Abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
-        : NeedsTerms && !c.Habits.HasTerms ? "needs 'term' under 'leader' in the target file, with the node's current term"
+        : IsRecovery && !abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
+        : Name == "install-snapshot" && habits.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
+        : HasOneVoter && habits.ShrinksToOne is false ? $"needs {MemberActivities.OneVoter}"
+        : NeedsTerms && habits is { IsMeasured: true, HasTerms: false }
+            ? "needs 'term' under 'leader' in the target file, with the node's current term"
         : null;
 }

@@ -1,31 +1,28 @@
 using System.Collections.Immutable;
-using RaftTorture.Scenarios;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The pairs of a step and an accident of one activity, and which of them were tried.</summary>
+/// <remarks>An episode is taken, and ended when its audit is over. It counts only when its whole trial has been checked.</remarks>
 /// <param name="earlier">The episodes that earlier searches have tried. They are left out.</param>
-internal sealed class ActivityTally(Activity activity, SeededRandom random, IReadOnlySet<string> earlier)
+internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earlier)
 {
-    /// <summary>Nodes draw their own timeouts, so a failure to build a starting state is not final.</summary>
-    private const int MaxCountings = 4;
+    /// <summary>Nodes draw their own timeouts. So its steps are counted, and its first accident is tried, so often before others.</summary>
+    private const int UrgentAttempts = 4;
 
-    /// <summary>After those, it gets further attempts beside the search, up to so many.</summary>
-    private const int MaxCountingsWithTime = 30;
+    /// <summary>After those, a starting state that is not built gets further attempts in its turns, up to so many.</summary>
+    private const int MaxCountings = 30;
 
-    private const int MaxUrgentPairs = 4;
-
-    private readonly List<long> _elapsedNs = [];
-    private SeededRandom _random = random;
-    private int _countings, _misses;
-    private ImmutableArray<Accident> _moves = [];
-    private Dictionary<StepId, SeenStep> _seen = [];
-    private StepId _largest;
+    private int _countings, _misses, _hits, _running;
+    private long _spentNs;
 
     public Activity Activity => activity;
 
     /// <summary>Those of its first undisturbed run; empty before that.</summary>
     public ImmutableArray<StepId> Steps { get; private set; } = [];
+
+    /// <summary>The accidents and moves that it can have on this system.</summary>
+    public ImmutableArray<Accident> Possible { get; private set; } = [];
 
     /// <summary>One for each accident that is possible at one of its steps.</summary>
     public ImmutableArray<AccidentTally> Accidents { get; private set; } = [];
@@ -43,98 +40,63 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
 
     public int Failures { get; private set; }
 
-    public bool FailsUndisturbed { get; private set; }
+    /// <summary>How many episodes with accidents it was given.</summary>
+    public int Turns { get; private set; }
 
-    /// <summary>The median time of its episodes; 0 before the first. The mean would include what the first has had to learn.</summary>
-    public long CostNs => _elapsedNs is [] ? 0 : _elapsedNs[(_elapsedNs.Count - 1) / 2];
-
-    /// <summary>Whether none of its pairs has hit or is running, and only a few have missed.</summary>
-    public bool LacksPair => _misses < MaxUrgentPairs && Accidents.Sum(each => each.Taken.Count - each.Earlier) == _misses;
-
-    /// <summary>Whether an accident of this search was seen to hit it.</summary>
-    public bool HasHit => Combinations > 0 || Accidents.Any(each => each.Tried.Count > 0);
+    /// <summary>The time of its episodes, with a guess for those that run. The one that has counted its steps is left out.</summary>
+    public long SpentNs => _spentNs + (_running * _spentNs / Math.Max(1, Turns - _running));
 
     /// <summary>The episodes of the pairs that were seen to hit.</summary>
     public IEnumerable<Episode> TriedPairs =>
         Accidents.SelectMany(each => each.Tried.Select(step => new Episode(activity, [new(each.Accident, step)])));
 
-    /// <summary>Whether a trial has been given its undisturbed run, and has not ended.</summary>
-    public bool IsCounting { get; private set; }
+    /// <summary>Whether it lacks its steps or its first accident, none of its episodes runs, and only a few have missed.</summary>
+    public bool IsWaiting => _running == 0 && (Steps.IsEmpty ? MayBeCounted : _hits == 0 && _misses + Failures < UrgentAttempts);
 
-    public bool WantsCounting => !IsCounting && MayBeCounted;
+    public bool MayBeCounted => IsUncounted && _countings < UrgentAttempts;
 
-    public bool MayBeCounted => IsUncounted && _countings < MaxCountings;
-
-    public bool WantsFurtherCounting => IsUncounted && !IsCounting && _countings is >= MaxCountings and < MaxCountingsWithTime;
+    public bool WantsCounting => IsUncounted && _running == 0 && _countings < MaxCountings;
 
     private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < 2;
 
-    public Episode BeginCounting()
+    /// <summary>Notes what it needs, unless it has been built.</summary>
+    public void Exclude(string need)
     {
-        IsCounting = true;
-        return new(activity, []);
+        if (Steps.IsEmpty && !IsUntestable)
+            (IsUntestable, WhyNot) = (true, need);
     }
 
-    /// <summary>
-    /// Chooses the step for an accident. One that hits a disk call or a burst begins with the first or the largest. Otherwise those steps
-    /// come first that are like none at which it was tried in any starting state, and of these the one that all accidents have had least.
-    /// Disk calls, and messages that follow a change, get more turns than the rest.
-    /// </summary>
-    /// <param name="all">The tallies of the search.</param>
-    public Episode Take(AccidentTally single, IEnumerable<ActivityTally> all)
+    public void Take(Episode episode)
     {
-        var signs = (from tally in all.Where(each => each.Activity.Name == activity.Name)
-                     from same in tally.Accidents.Where(each => each.Accident == single.Accident)
-                     from taken in same.Taken
-                     select tally.SignOf(taken)).ToHashSet();
-        var step = single.Taken is [] && (single.Accident.NeedsBurst || single.Open[0].Kind == StepKind.Disk || activity.IsRecovery)
-            ? single.Open[0]
-            : single.Open.MinBy(open => (signs.Contains(SignOf(open)), Turns(open) / Weight(open)));
-        single.Take(step);
-        return new(activity, [new(single.Accident, step)]);
-
-        double Turns(StepId open) => 1 + Accidents.Count(each => each.Taken.Contains(open));
-
-        int Weight(StepId open) => open.Kind == StepKind.Disk ? 6 : open == _largest || _seen[open].FollowsChange ? 3 : 1;
+        _running++;
+        Turns += episode.Accidents.IsEmpty ? 0 : 1;
+        SingleOf(episode)?.Take(episode.Accidents[0].Step);
     }
 
-    /// <summary>Takes back an episode that no trial has begun.</summary>
-    public void Return(Episode episode)
+    /// <param name="outcome">Null if it has failed, or was cut short.</param>
+    public void End(Episode episode, EpisodeOutcome? outcome, long elapsedNs)
     {
-        IsCounting &= !episode.Accidents.IsEmpty;
-        SingleOf(episode)?.Return(episode.Accidents[0].Step);
+        _running--;
+        if (episode.Accidents.IsEmpty && outcome is { WhyNot: null })
+        {
+            if (Steps.IsEmpty)
+                Learn(outcome);
+            return;
+        }
+
+        _spentNs += elapsedNs;
+        if (outcome is { WhyNot: null })
+            _hits++;
+        else if (outcome is not null)
+            Miss(outcome);
     }
 
+    /// <summary>Counts an episode without a finding.</summary>
     public void Add(EpisodeOutcome outcome)
     {
-        var episode = outcome.Episode;
         WhyNot = IsUntestable ? WhyNot : outcome.WhyNot ?? WhyNot;
-        if (episode.Accidents.IsEmpty)
-        {
-            (IsCounting, _countings) = (false, _countings + 1);
-            IsUntestable |= outcome.IsNeed && Steps.IsEmpty;
-            if (outcome.WhyNot is null && Steps.IsEmpty)
-                Learn(outcome);
-        }
-
-        if (outcome.ElapsedNs > 0)
-            _elapsedNs.Insert(_elapsedNs.Count(ns => ns < outcome.ElapsedNs), outcome.ElapsedNs);
         if (outcome.WhyNot is null)
-        {
-            Count(episode);
-        }
-        else if (SingleOf(episode) is { } single)
-        {
-            single.Miss(episode.Accidents[0].Step);
-            _misses++;
-        }
-
-        // Only an accident of this search passes the activity, and earlier ones may have left it only the pairs that miss.
-        if (!HasHit && (_misses > 1 || !Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= activity.MinNodes)))
-        {
-            foreach (var accident in Accidents)
-                accident.ReopenEarlier();
-        }
+            Count(outcome.Episode);
     }
 
     /// <summary>Counts an episode that has ended in a finding.</summary>
@@ -142,27 +104,21 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     {
         Count(episode);
         Failures++;
-        IsCounting &= !episode.Accidents.IsEmpty;
-        FailsUndisturbed |= episode.Accidents.IsEmpty;
-        SingleOf(episode)?.Failures += 1;
     }
 
-    /// <summary>Draws a walk, or else two or three accidents at different steps.</summary>
-    /// <param name="maxNodes">How many nodes they may need.</param>
-    public Episode DrawCombination(int maxNodes)
+    private void Miss(EpisodeOutcome outcome)
     {
-        if (activity.IsWalk)
-            return Walk.Draw(activity, _moves, ref _random);
-        var accidents = new List<AccidentAt>();
-        var wanted = _random.Below(4) == 0 ? 3 : 2;
-        foreach (var step in _random.Shuffle(Steps).TakeWhile(_ => accidents.Count < wanted))
+        if (outcome.Episode.Accidents is [var first, ..])
         {
-            if (Accidents.Where(each => each.Accident.Suits(_seen[step]) && each.Accident.MinNodes <= maxNodes).ToList()
-                is [_, ..] possible)
-                accidents.Add(new(_random.Pick(possible).Accident, step));
+            SingleOf(outcome.Episode)?.Miss(first.Step);
+            _misses++;
+            ReopenIfStuck();
+            return;
         }
 
-        return new(activity, [.. accidents.OrderBy(each => Steps.IndexOf(each.Step))]);
+        _countings++;
+        if (outcome.IsNeed)
+            Exclude(outcome.WhyNot!);
     }
 
     private void Count(Episode episode)
@@ -175,95 +131,68 @@ internal sealed class ActivityTally(Activity activity, SeededRandom random, IRea
     }
 
     private AccidentTally? SingleOf(Episode episode) =>
-        episode.Accidents is [var only] ? Accidents.FirstOrDefault(each => each.Accident == only.Accident) : null;
+        episode.IsPair ? Accidents.FirstOrDefault(each => each.Accident == episode.Accidents[0].Accident) : null;
 
-    /// <summary>The starting states of one activity share most of their steps, but number their messages differently.</summary>
-    private SeenStep SignOf(StepId step) =>
-        step.Kind == StepKind.Message ? _seen[step] with { Step = default, Bytes = _seen[step].Bytes / 8 } : new(step);
-
-    /// <summary>The first disk call and the largest burst are where the activity does its work. The seed orders the other steps.</summary>
     private void Learn(EpisodeOutcome undisturbed)
     {
-        (Steps, _moves) = ([.. undisturbed.Steps.Select(each => each.Step)], undisturbed.Accidents);
-        if (activity.IsWalk)
-            return;
-        (_seen, _largest) = (undisturbed.Steps.ToDictionary(each => each.Step), undisturbed.Steps.MaxBy(each => each.Bytes)!.Step);
-        StepId[] first = [Steps.FirstOrDefault(step => step.Kind == StepKind.Disk), _largest];
-        if (activity.IsRecovery)
-            first = [StepId.End, .. first]; // Only then does the node rely on what it has read or written at its start.
-        var siblings = activity.Siblings;
+        (Steps, Possible, IsUntestable) = ([.. undisturbed.Steps.Select(each => each.Step)], undisturbed.Accidents, false);
         Accidents =
         [
-            .. from accident in undisturbed.Accidents
-               let steps = first.Intersect(Steps).Union(_random.Shuffle(Steps)).Where(step => accident.Suits(_seen[step])).ToList()
+            .. from accident in activity.IsWalk ? [] : Possible
+               let steps = undisturbed.Steps.Where(accident.Suits).ToList()
                where steps.Count > 0
-               let turn = (Accident.All.IndexOf(accident) + siblings.Length - siblings.IndexOf(activity)) % siblings.Length
-               select new AccidentTally(accident, steps, step => earlier.Contains($"{new Episode(activity, [new(accident, step)])}"))
-               {
-                   Weight = activity.Weight * accident.Weight,
-                   Offset = (turn + 0.5) / siblings.Length,
-               },
+               select new AccidentTally(accident, steps, seen => WasTried(new(activity, [new(accident, seen.Step)]))),
         ];
+        ReopenIfStuck();
+
+        bool WasTried(Episode pair) => earlier.Contains($"{pair}");
+    }
+
+    /// <summary>Only an accident of this search passes the activity, and earlier ones may have left it only the pairs that miss.</summary>
+    private void ReopenIfStuck()
+    {
+        if (_hits > 0 || (_misses < 2 && Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= activity.MinNodes)))
+            return;
+        foreach (var accident in Accidents)
+            accident.ReopenEarlier();
     }
 }
 
 /// <summary>The steps of one activity at which one accident is to be tried.</summary>
 /// <param name="isDone">Whether an earlier search has tried a step.</param>
-internal sealed class AccidentTally(Accident accident, List<StepId> steps, Predicate<StepId> isDone)
+internal sealed class AccidentTally(Accident accident, List<SeenStep> steps, Predicate<SeenStep> isDone)
 {
-    private readonly List<StepId> _open = steps.FindAll(step => !isDone(step)), _taken = steps.FindAll(isDone);
+    private readonly List<SeenStep> _open = steps.FindAll(step => !isDone(step)), _earlier = steps.FindAll(isDone);
     private readonly HashSet<StepId> _missed = [];
 
     public Accident Accident => accident;
 
+    public IReadOnlyList<SeenStep> Steps => steps;
+
     public int Pairs => steps.Count;
 
     /// <summary>How many of them are left out, because earlier searches have tried them.</summary>
-    public int Earlier { get; private set; } = steps.FindAll(isDone).Count;
+    public int Earlier => _earlier.Count;
 
-    public IReadOnlyList<StepId> Open => _open;
-
-    /// <summary>Those that were given to trials, also by earlier searches.</summary>
-    public IReadOnlyList<StepId> Taken => _taken;
+    public IReadOnlyList<SeenStep> Open => _open;
 
     /// <summary>Where it was seen to hit.</summary>
     public HashSet<StepId> Tried { get; } = [];
 
-    public int Failures { get; set; }
-
     public bool HasOpenSteps => _open.Count > 0;
 
-    public required int Weight { get; init; }
-
-    /// <summary>Between 0 and 1. It differs among the starting states, so that they begin with different accidents.</summary>
-    public required double Offset { get; init; }
-
-    /// <summary>The lowest one of a search is next.</summary>
-    public double Rank => (_taken.Count + Offset) / Weight;
-
-    public void Take(StepId step)
-    {
-        _open.Remove(step);
-        _taken.Add(step);
-    }
-
-    public void Return(StepId step)
-    {
-        _open.Insert(0, step);
-        _taken.Remove(step);
-    }
+    public void Take(StepId step) => _open.RemoveAll(each => each.Step == step);
 
     public void ReopenEarlier()
     {
-        _open.InsertRange(0, _taken.Take(Earlier));
-        _taken.RemoveRange(0, Earlier);
-        Earlier = 0;
+        _open.AddRange(_earlier);
+        _earlier.Clear();
     }
 
     /// <summary>The steps of an activity vary a little, so a pair that has missed gets a second attempt.</summary>
     public void Miss(StepId step)
     {
         if (_missed.Add(step))
-            _open.Add(step);
+            _open.AddRange(steps.Where(each => each.Step == step));
     }
 }

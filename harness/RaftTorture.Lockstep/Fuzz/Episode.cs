@@ -5,6 +5,7 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>An activity with its starting state, and accidents at steps of it. Its text is all that it takes to run it again.</summary>
+/// <remarks>The moves after an accident follow it at once, in the middle of the activity. A walk has only moves.</remarks>
 public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accidents)
 {
     /// <summary>A plan with episodes has at least so many nodes.</summary>
@@ -15,13 +16,19 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
     public const string Example = "install-snapshot/behind: lost at message 2, power-cut at disk 3";
 
     /// <summary>Whether a node restarts in it.</summary>
-    public bool HasRestart => Activity.EndsWithRestart || Accidents.Any(each => each.Accident.Restarts);
+    public bool HasRestart =>
+        Activity.EndsWithRestart || Accidents.Any(each => each.Accident.Restarts) || Start.Pasts.Any(each => each.Past.Restarts);
+
+    internal StartingState Start { get; init; } = StartingState.Default;
+
+    /// <summary>Whether it is one accident at one step, from the default start.</summary>
+    internal bool IsPair => Accidents is [{ Role: null }] && Start.Settings.IsEmpty;
 
     internal int MinNodes => Accidents.Select(each => each.Accident.MinNodes).Append(Activity.MinNodes).Max();
 
     /// <summary>The commands of the operator that it uses.</summary>
-    internal IEnumerable<string> UsedCommands =>
-        Accidents.Select(each => each.Accident.Command).Prepend(Activity.Command).OfType<string>().Distinct();
+    internal IEnumerable<string> UsedCommands => Accidents.Select(each => each.Accident.Command).Prepend(Activity.Command)
+        .Concat(Start.Pasts.Select(each => each.Past.Command)).OfType<string>().Distinct();
 
     /// <summary>The nodes of a plan, and a further one if its episodes need it.</summary>
     public static ImmutableArray<string> NodesFor(Plan plan)
@@ -35,11 +42,15 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
     public static Episode Parse(string text)
     {
         var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
-        var activity = Activity.All.FirstOrDefault(each => each.Id == parts[0])
-            ?? throw Refusal($"unknown activity '{parts[0]}': choose from {string.Join(", ", Activity.All)}");
-        return new(activity, parts is [_, var accidents] ? [.. accidents.Split(',').Select(ParseItem)] : []);
+        var head = parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var activity = Activity.All.FirstOrDefault(each => each.Id == head.FirstOrDefault())
+            ?? throw Refusal($"unknown activity '{head.FirstOrDefault()}': choose from {string.Join(", ", Activity.All)}");
+        var start = StartingState.Parse(activity, head[1..], Refusal);
+        return new(activity, parts is [_, var accidents] ? [.. accidents.Split(',').Select(ParseItem)] : []) { Start = start };
 
-        AccidentAt ParseItem(string words) => activity.IsWalk ? ParseMove(words) : ParseAccident(words);
+        AccidentAt ParseItem(string words) => activity.IsWalk || IsMove(words) ? ParseMove(words) : ParseAccident(words);
+
+        bool IsMove(string words) => !activity.IsRecovery && words.Contains('+') && !words.Contains(" at ", StringComparison.Ordinal);
 
         AccidentAt ParseMove(string words)
         {
@@ -51,9 +62,9 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
                     + $"{Walk.MaxDeliveries} deliveries, as in 'isolate leader +3'");
             }
 
-            var moves = Accident.All.Where(each => each.Steps.HasFlag(StepKind.Move)).ToList();
+            var moves = Accident.All.Where(each => each.Steps.HasFlag(StepKind.Move) && each.Suits(activity)).ToList();
             var move = moves.Find(each => each.Name == name)
-                ?? throw Refusal($"unknown move '{name}': choose from {string.Join(", ", moves)}");
+                ?? throw Refusal($"unknown move '{name}' for {activity}: choose from {string.Join(", ", moves)}");
             return new(move, new StepId(StepKind.Move, deliveries)) { Role = role };
         }
 
@@ -90,7 +101,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
             yield return $"episodes need {NodeCount} to {MaxNodes} nodes, not {plan.Nodes.Length}";
     }
 
-    public override string ToString() => Accidents.IsEmpty ? Activity.Id : $"{Activity}: {string.Join(", ", Accidents)}";
+    public override string ToString() => Accidents.IsEmpty ? $"{Activity}{Start}" : $"{Activity}{Start}: {string.Join(", ", Accidents)}";
 
     private static StepId? ParseStep(string[] words) => words switch
     {
@@ -123,7 +134,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
 /// <summary>An accident that happens just before a step.</summary>
 public sealed record AccidentAt(Accident Accident, StepId Step)
 {
-    /// <summary>For a move of a walk: one of <see cref="Walk.Roles"/>. Otherwise null.</summary>
+    /// <summary>For a move: one of <see cref="Walk.Roles"/>. Otherwise null.</summary>
     public string? Role { get; init; }
 
     public override string ToString() => Role is null ? $"{Accident} at {Step}" : $"{Accident} {Role} {Step}";
@@ -164,6 +175,6 @@ public enum StepKind
     /// <summary>The moment in which the activity is complete.</summary>
     End = 4,
 
-    /// <summary>In a walk: after a move, so many bursts are delivered before the next.</summary>
+    /// <summary>After a move, so many bursts are delivered before the next.</summary>
     Move = 8,
 }

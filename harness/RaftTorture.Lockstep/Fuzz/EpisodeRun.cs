@@ -24,7 +24,6 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     /// <summary>The links without a burst since the node's last disk call. The first may acknowledge or commit that write.</summary>
     private readonly HashSet<(string From, string To)> _silentLinks = [];
-    private (RoleReport Node, RoleReport Peer)? _reports;
     private string? _beginning;
     private bool _isStriking, _isStarting, _countsMessages;
     private int _diskCalls;
@@ -34,6 +33,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public Episode Episode => episode;
 
     public Activity Activity => episode.Activity;
+
+    public StartingState Start => episode.Start;
 
     /// <summary>The roles at the start of the episode.</summary>
     public Member Leader => nodes[0];
@@ -48,6 +49,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public Member Bystander => nodes[^1];
 
     /// <summary>The node whose messages and disk calls are the steps.</summary>
+    public Member Subject { get; private set; } = nodes[1];
+
+    /// <summary>The node that an accident strikes: the <see cref="Subject"/>, or the one that a move names.</summary>
     public Member Node { get; private set; } = nodes[1];
 
     /// <summary>The one with which it has most to do.</summary>
@@ -109,7 +113,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <exception cref="NotBuiltException">The activity was not seen to end, although nothing has disturbed it.</exception>
     public void Count(Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
     {
-        (Node, Peer, _beginning, _countsMessages) = (node, peer, beginning, countsMessages);
+        (Subject, Node, Peer, _beginning, _countsMessages) = (node, node, peer, beginning, countsMessages);
         var earlierCommand = c.Clients.LastCommand;
         HoldDisk(Hold);
         c.Watcher = this;
@@ -133,6 +137,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (HasDelayed)
             DeliverLate();
         Afterwards.ForEach(action => action());
+        if (_struck.Exists(each => each.Accident.Accident.Lasts))
+            LastingAccidents.End(this);
     }
 
     /// <summary>Like <see cref="Count"/>, for the disk calls of a node that is down: of its start, and of the moves after it.</summary>
@@ -151,11 +157,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         }, countsMessages: false);
     }
 
+    /// <summary>The current leader; or that of the others, if only this node is in a later term.</summary>
+    public Member? LeaderWithout(Member node) => CurrentLeader ?? Service.LeaderAmong([.. Reachable.Except([node])]);
+
     /// <summary>The fewest followers with which a leader is a majority that has the <see cref="Node"/>.</summary>
     public Member[] FollowersWithNode(Member leader) =>
         [.. Reachable.Except([leader]).OrderBy(each => each != Node).Take(c.Others().Length / 2)];
 
-    /// <summary>Makes a move of a walk.</summary>
+    /// <summary>Lets a move strike.</summary>
     public void Strike(AccidentAt move, Member node, Member peer, Burst? burst)
     {
         (Node, Peer, Burst) = (node, peer, burst);
@@ -169,14 +178,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <inheritdoc cref="Conductor.Restart"/>
     public NodeStop Restart(Member node, PowerTail? tail)
     {
-        HasRestartedNode |= node == Node;
+        HasRestartedNode |= node == Subject;
         return c.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
-    /// <summary>Null if every accident was seen to hit. Of the moves of a walk, one is enough.</summary>
+    /// <summary>Null if every step came, and every accident was seen to hit. In an episode with moves, one hit is enough.</summary>
     public string? WhyMissed() =>
-        Activity.IsWalk ? (episode.Accidents.IsEmpty || _struck.Exists(each => each.HasHit()) ? null : "no move was seen to hit")
-        : _due is [var due, ..] ? $"the activity had no {due.Step}"
+        _due.Find(each => each.Role is null) is { } due ? $"the activity had no {due.Step}"
+        : episode.Accidents.Any(each => each.Role is not null) ? (_struck.Exists(each => each.HasHit()) ? null : "no move was seen to hit")
         : _struck.Find(each => !each.HasHit()).Accident is { } missed ? $"{missed} was not seen to hit"
         : null;
 
@@ -202,7 +211,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private bool PassDiskCalls()
     {
         var stepped = c.Cluster.Nodes;
-        while (!_isStriking && stepped.HeldDiskCall(Node.Name) is { } call)
+        while (!_isStriking && !c.IsHanging(Node) && stepped.HeldDiskCall(Node.Name) is { } call)
         {
             if (NextStep(DiskStep) is null || ++_diskCalls > MaxDiskCalls)
             {
@@ -217,7 +226,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
                 if (!step.IsSyncWrite)
                     _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
                 Reach(step, 0, $"{Node} is about to call {call}", call);
-                if (stepped.HeldDiskCall(Node.Name) is null)
+                if (stepped.HeldDiskCall(Node.Name) is null || c.IsHanging(Node))
                     break;
                 if (Hold == DiskHold.CallsAndWrites)
                     stepped.HoldDisk(Node.Name, Hold);
@@ -246,25 +255,48 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     private void Reach(StepId step, int bytes, string moment, DiskCall? call = null)
     {
-        Steps.Add(new(step, bytes, step.Kind == StepKind.Message && episode.Accidents.IsEmpty && (HasChanged() || step.IsRepeat), call));
-        if (_due.FindAll(each => each.Step == step) is not [_, ..] due)
+        Steps.Add(new(step, bytes, call) { IsIncoming = step.Kind == StepKind.Message && Burst!.To == Node.Name });
+
+        // A leader that is elected again must be seen to have stepped down, or its claim is doubtful and the activity has no end.
+        if (step.Kind == StepKind.Message && !IsDisturbed)
+            _ = (Node.Report, Peer.Report);
+        if (TakeDue(step) is not [_, ..] due)
             return;
-        _due.RemoveAll(due.Contains);
         c.Say($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} ({step}).");
         (_beginning, _isStriking) = (null, true);
         HoldDisk(DiskHold.WaitingCalls);
-        due.ForEach(Strike);
+        StrikeAll(due);
         if (step.Kind != StepKind.End)
             HoldDisk(IsOver ? DiskHold.WaitingCalls : Hold);
         _isStriking = false;
     }
 
-    /// <summary>Whether the node has called its disk since the last message, or its status or that of its peer is another.</summary>
-    private bool HasChanged()
+    /// <summary>Takes the accidents of a step, each with the moves after it. Moves before any accident come at the first step.</summary>
+    private List<AccidentAt> TakeDue(StepId step)
     {
-        var before = _reports;
-        _reports = (Node.Report, Peer.Report);
-        return (before is not null && before != _reports) || Steps is [.., { Step.Kind: StepKind.Disk }];
+        var (all, due, isDue) = (_due.ToList(), new List<AccidentAt>(), true);
+        _due.Clear();
+        foreach (var each in all)
+        {
+            isDue = each.Role is null ? each.Step == step : isDue;
+            (isDue ? due : _due).Add(each);
+        }
+
+        return due;
+    }
+
+    private void StrikeAll(List<AccidentAt> due)
+    {
+        var atStep = (Node, Peer, Burst);
+        foreach (var accident in due.Where(each => each.Role is null))
+            Strike(accident);
+        foreach (var move in due.Where(each => each.Role is not null))
+        {
+            HoldDisk(DiskHold.None); // The call of this step goes on, unless it was made to hang.
+            Walk.Make(this, move);
+        }
+
+        (Node, Peer, Burst) = atStep;
     }
 
     private void Strike(AccidentAt accident)
@@ -274,7 +306,11 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         _struck.Add((accident, accident.Accident.Strike(this)));
     }
 
-    private void HoldDisk(DiskHold hold) => c.Step(() => c.Cluster.Nodes.HoldDisk(Node.Name, hold));
+    private void HoldDisk(DiskHold hold)
+    {
+        if (!c.IsHanging(Subject))
+            c.Step(() => c.Cluster.Nodes.HoldDisk(Subject.Name, hold));
+    }
 
     /// <summary>The receiver first gets newer entries, which the late bursts must not undo.</summary>
     private void DeliverLate()
@@ -289,8 +325,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
 /// <summary>A step that an activity has reached.</summary>
 /// <param name="Bytes">The size of its burst, or else 0.</param>
-/// <param name="FollowsChange">
-/// Whether it is the first message after a node has changed, so that this one knows more than the others. Only undisturbed runs tell.
-/// </param>
 /// <param name="Call">Null unless it is a disk call.</param>
-internal sealed record SeenStep(StepId Step, int Bytes = 0, bool FollowsChange = false, DiskCall? Call = null);
+internal sealed record SeenStep(StepId Step, int Bytes = 0, DiskCall? Call = null)
+{
+    /// <summary>For a message: whether it goes to the node of the activity.</summary>
+    public bool IsIncoming { get; init; }
+
+    /// <summary>Equal for steps that look alike: one call on one kind of file, or bursts of one direction and magnitude.</summary>
+    public string Class => field ??= Call is null ? $"{Step with { Number = 0 }} {IsIncoming} {int.Log2(Bytes) / 2}" : ClassOf(Call);
+
+    private static string ClassOf(DiskCall call) => $"{call.Name} {string.Concat(call.File.Where(each => !char.IsAsciiHexDigit(each)))}";
+}

@@ -3,56 +3,42 @@ using RaftTorture.Scenarios;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Decides which episodes the next trial gets, and collects what the trials show.</summary>
-/// <remarks>
-/// Each activity first runs undisturbed, to count its steps; a job with nothing to count gets accidents. Activities and accidents
-/// then take turns by their weights, and an activity that is slower than most gets fewer. Some episodes are drawn: walks, and those with
-/// several accidents. The episodes of one trial need the same number of nodes.
-/// </remarks>
+/// <summary>Keeps what the trials of a search show, and decides what each is for. <see cref="EpisodeOrder"/> chooses episodes.</summary>
+/// <remarks>A trial asks for each episode when the last has ended, so that it goes on from all that any trial has learned.</remarks>
 internal sealed class EpisodeSearch
 {
-    /// <summary>A new cluster costs as much as a few episodes. A longer trial would follow the findings of the others too late.</summary>
-    private const int EpisodesOfTrial = 30;
+    /// <summary>A new cluster costs as much as a few episodes. A failure of a longer trial would take too long to shrink.</summary>
+    private const int EpisodesOfTrial = 3 * EpisodeTrial.EpisodesOfRound;
 
-    /// <summary>
-    /// While an activity waits to be counted or for its first accident, which may need a new cluster; and on more nodes than most episodes
-    /// need. A long trial would get ahead of all others.
-    /// </summary>
-    private const int EpisodesOfShortTrial = 10;
+    /// <summary>One trial in so many has four nodes. It has only one round, because few accidents need them.</summary>
+    private const int LargeOneIn = 5;
 
-    /// <summary>The share of the time for shrinking findings, and also that for meeting them again.</summary>
-    private const double MaxShareOfKnown = 0.2;
-
-    private const int DrawnOneIn = 5;
-
-    /// <summary>While pairs are left, so many episodes come for each walk.</summary>
-    private const int EpisodesOfWalk = 15;
+    /// <summary>The share of the time for shrinking findings.</summary>
+    private const double MaxShareOfShrinking = 0.2;
 
     /// <summary>So many trials on more than three nodes may end before their first episode, while none has got that far.</summary>
     private const int MaxFailedLargeTrials = 2;
 
-    /// <summary>An episode near a failure probably fails too, which costs a cluster. Each failure adds this to its rank.</summary>
-    private const double FailurePenalty = 0.1;
-
     private readonly List<Finding> _findings = [];
 
-    /// <summary>The activity of each walk that was drawn.</summary>
-    private readonly List<ActivityTally> _walked = [];
+    /// <summary>The trials whose last episode has not ended.</summary>
+    private readonly List<EpisodeBatch> _running = [];
 
-    private SeededRandom _random;
-    private int _chosen, _given;
+    private readonly EpisodeOrder _order;
+    private Habits _habits = new();
+    private int _trials;
 
     /// <summary>Null once an episode on more than three nodes has ended.</summary>
     private int? _failedLargeTrials = 0;
 
-    private double _seconds, _shrinkingSeconds, _meetingSeconds;
+    private double _seconds, _shrinkingSeconds;
 
     /// <param name="tried">The episodes that earlier searches have tried.</param>
     public EpisodeSearch(IEnumerable<Activity> activities, long seed, IEnumerable<string>? tried = null)
     {
         var earlier = (tried ?? []).ToHashSet();
-        _random = new SeededRandom(seed).Fork("episodes");
-        Tallies = [.. activities.Select(activity => new ActivityTally(activity, _random.Fork(activity.Id), earlier))];
+        Tallies = [.. activities.Select(activity => new ActivityTally(activity, earlier))];
+        _order = new EpisodeOrder(Tallies, new SeededRandom(seed).Fork("episodes"));
     }
 
     public ImmutableArray<ActivityTally> Tallies { get; }
@@ -72,40 +58,68 @@ internal sealed class EpisodeSearch
     /// <summary>Why nothing is tried that needs more than three nodes; null if it is.</summary>
     public string? WhyNoBystander { get; set; }
 
-    /// <summary>The first trial that changes members replaces one twice, which is slow. The others wait for what it learns.</summary>
-    private bool IsLearningMembers => !HasCountedMembers && Tallies.Any(tally => ChangesMembers(tally) && tally.IsCounting);
+    /// <summary>Null until a trial has had a cluster.</summary>
+    public LockstepAbilities? Abilities { get; private set; }
 
-    private bool HasCountedMembers => Tallies.Any(tally => ChangesMembers(tally) && (!tally.Steps.IsEmpty || tally.IsUntestable));
-
-    private int MaxNodes => WhyNoBystander is null ? int.MaxValue : Episode.NodeCount;
-
+    /// <summary>Begins a trial.</summary>
     /// <param name="isEnding">Whether the search is over, so that all findings are shrunk at once, and not one beside it.</param>
+    /// <param name="elapsedShare">The share of the time limit that has passed.</param>
     /// <returns>Null if nothing can be tested.</returns>
-    public EpisodeBatch? Next(bool isEnding)
+    public EpisodeBatch? Next(bool isEnding, double elapsedShare = 0)
     {
         var waiting = _findings.Where(finding => finding is { IsDone: false, IsRunning: false }).MinBy(finding => finding.Attempts);
-        var mayShrink = _shrinkingSeconds <= MaxShareOfKnown * _seconds && !_findings.Exists(finding => finding.IsRunning);
+        var mayShrink = _shrinkingSeconds <= MaxShareOfShrinking * _seconds && !_findings.Exists(finding => finding.IsRunning);
         if (waiting is not null && (isEnding || waiting.Attempts == 0 || mayShrink))
-            return new(waiting.BeginAttempt(), waiting);
-        if (BeginCountings() is [_, ..] countings)
-            return new(countings, Shrinks: null);
+            return new(waiting.BeginAttempt()) { Shrinks = waiting };
 
-        var (episodes, nodes) = (new List<Episode>(), (int?)null);
-        while (episodes.Count < MaxEpisodes(nodes) && Choose(nodes, isFirst: episodes is []) is { } episode)
-        {
-            episodes.Add(episode);
-            nodes = HasFixedSize ? null : episodes[0].MinNodes;
-        }
-
-        // It comes last if it can, because a starting state that is not built may spoil the cluster.
-        if (Tallies.FirstOrDefault(each => each.WantsFurtherCounting && each.Activity.MinNodes == (nodes ?? each.Activity.MinNodes))
-            is { } uncounted)
-            episodes.Insert(uncounted.Activity.IsFirstStart ? 0 : episodes.Count, uncounted.BeginCounting());
+        var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
+        var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
+        int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
 
         // A job without work would end for good, although steps are still being counted.
-        if (episodes.Count == 0)
-            episodes.AddRange(Tallies.Where(tally => tally.MayBeCounted).TakeLast(1).Select(tally => new Episode(tally.Activity, [])));
-        return episodes.Count == 0 ? null : new([.. episodes], Shrinks: null);
+        var first = sizes.Select(nodes => _order.Choose(SlotFor(nodes, elapsedShare))).FirstOrDefault(episode => episode is not null)
+            ?? Tallies.Where(tally => tally.MayBeCounted).Select(tally => new Episode(tally.Activity, [])).FirstOrDefault();
+        return first is not null ? Give(new([]) { IsOpen = true }, first)
+            : waiting is null ? null
+            : new(waiting.BeginAttempt()) { Shrinks = waiting };
+    }
+
+    /// <summary>Begins a trial of only this episode.</summary>
+    public EpisodeBatch Repeat(Episode episode) => Give(new([]), episode);
+
+    /// <summary>Ends the last episode of an open trial, and gives it another.</summary>
+    /// <returns>Null if the trial is to end.</returns>
+    public Episode? Continue(EpisodeBatch batch, EpisodeOutcome last, Conductor c, double elapsedShare)
+    {
+        End(batch, last, last.ElapsedNs);
+        c.Habits = Learn(c);
+        var nodes = HasFixedSize && WhyNoBystander is null ? (int?)null : batch.Episodes[0].MinNodes;
+        var slot = SlotFor(nodes, elapsedShare) with { IsFirst = false, IsFresh = !c.WasDisturbed };
+        var count = batch.Episodes.Length;
+        var mustEnd = count % EpisodeTrial.EpisodesOfRound == 0
+            && (count == EpisodesOfTrial || nodes > Episode.NodeCount || Tallies.Any(WaitsForCluster));
+        return !mustEnd && _order.Choose(slot) is { } next ? Give(batch, next).Episodes[^1] : null;
+
+        bool WaitsForCluster(ActivityTally tally) => tally is { IsWaiting: true, Activity: var activity }
+            && (activity.IsFirstStart || !slot.HasSize(activity.MinNodes) || !slot.IsLearned(activity.Command));
+    }
+
+    /// <summary>Takes what a trial knows of the system. An activity that needs something that is missing gets no episode.</summary>
+    /// <returns>What all trials know.</returns>
+    public Habits Learn(Conductor c)
+    {
+        (Abilities, _habits) = (c.Abilities, c.Habits.Merge(_habits, _habits) with { FailsAfterPowerCut = false });
+        if (Abilities.Voters <= Episode.NodeCount)
+            WhyNoBystander ??= $"'voters' is {Abilities.Voters}";
+        foreach (var tally in Tallies)
+        {
+            if (tally.Activity.WhyUntestable(Abilities, _habits) is { } need)
+                tally.Exclude(need);
+            else if (tally.Activity.MinNodes > Episode.NodeCount && WhyNoBystander is not null)
+                tally.Exclude($"needs {tally.Activity.MinNodes} voters, but {WhyNoBystander}");
+        }
+
+        return _habits;
     }
 
     /// <param name="outcomes">Of the first episodes of the batch.</param>
@@ -119,17 +133,18 @@ internal sealed class EpisodeSearch
         _seconds += seconds;
         if (batch.Shrinks is not null)
             _shrinkingSeconds += seconds;
-        else if (_findings.Exists(known => known.Failure.Cause == failure?.Cause))
-            _meetingSeconds += seconds / failure!.Episodes.Length;
         Episodes += failure?.Episodes.Length ?? outcomes.Count;
         if (batch.Shrinks is not { } finding)
         {
             NoteSize(batch, outcomes, isCutShort || failure is not null);
             var passed = failure?.Episodes.Length - 1 ?? outcomes.Count;
+
+            // The last episode has cost the cluster, so it is charged with all the time that the others have not taken.
+            var restNs = (long)(seconds * 1e9) - outcomes.Take(batch.Episodes.Length - 1).Sum(outcome => outcome.ElapsedNs);
+            if (_running.Contains(batch))
+                End(batch, passed == batch.Episodes.Length ? outcomes[^1] : null, Math.Max(1, restNs));
             foreach (var outcome in outcomes.Take(passed))
                 TallyOf(outcome.Episode).Add(outcome);
-            foreach (var episode in batch.Episodes.Skip(failure?.Episodes.Length ?? passed).Reverse())
-                TallyOf(episode).Return(episode);
             if (failure is null)
                 return null;
             TallyOf(failure.Episodes[^1]).AddFailure(failure.Episodes[^1]);
@@ -143,27 +158,24 @@ internal sealed class EpisodeSearch
         return failure is null ? null : Note(failure);
     }
 
-    private static bool ChangesMembers(ActivityTally tally) => tally.Activity.Command == Commands.Remove;
+    private EpisodeSlot SlotFor(int? nodes, double elapsedShare) =>
+        new(nodes, _habits, Abilities, _running.ConvertAll(batch => batch.Episodes[^1]), elapsedShare);
 
-    private static long MedianCostNs(List<ActivityTally> tallies) =>
-        tallies.Select(tally => tally.CostNs).Order().ElementAtOrDefault((tallies.Count - 1) / 2);
-
-    private int MaxEpisodes(int? nodes) => nodes > Episode.NodeCount || Tallies.Any(IsWaiting) ? EpisodesOfShortTrial : EpisodesOfTrial;
-
-    private bool IsWaiting(ActivityTally tally) =>
-        tally.MayBeCounted || (tally is { LacksPair: true, Accidents: [_, ..] } && tally.Activity.MinNodes <= MaxNodes);
-
-    /// <summary>
-    /// One trial counts the starting states of an activity, because they need the same measurements. Changes of members are slow, and their
-    /// steps are known only when the trial ends: so one of them comes alone, and then a few at a time.
-    /// </summary>
-    private ImmutableArray<Episode> BeginCountings()
+    private EpisodeBatch Give(EpisodeBatch batch, Episode episode)
     {
-        var wanted = Tallies.Where(tally => tally.WantsCounting && !(ChangesMembers(tally) && IsLearningMembers)).ToList();
-        if (wanted.MinBy(tally => (tally.Activity.MinNodes, -tally.Activity.Weight)) is not { } first)
-            return [];
-        var count = !ChangesMembers(first) ? wanted.Count : HasCountedMembers ? 3 : 1;
-        return [.. wanted.Where(tally => first.Activity.Siblings.Contains(tally.Activity)).Take(count).Select(e => e.BeginCounting())];
+        batch.Episodes = batch.Episodes.Add(episode);
+        TallyOf(episode).Take(episode);
+        _running.Add(batch);
+        return batch;
+    }
+
+    /// <inheritdoc cref="ActivityTally.End"/>
+    private void End(EpisodeBatch batch, EpisodeOutcome? outcome, long elapsedNs)
+    {
+        var episode = batch.Episodes[^1];
+        _running.Remove(batch);
+        TallyOf(episode).End(episode, outcome, elapsedNs);
+        _order.Note(episode, hasFailed: outcome is null);
     }
 
     /// <summary>A system may not run on four nodes. Each further attempt would cost a cluster.</summary>
@@ -177,7 +189,7 @@ internal sealed class EpisodeSearch
         var reason = outcomes is [var first, ..] ? $": {first.WhyNot}" : "";
         WhyNoBystander ??= $"it does not work on {batch.Episodes[0].MinNodes} nodes{reason}";
         foreach (var tally in Tallies.Where(tally => tally.Activity.MinNodes > Episode.NodeCount))
-            tally.Add(new EpisodeOutcome(new(tally.Activity, []), $"needs 4 nodes, but {WhyNoBystander}") { IsNeed = true });
+            tally.Exclude($"needs 4 nodes, but {WhyNoBystander}");
     }
 
     private ActivityTally TallyOf(Episode episode) => Tallies.First(tally => tally.Activity == episode.Activity);
@@ -205,58 +217,16 @@ internal sealed class EpisodeSearch
         _findings.Remove(finding);
         return null;
     }
-
-    /// <param name="nodes">How many it must need; null for any number.</param>
-    /// <param name="isFirst">Whether it is the first of its trial.</param>
-    private Episode? Choose(int? nodes, bool isFirst)
-    {
-        var maxNodes = Math.Min(nodes ?? MaxNodes, MaxNodes);
-        var counted = Tallies.Where(tally => !tally.Steps.IsEmpty && tally.Activity.MinNodes <= maxNodes).ToList();
-        counted.RemoveAll(tally => tally.Activity.IsFirstStart && !isFirst);
-        var avoidsFailures = _meetingSeconds > MaxShareOfKnown * _seconds;
-        var isLearning = IsLearningMembers;
-        var byAccident = counted.SelectMany(each => each.Accidents).Where(each => each.Failures > 0).ToLookup(each => each.Accident);
-        var (usualNs, membersNs) = (Math.Max(1, MedianCostNs(counted)), MedianCostNs(counted.FindAll(ChangesMembers)));
-        var open =
-            from tally in counted
-            let lacksPair = tally.LacksPair
-            from single in tally.Accidents.Index()
-            let needed = Math.Max(tally.Activity.MinNodes, single.Item.Accident.MinNodes)
-            where single.Item.HasOpenSteps && needed == (nodes ?? needed) && needed <= MaxNodes
-                && !(single.Item.Accident.Command == Commands.Remove && isLearning)
-            let failures = (4 * single.Item.Failures) + tally.Failures + byAccident[single.Item.Accident].Sum(each => each.Failures)
-            let costNs = Math.Max(tally.CostNs, single.Item.Accident.Command == Commands.Remove ? membersNs : 0)
-            let cost = Math.Max(1, (double)costNs / usualNs)
-            let isUrgent = lacksPair && needed == tally.Activity.MinNodes
-            orderby !isUrgent, !(isUrgent && tally.Activity.IsFirstStart), avoidsFailures ? failures : 0,
-                (cost * single.Item.Rank) + (FailurePenalty * failures), single.Index
-            select (Tally: tally, Single: single.Item);
-        var (next, walks) = (open.FirstOrDefault(), counted.FindAll(tally => tally.Activity.IsWalk && Fits(tally) && !isLearning));
-
-        // An accident completes a start, which leaves no step for a second one.
-        var others = counted.FindAll(tally => tally.Activity is { IsWalk: false, IsRecovery: false } && Fits(tally));
-        var unwalked = walks.Find(tally => !_walked.Contains(tally));
-        var hasPairsLeft = Tallies.Any(tally => tally.Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= MaxNodes));
-        var isWalkDue = hasPairsLeft ? _given >= EpisodesOfWalk * (_walked.Count + 1) && !avoidsFailures : _random.Below(2) == 0;
-        _given++;
-        if (walks.Count > 0 && (unwalked is not null || isWalkDue || (others.Count == 0 && !hasPairsLeft)))
-        {
-            _walked.Add(unwalked ?? _random.Pick(walks));
-            return _walked[^1].DrawCombination(MaxNodes);
-        }
-
-        var mayDraw = others.Count > 0 && !isLearning;
-        if (next.Single is not null && (next.Single.Taken is [] || avoidsFailures || !mayDraw || ++_chosen % DrawnOneIn != 0))
-            return next.Tally.Take(next.Single, Tallies);
-        if (!mayDraw || (next.Single is null && hasPairsLeft))
-            return null;
-        var drawn = new[] { _random.Pick(others), _random.Pick(others) }.MinBy(each => each.Failures)!;
-        return drawn.DrawCombination(HasFixedSize ? MaxNodes : drawn.Activity.MinNodes);
-
-        bool Fits(ActivityTally tally) => tally.Activity.MinNodes == (nodes ?? tally.Activity.MinNodes);
-    }
 }
 
 /// <summary>The episodes of one trial.</summary>
-/// <param name="Shrinks">Null for a trial of the search.</param>
-internal sealed record EpisodeBatch(ImmutableArray<Episode> Episodes, Finding? Shrinks);
+internal sealed class EpisodeBatch(ImmutableArray<Episode> episodes)
+{
+    public ImmutableArray<Episode> Episodes { get; set; } = episodes;
+
+    /// <summary>Whether the trial asks for further ones.</summary>
+    public bool IsOpen { get; init; }
+
+    /// <summary>Null for a trial of the search.</summary>
+    public Finding? Shrinks { get; init; }
+}

@@ -9,11 +9,17 @@ namespace RaftTorture.Lockstep.Fuzz;
 internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits known)
     : SteppedTrial(plan, cluster, known with { FailsAfterPowerCut = false })
 {
-    /// <summary>A trial with more episodes is one of the search, and a finding of it is run again by itself.</summary>
+    /// <summary>After each so many episodes the followers must serve without the leader. A search ends its trials there.</summary>
+    public const int EpisodesOfRound = 10;
+
+    /// <summary>A finding of a longer trial is run again by itself.</summary>
     private const int MaxEpisodesWithLogLines = 4;
 
     private readonly Episode[] _episodes = [.. (plan.Episodes ?? []).Select(Episode.Parse)];
     private EpisodeRun? _firstStart;
+
+    /// <summary>In a search: takes the outcome of each episode, and gives the next one or null. The plan has only the first.</summary>
+    public Func<EpisodeOutcome, Episode?>? AskForNext { get; init; }
 
     /// <summary>Of the episodes that have ended without a finding, in their order.</summary>
     public List<EpisodeOutcome> Outcomes { get; } = [];
@@ -21,21 +27,20 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     /// <summary>How many episodes have begun. If it is one more than the outcomes, the trial has ended in the last.</summary>
     public int Begun { get; private set; }
 
-    public override bool KeepsLogLines => _episodes.Length <= MaxEpisodesWithLogLines;
+    public override bool KeepsLogLines => AskForNext is null && _episodes.Length <= MaxEpisodesWithLogLines;
 
-    public override string? WhyUntestable() => Activity.WhyAllUntestable(Conductor.Abilities);
+    public override string? WhyUntestable() => _episodes.All(each => WhyUntestable(each) is not null) ? WhyUntestable(_episodes[0]) : null;
 
     protected override Action? StartLast =>
         _episodes is [{ Activity.IsFirstStart: true } first, ..] && WhyUntestable(first) is null ? () => PlayFirstStart(first) : null;
 
     protected override void Play()
     {
-        (Conductor.RunsEpisodes, Conductor.WatchesApplied) = (true, true);
-        var isUsable = true;
-        foreach (var episode in _episodes.TakeWhile(_ => isUsable))
+        (Conductor.RunsEpisodes, Conductor.WatchesApplied, Conductor.Quorums.IsOn) = (true, true, DoAllVote);
+        for (var episode = _episodes.FirstOrDefault(); episode is not null;)
         {
             (Begun, HasBegun) = (Begun + 1, true);
-            (var outcome, isUsable) = Play(episode);
+            var (outcome, isUsable) = Play(episode);
             if (Audit.HasViolation(Conductor))
             {
                 Situation = new Verdict(RuleOutcome.Situation, Validity.Valid, "built");
@@ -43,6 +48,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             }
 
             Outcomes.Add(outcome);
+            episode = isUsable ? _episodes.ElementAtOrDefault(Begun) ?? AskForNext?.Invoke(outcome) : null;
         }
 
         Situation = Outcomes.Find(outcome => outcome.WhyNot is not null) is not { WhyNot: { } why } first
@@ -61,12 +67,14 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
         var run = episode.Activity.IsFirstStart ? _firstStart! : Begin(episode);
         var startNs = c.Cluster.ElapsedNs;
+        run.Members.DemandsChanges = AskForNext is null || !episode.Accidents.IsEmpty;
         var failed = run == _firstStart ? null : Attempt(() => Build(run));
-        c.Chains.HasLargeValues = false;
+        (c.Chains.HasLargeValues, c.Chains.LastBytes) = (false, 0);
         if (failed is null && episode is { Accidents: [], Activity.IsWalk: false } && !run.Steps.Exists(each => each.Call is not null))
             c.Skip($"accidents at the disk calls of {episode.Activity.Name}", "no flush, rename or unlink was seen in it");
         string? gap = null;
-        if ((failed is not null && run.Members.IsOpen && !c.WasDisturbed ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
+        var isHopeless = failed is not null && run.Members.IsOpen && !(c.WasDisturbed && run.Members.DemandsChanges);
+        if ((isHopeless ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
         {
             c.WhyUnresolved ??= run.IsDisturbed && stuck is { IsNeed: false, IsExcused: false } ? stuck.Message : null;
             return (new EpisodeOutcome(episode, (failed ?? stuck).Message) { SkippedChecks = [.. SkippedChecks] }, false);
@@ -109,11 +117,13 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var c = Conductor;
         var impossible = episode.Accidents.Select(each => each.Accident).FirstOrDefault(accident => !accident.IsPossible(c.Abilities));
         var hasFailed = c.Habits.CommandNs.GetValueOrDefault(Commands.Remove, 0) is null;
-        return episode.Activity.WhyUntestable(c)
+        return episode.Activity.WhyUntestable(c.Abilities, c.Habits)
             ?? (episode.MinNodes > Math.Min(c.All.Length, c.Abilities.Voters ?? int.MaxValue) ? $"needs {episode.MinNodes} voters"
             : impossible is { NeedsPowerCut: true } && c.Abilities.WhyNoPowerCut is { } why
                 ? $"needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(why)}"
             : impossible is not null ? $"{impossible} needs restarts or a command under 'operator' that this system lacks"
+            : episode.Start.Pasts.Select(each => each.Past).FirstOrDefault(past => !past.IsPossible(c.Abilities)) is { } past
+                ? $"{past} needs restarts or a command under 'operator' that this system lacks"
             : hasFailed && !episode.Accidents.IsEmpty && episode.UsedCommands.Contains(Commands.Remove)
                 ? "needs changes of members, which have failed without any accident"
             : null);
@@ -127,7 +137,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var c = Conductor;
         var isAlone = KeepsLogLines && _episodes.All(each => !each.Accidents.IsEmpty);
         var used = (isAlone ? _episodes.Where(each => WhyUntestable(each) is null) : [episode]).SelectMany(each => each.UsedCommands);
-        if (episode.Activity.Name == "install-snapshot" && c.Abilities.CanSnapshot)
+        if (episode.Activity.Name == "install-snapshot" && c.Abilities.CanSnapshot && !c.WasDisturbed)
             used = used.Append(Commands.Snapshot);
         foreach (var command in used.Distinct().Where(command => c.Habits.CommandNs.GetValueOrDefault(command) is null))
         {
@@ -137,6 +147,9 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
                 CommandMoves.Learn(c, command);
             c.Stabilize();
         }
+
+        if (episode.Activity.HasOneVoter && c.Habits.ShrinksToOne is null)
+            MemberActivities.LearnOneVoter(c);
     }
 
     private NotBuiltException? Attempt(Action moves)
@@ -155,6 +168,17 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
     private static void Build(EpisodeRun run)
     {
+        var (c, start) = (run.Conductor, run.Start);
+        if (run.Activity.Name == "install-snapshot")
+            LogActivities.LearnSnapshotEntries(run); // That needs values of the default size.
+        Past.Build(run);
+        c.Chains.LastBytes = start.ValueBytes;
+        c.Links.LimitBuffers(start.BufferBytes);
+        if (start.ValueBytes > 0)
+            c.Say($"The last writes of each batch have values of {c.Clients.ValueBytes(start.ValueBytes):N0} bytes.");
+        if (start.BufferBytes is { } bytes)
+            c.Say($"The buffers of connections are limited to {bytes:N0} bytes, so a sender of more must wait.");
+        c.Transfers.BeginEpisode();
         foreach (var accident in run.Episode.Accidents.Select(each => each.Accident).Distinct())
             accident.Prepare?.Invoke(run);
         run.Activity.Script(run);
@@ -168,6 +192,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var c = Conductor;
         if (run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
+        c.Transfers.EndEpisode();
         if (run.Members.IsOpen)
         {
             if (c.LetGo())
@@ -178,11 +203,12 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
         // A digest may be one of the log, and miss a wrong state. So each activity is once followed by reads of all nodes.
         var gap = Audit.Run(c, isShort: true, trustsDigests: !run.Episode.Accidents.IsEmpty);
+        c.Transfers.Require();
         foreach (var command in run.Episode.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
             CommandMoves.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
 
         // An election costs as much as a short episode, and what keeps the followers from one lasts until the end of the trial.
-        if (run.Members.HasAny || run.Activity.IsWalk || Begun == _episodes.Length)
+        if (run.Members.HasAny || run.Activity.IsWalk || Begun % EpisodesOfRound == 0 || (AskForNext is null && Begun == _episodes.Length))
             Audit.RequireMajorityWithout(c, c.AwaitService(c.All), c.All);
         if (run.Members.HasAny)
             run.Members.RequireKept();

@@ -110,6 +110,12 @@ internal sealed class Finding
             }
         }
 
+        foreach (var setting in Failure.Episodes[^1].Start.Settings.Reverse().TakeWhile(_ => Repeated.Failures > 0))
+        {
+            if (Failure.Episodes is [.. var earlier, var last] && last.Start.Settings.Contains(setting))
+                yield return [.. earlier, last with { Start = new(last.Start.Settings.Remove(setting)) }];
+        }
+
         while (Repeated.Runs < Repeats && Failure.Episodes.Length <= FewEpisodes)
             yield return Failure.Episodes;
     }

@@ -26,9 +26,6 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
 
     public EpisodeSearch Episodes => episodes;
 
-    /// <summary>Null until a trial has had a cluster.</summary>
-    public LockstepAbilities? Abilities { get; private set; }
-
     public override Ledger Ledger => new([
         .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new LedgerEntry(
             tally.Activity.Id, tally.IsUntestable ? new TrialOutcome.Needs(tally.WhyNot!) : new TrialOutcome.Missed("it had no trial"))),
@@ -61,17 +58,28 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
     public override SweepTrial? Next(double elapsedShare)
     {
         var isRepeat = _repeats.TryDequeue(out var again);
-        if ((isRepeat ? new EpisodeBatch([again!], Shrinks: null) : episodes.Next(isEnding: plan.StopAtViolation)) is not { } batch)
+        if ((isRepeat ? episodes.Repeat(again!) : episodes.Next(isEnding: plan.StopAtViolation, elapsedShare)) is not { } batch)
             return null;
         var name = $"{(isRepeat ? "repeat" : batch.Shrinks is null ? "search" : "shrink")}-{++_trials}";
         var (own, stalls, trial) = (PlanOf(batch.Episodes), _stalls.ToArray(), (EpisodeTrial?)null);
-        return new SweepTrial(name, own, Create, end => Add(name, batch, trial, end));
+        return new SweepTrial(name, own, Create, end => Add(name, batch, trial, end))
+        {
+            CompletePlan = begun => begun with { Episodes = PlanOf(batch.Episodes).Episodes },
+        };
 
         SteppedTrial Create(ILockstepCluster cluster, Habits known)
         {
-            trial = new EpisodeTrial(own, cluster, known);
+            trial = new EpisodeTrial(own, cluster, known) { AskForNext = batch.IsOpen ? AskForNext : null };
             trial.Conductor.KnownStalls = stalls;
+            Enter(_ => trial.Conductor.Habits = episodes.Learn(trial.Conductor));
             return trial;
+        }
+
+        Episode? AskForNext(EpisodeOutcome last)
+        {
+            Episode? next = null;
+            Enter(share => (next, trial!.Conductor.KnownStalls) = (episodes.Continue(batch, last, trial.Conductor, share), [.. _stalls]));
+            return next;
         }
     }
 
@@ -111,9 +119,6 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
     /// <param name="trial">Null if its cluster was never made.</param>
     private string Add(string name, EpisodeBatch batch, EpisodeTrial? trial, TrialEnd end)
     {
-        Abilities ??= trial?.Conductor.Abilities;
-        if (Abilities?.Voters <= Episode.NodeCount)
-            episodes.WhyNoBystander ??= $"'voters' is {Abilities.Voters}";
         var (outcomes, begun) = (OutcomesOf(batch, trial, end), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
         foreach (var outcome in batch.Shrinks is null ? outcomes : [])
             Record(outcome, name);
@@ -138,8 +143,13 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
                 _trialOfFailure[id] = (name, begun);
         }
 
-        return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {outcome.WhyNot ?? $"{outcome.Steps.Length} steps"}"))
+        if (trial is not null)
+            episodes.Learn(trial.Conductor);
+        return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"))
             + (failure is null ? "" : $"\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}");
+
+        static string Describe(EpisodeOutcome outcome) =>
+            outcome.WhyNot ?? $"{outcome.Steps.Length} steps in {outcome.ElapsedNs / 1e9:0.0} s";
     }
 
     private void Record(EpisodeOutcome outcome, string trial)

@@ -8,7 +8,7 @@ internal static class LeaderActivities
     public static void Transfer(EpisodeRun run, bool isBehind)
     {
         var (c, leader, successor, _) = run;
-        var key = c.Commit(leader, isBehind ? c.Others(leader, successor) : c.Others(leader)).Operation.Key;
+        var key = Commit(run, leader, isBehind ? c.Others(leader, successor) : c.Others(leader)).Operation.Key;
         if (isBehind)
             c.Lose([leader], [successor]);
         else
@@ -48,18 +48,9 @@ internal static class LeaderActivities
     /// <summary>Only the node with the lower term can win, and it learns of the higher one only from refusals.</summary>
     public static void ElectWithHigherTerm(EpisodeRun run)
     {
-        if (run.Conductor.Habits.HasPreVotes)
-            run.MakeThird(AwaitCandidate(run.Conductor, run.Leader));
+        run.MakeThird(RaiseTerm(run.Conductor, run.Leader, run.Third, run.Start.Ahead ?? 2));
         var (c, leader, ahead, behind) = run;
-        if (!c.Habits.HasPreVotes)
-        {
-            c.Campaign(behind);
-            c.TimeOut(behind);
-        }
-
-        c.Lose(c.Others(leader), c.All);
-        c.Say($"{behind} becomes a candidate for term {behind.Term}, and its requests are lost.");
-        c.Commit(leader, c.Others(leader, behind));
+        Commit(run, leader, c.Others(leader, behind));
         run.Observe(behind.Term > ahead.Term, $"{behind} did not keep a higher term than {ahead}");
         ElectWithout(run, leader, ahead, behind);
     }
@@ -67,9 +58,9 @@ internal static class LeaderActivities
     public static void ElectWithLongerLog(EpisodeRun run)
     {
         var (c, old, successor, voter) = run;
-        c.WriteAlone(old, 5);
+        c.WriteAlone(old, run.Start.Tail);
         c.Elect(successor, c.Others(old, successor));
-        c.Commit(successor, c.Others(old, successor));
+        Commit(run, successor, c.Others(old, successor));
         ElectWithout(run, successor, old, voter);
     }
 
@@ -85,7 +76,7 @@ internal static class LeaderActivities
             c.Release(c.Waiting([old], [successor]));
         c.Say($"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
         c.Elect(successor, c.Others(old, successor));
-        key = c.Commit(successor, c.Others(old, successor)).Operation.Key;
+        key = Commit(run, successor, c.Others(old, successor)).Operation.Key;
         c.CatchUpClock(old, isPause: false);
         open.AddRange([c.Clients.Read(old, key), .. c.Write(old)]);
         c.Say($"{old} gets as much time as the others, then a read of {key} and another write.");
@@ -98,8 +89,38 @@ internal static class LeaderActivities
     {
         var (c, old, successor, _) = run;
         c.Elect(successor, c.Others(old, successor));
-        c.Commit(successor, c.Others(old, successor));
+        Commit(run, successor, c.Others(old, successor));
         HearOfSuccessor(run);
+    }
+
+    /// <summary>Makes a follower a candidate so many times, and loses its requests.</summary>
+    /// <returns>That follower. With pre-votes it is whichever comes first, and only once.</returns>
+    public static Member RaiseTerm(Conductor c, Member leader, Member follower, int times)
+    {
+        NotBuiltException.Require(c.Habits.HasTerms, "a higher term does not show without 'term' in the target file");
+        if (c.Habits.HasPreVotes)
+            follower = AwaitCandidate(c, leader);
+        else
+            c.Campaign(follower);
+        for (var time = 1; time < times && !c.Habits.HasPreVotes; time++)
+            c.TimeOut(follower);
+        c.Lose(c.Others(leader), c.All);
+        c.Say($"{follower} becomes a candidate for term {follower.Term}, and its requests are lost.");
+        return follower;
+    }
+
+    /// <summary>Commits a write, and then the lag of the starting state.</summary>
+    /// <returns>That write.</returns>
+    private static Request Commit(EpisodeRun run, Member leader, Member[] followers)
+    {
+        var write = run.Conductor.Commit(leader, followers);
+        if (run.Start.Lag is > 0 and var lag)
+        {
+            run.Conductor.Chains.Extend(leader, followers, lag);
+            run.Conductor.Say($"{leader} commits {lag} more writes with {Member.Names(followers)}.");
+        }
+
+        return write;
     }
 
     /// <summary>Time passes for the followers, until one of them has the pre-votes of the others. Its requests are held.</summary>

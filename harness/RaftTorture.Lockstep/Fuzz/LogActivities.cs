@@ -20,6 +20,7 @@ internal static class LogActivities
     {
         var c = run.Conductor;
         var (leader, behind) = Separate(run);
+        count = Math.Max(1, run.Start.Lag ?? count);
         c.Chains.Extend(leader, c.Others(leader, behind), count);
         c.Lose([leader, behind], [leader, behind]);
         c.Say($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. What it sends to {behind} is lost.");
@@ -33,9 +34,13 @@ internal static class LogActivities
         var c = run.Conductor;
         var count = LearnSnapshotEntries(run);
         var (leader, behind) = Separate(run);
-        var lag = BuildLag(c, leader, behind, count, snapshots);
+        var lag = BuildLag(c, leader, behind, count, snapshots, run.Start.Lag);
         var (isDone, move) = CatchingUp(c, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
+
+        // The bytes that the node has received show a snapshot only with the default sizes.
+        if (!run.Start.Settings.IsEmpty)
+            return;
 
         // A node that takes snapshots by itself needs more or fewer entries for the next one, depending on its last.
         if (!lag.IsSnapshot && !run.IsDisturbed)
@@ -46,10 +51,11 @@ internal static class LogActivities
     /// <summary>All other nodes compact their logs, so that a new leader must send a snapshot too.</summary>
     public static void InstallLargeSnapshot(EpisodeRun run)
     {
-        var (c, leader, behind, _) = run;
-        var rest = c.Others(leader, behind);
+        var c = run.Conductor;
         Need(c.Clients.ValueBytes(LargeValueBytes) == LargeValueBytes, $"values of {LargeValueBytes:N0} bytes");
         var count = LearnSnapshotEntries(run);
+        var (leader, behind) = Separate(run);
+        var rest = c.Others(leader, behind);
         while (run.LargeKeys.Count < LargeKeys)
         {
             run.LargeKeys.Add(c.CommitMany(leader, rest, WritesOfLargeKey, LargeValueBytes));
@@ -57,13 +63,20 @@ internal static class LogActivities
         }
 
         c.Say($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {Member.Names(rest)}.");
-        BuildLag(c, leader, behind, count, snapshots: 1);
+        BuildLag(c, leader, behind, count, snapshots: 1, run.Start.Lag);
         foreach (var node in rest)
             TryCompact(c, node, c.Others(node, behind));
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
         var (isDone, move) = CatchingUp(c, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
-        run.Observe(lag.IsSnapshot, $"{count} writes caused no snapshot");
+        run.Observe(lag.IsSnapshot || !run.Start.Settings.IsEmpty, $"{count} writes caused no snapshot");
+    }
+
+    /// <summary>Lets a follower fall behind the leader's snapshot, and catch up, before an episode.</summary>
+    public static void InstallBefore(EpisodeRun run, Member node)
+    {
+        var (c, count) = (run.Conductor, LearnSnapshotEntries(run));
+        FallBehindAndCatchUp(c, run.CurrentLeader ?? c.Stabilize(), node, count);
     }
 
     /// <summary>The restart at the end shows whether the snapshot and the rest of the log fit together.</summary>
@@ -71,11 +84,12 @@ internal static class LogActivities
     public static void TakeSnapshot(EpisodeRun run, Member node, int earlier)
     {
         var (c, leader, second, _) = run;
+        var count = Math.Max(1, run.Start.Lag ?? SomeWrites);
         for (var taken = 0; taken <= earlier; taken++)
         {
-            c.Chains.Extend(leader, c.Others(leader), SomeWrites);
+            c.Chains.Extend(leader, c.Others(leader), count);
             c.Elapse(c.All, elections: 1, () => !(node.Applied < leader.Applied) || c.Habits.AppliedLags);
-            c.Say($"{leader} commits {SomeWrites} writes.");
+            c.Say($"{leader} commits {count} writes.");
             Require(taken == earlier || TryCompact(c, node, c.Others(node)), $"{node} took no snapshot");
         }
 
@@ -109,16 +123,53 @@ internal static class LogActivities
     /// <summary>Chooses the node that falls behind. If the activity wants a conflict, that is the leader, and it is deposed.</summary>
     private static (Member Leader, Member Behind) Separate(EpisodeRun run)
     {
-        var (c, leader, second, _) = run;
-        if (!run.Activity.HasConflict)
-            return (leader, second);
-        c.WriteAlone(leader, 5);
-        c.Elect(second, c.Others(leader, second));
-        return (second, leader);
+        var (c, leader, behind, _) = run;
+        if (run.Activity.HasConflict)
+        {
+            c.WriteAlone(leader, run.Start.Tail);
+            c.Elect(behind, c.Others(leader, behind));
+            (leader, behind) = (behind, leader);
+            TimeOutAlone(c, behind, run.Start.Ahead ?? 0);
+        }
+        else if (run.Start.Ahead is { } times)
+        {
+            behind = LeaderActivities.RaiseTerm(c, leader, behind, times);
+        }
+
+        for (var term = 0; term < run.Start.Terms; term++)
+        {
+            c.Commit(leader, c.Others(leader, behind));
+            leader = c.Others(leader, behind)[0];
+            c.Elect(leader, c.Others(leader, behind));
+            c.Lose(c.All, [behind]);
+        }
+
+        return (leader, behind);
+    }
+
+    private static void TimeOutAlone(Conductor c, Member node, int times)
+    {
+        if (times == 0)
+            return;
+        for (var time = 0; time < times; time++)
+            c.TimeOut(node);
+        c.Lose([node], c.All);
+        c.Say($"{node} hears nobody for some election timeouts, and what it sends is lost.");
+    }
+
+    private static Lag FallBehindAndCatchUp(Conductor c, Member leader, Member node, int count)
+    {
+        var lag = BuildLag(c, leader, node, count, snapshots: 1);
+        var (isDone, move) = CatchingUp(c, leader, node);
+        move(isDone);
+        Require(isDone(), $"{node} did not catch up on {count} writes");
+        c.Say($"{node} catches up{(lag.IsSnapshot ? " by a snapshot" : "")}.");
+        return lag;
     }
 
     /// <summary>Links of the chains follow the snapshot, so that it shows if the first entry after it is skipped.</summary>
-    private static Lag BuildLag(Conductor c, Member leader, Member behind, int count, int snapshots)
+    /// <param name="after">How many; null for one of each chain.</param>
+    private static Lag BuildLag(Conductor c, Member leader, Member behind, int count, int snapshots, int? after = null)
     {
         var rest = c.Others(leader, behind);
         for (var taken = 0; taken < snapshots; taken++)
@@ -128,9 +179,9 @@ internal static class LogActivities
             TryCompact(c, leader, rest);
         }
 
-        c.Chains.Extend(leader, rest, Chains.Count);
+        c.Chains.Extend(leader, rest, after ?? Chains.Count);
         var lag = Lag.Begin(c, leader, rest, behind, count * snapshots, ValueBytes);
-        c.Say($"{leader} commits {Chains.Count} more writes. All that it has sent to {behind} is lost.");
+        c.Say($"{leader} commits {after ?? Chains.Count} more writes. All that it has sent to {behind} is lost.");
         return lag;
     }
 
@@ -174,22 +225,18 @@ internal static class LogActivities
     }
 
     /// <summary>Tries more and more writes until a node catches up by a snapshot, once for a sweep.</summary>
-    private static int LearnSnapshotEntries(EpisodeRun run)
+    public static int LearnSnapshotEntries(EpisodeRun run)
     {
-        var (c, leader, second, _) = run;
+        var (c, leader) = (run.Conductor, run.CurrentLeader ?? run.Leader);
         int[] guesses = c.Abilities.CanSnapshot ? [SomeWrites, Lag.FewWrites, Lag.ManyWrites] : [Lag.FewWrites, Lag.ManyWrites];
         foreach (var count in guesses.TakeWhile(_ => c.Habits.SnapshotEntries is null))
         {
-            var lag = BuildLag(c, leader, second, count, snapshots: 1);
-            var (isDone, move) = CatchingUp(c, leader, second);
-            move(isDone);
-            Require(isDone(), $"{second} did not catch up on {count} writes");
-            c.Say($"{second} catches up{(lag.IsSnapshot ? " by a snapshot" : "")}.");
+            var lag = FallBehindAndCatchUp(c, leader, c.Others(leader)[0], count);
             if (lag.IsSnapshot || count == Lag.ManyWrites)
                 c.Habits = c.Habits with { SnapshotEntries = lag.IsSnapshot ? count : 0 };
         }
 
-        Need(c.Habits.SnapshotEntries > 0, $"snapshots, but {Lag.ManyWrites} writes caused none: {Lag.Advice}");
+        Need(c.Habits.SnapshotEntries > 0, Lag.NoSnapshots);
         return c.Habits.SnapshotEntries!.Value;
     }
 }

@@ -6,6 +6,9 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <remarks>After an accident the operator asks no more, until the audit has seen the cluster as it is.</remarks>
 internal static class MemberActivities
 {
+    /// <summary>What <see cref="Shrink"/> and <see cref="Grow"/> need.</summary>
+    public const string OneVoter = "a cluster of three that shrinks to one voter and grows again without any accident";
+
     /// <param name="watchesLeader">Whether the steps are the leader's, which include all that it exchanges with the member.</param>
     public static void Remove(EpisodeRun run, Member member, bool watchesLeader = false)
     {
@@ -25,6 +28,50 @@ internal static class MemberActivities
         run.Count(
             member, run.CurrentLeader ?? run.Leader, $"{member} is added and catches up", () => member.Applied >= applied,
             until => run.Members.Pursue(addition, until));
+    }
+
+    /// <summary>The steps are those of the leader, which is the only voter at the end.</summary>
+    public static void Shrink(EpisodeRun run)
+    {
+        var (leader, removal) = BeginLastRemoval(run.Conductor, run.Members, Begin(run, run.Third));
+        run.Count(
+            leader, removal.Node, $"{removal.Node} is removed too", () => run.Members.IsKnownTo(removal, leader),
+            until => run.Members.Pursue(removal, until));
+    }
+
+    /// <summary>The only voter commits writes. The steps are its own, while a node joins it.</summary>
+    public static void Grow(EpisodeRun run)
+    {
+        var (c, addition) = (run.Conductor, Begin(run, run.Third));
+        run.Members.Reach(BeginLastRemoval(c, run.Members, addition).Removal, Stage.Empty);
+        var (leader, member) = (run.Members.AwaitService(), addition.Node);
+        c.Chains.Extend(leader, [], Chains.Count);
+        c.Say($"{leader} commits {Chains.Count} writes alone.");
+        var applied = leader.Applied;
+        run.Members.Reach(addition, Stage.Adding);
+        run.Count(
+            leader, member, $"{member} is added and catches up", () => member.Applied >= applied,
+            until => run.Members.Pursue(addition, until));
+    }
+
+    /// <summary>Shrinks and grows a healthy cluster. A system may refuse either.</summary>
+    /// <exception cref="NotBuiltException">It does.</exception>
+    public static void LearnOneVoter(Conductor c)
+    {
+        var changes = new MemberChanges(c) { DemandsChanges = false };
+        try
+        {
+            changes.Reach(BeginLastRemoval(c, changes, changes.Begin(c.Others(c.Stabilize())[^1])!).Removal, Stage.Empty);
+            changes.Restore();
+            c.Habits = c.Habits with { ShrinksToOne = true };
+        }
+        catch (NotBuiltException failed)
+        {
+            c.Habits = c.Habits with { ShrinksToOne = false };
+            NotBuiltException.Need(false, $"{OneVoter}, but {failed.Message}");
+        }
+
+        c.Stabilize();
     }
 
     public static void Promote(EpisodeRun run)
@@ -62,9 +109,16 @@ internal static class MemberActivities
         Audit.CompareMembers(c, [old, successor]);
     }
 
+    private static (Member Leader, Replacement Removal) BeginLastRemoval(Conductor c, MemberChanges changes, Replacement first)
+    {
+        changes.Reach(first, Stage.Empty);
+        var leader = changes.AwaitService();
+        return (leader, changes.Begin(c.Others(leader)[0], leavesOneVoter: true)!);
+    }
+
     private static Replacement Begin(EpisodeRun run, Member member)
     {
-        run.Conductor.Chains.Extend(run.Leader, run.Conductor.Others(run.Leader), Chains.Count);
+        run.Conductor.Chains.Extend(run.Leader, run.Conductor.Others(run.Leader), run.Start.Lag ?? Chains.Count);
         return run.Members.Begin(member) ?? throw new NotBuiltException($"{member} cannot leave while another node is out");
     }
 }

@@ -22,6 +22,9 @@ internal sealed class MemberChanges(Conductor c)
     /// <summary>Whether a member is on its way out, or back in. If an episode ends then, its cluster is of no further use.</summary>
     public bool IsOpen => Open.Any();
 
+    /// <summary>False while it is not known whether these changes work without an accident.</summary>
+    public bool DemandsChanges { get; set; } = true;
+
     public bool HasAny => _all.Count > 0;
 
     /// <summary>Whether <see cref="Pursue"/> only waits to ask again after a refusal. What nodes send meanwhile is no step.</summary>
@@ -58,12 +61,13 @@ internal sealed class MemberChanges(Conductor c)
     }
 
     /// <summary>Notes that a node is to be replaced. Nothing is asked for yet.</summary>
+    /// <param name="leavesOneVoter">Whether it is the second of three to go, after the first has lost its disk.</param>
     /// <returns>Null if it is being replaced already, or if too many others are.</returns>
     /// <exception cref="NotBuiltException">The members cannot be read.</exception>
-    public Replacement? Begin(Member node)
+    public Replacement? Begin(Member node, bool leavesOneVoter = false)
     {
         // Of five, two empty nodes and one that has missed their removal would be a majority without the data.
-        if (Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 ? 2 : 1))
+        if (Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 || leavesOneVoter ? 2 : 1))
             return null;
         if (!HasAny && !c.WasDisturbed && Service.LeaderAmong(c.All) is { } leader)
         {
@@ -72,7 +76,7 @@ internal sealed class MemberChanges(Conductor c)
             NotBuiltException.Require(c.All.All(each => members!.Has(each.Name)), $"{leader} lists only the {members}");
         }
 
-        (node.IsLeaving, node.IsBeingReplaced) = (true, true);
+        (node.IsLeaving, node.IsBeingReplaced, node.WasReplaced) = (true, true, true);
         c.Cluster.AllowExit(node.Name);
         _all.RemoveAll(each => each.Node == node);
         _all.Add(new Replacement(node));
@@ -193,26 +197,17 @@ internal sealed class MemberChanges(Conductor c)
         }
 
         c.Say($"{leader} lists the {list}. Each majority of the voters is asked for a write.");
-        try
-        {
-            leader = Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
-            leader = Lockstep.Audit.RequireMajorityWithout(c, leader, voters, IsOutdated);
-            Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, IsOutdated);
-        }
-        catch (FindingException stall) when (MayChange() && stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
-        {
-            // A change counts once it is in the leader's log, and may be listed only when it is committed.
-            if (c.Cluster.AskMembers(AwaitService().Name) is { } now && now.Voters.SequenceEqual(list.Voters))
-                throw;
-            c.Skip(Lockstep.Audit.EachMajority, "one did not, while a change of members was under way");
-        }
-
-        RequireKept();
 
         // A system may complete a change by itself, long after the request.
-        bool MayChange() => Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0);
+        var change = Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) ? new OpenChange(IsListed, Completes) : null;
+        leader = Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, change);
+        leader = Lockstep.Audit.RequireMajorityWithout(c, leader, voters, change);
+        Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, change);
+        RequireKept();
 
-        bool IsOutdated() => MayChange() && voters.Any(voter =>
+        bool Completes() => c.Cluster.AskMembers(AwaitService().Name)?.Voters.SequenceEqual(list.Voters) is not true;
+
+        bool IsListed() => voters.Any(voter =>
             (voter.Leads || voter.IsLeaving) && c.Cluster.AskMembers(voter.Name) is var own
             && (own is null ? c.Cluster.AskRole(voter.Name) is null : voter.Leads && !own.Voters.SequenceEqual(list.Voters)));
     }
@@ -243,6 +238,9 @@ internal sealed class MemberChanges(Conductor c)
     /// <inheritdoc cref="Reach"/>
     public void Restore()
     {
+        // Of three, an empty node returns only when the other removal is decided. It would learn of voters that are no longer there.
+        foreach (var each in Open.Where(each => IsShrinking && each.Stage == Stage.Removing).ToList())
+            Reach(each, Stage.Empty);
         foreach (var each in Open.ToList())
         {
             if (each.Stage == Stage.Removing)
@@ -262,7 +260,7 @@ internal sealed class MemberChanges(Conductor c)
     {
         while (replacement.Stage < stage)
         {
-            var isBlamed = c.WasDisturbed && c.Habits.CommandNs.GetValueOrDefault(Commands.Remove) is not null
+            var isBlamed = DemandsChanges && c.WasDisturbed && c.Habits.CommandNs.GetValueOrDefault(Commands.Remove) is not null
                 && !(c.Abilities.JoinsByItself && replacement.Stage != Stage.Removing);
             var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = 2 * LimitNs };
             var startNs = _nowNs;
@@ -295,6 +293,9 @@ internal sealed class MemberChanges(Conductor c)
         }
     }
 
+    /// <summary>Whether one of the last two voters is being removed.</summary>
+    private bool IsShrinking => c.All.Length == Episode.NodeCount && Open.Count() == 2 && Open.Any(each => each.Stage == Stage.Removing);
+
     private bool IsOrderUnknown => c.Abilities.IsOrderGuessed && c.Habits.AddsBeforeStart is null;
 
     private static string Failure(Replacement replacement) =>
@@ -324,7 +325,14 @@ internal sealed class MemberChanges(Conductor c)
 
     private void Tick(Deadline deadline, Func<string> whatFailed)
     {
+        // A removed node may stop before the other has stored that the removal is committed. That one is then no majority of the two.
         var before = deadline.TickedNs;
+        if (IsShrinking && Math.Min(before, _nowNs - _lastLeaderNs) > 4 * LongestTimeout * c.Habits.ElectionNs
+            && c.Others().Any(node => !node.IsLeaving && c.Cluster.AskMembers(node.Name) is not { Voters.Count: 1 }))
+        {
+            throw Excuse("whether two voters shrink to one", "they lost their leader, and a removed node need not vote", whatFailed());
+        }
+
         deadline.Tick(Talkers, whatFailed);
         _nowNs += deadline.TickedNs - before;
     }
@@ -354,6 +362,8 @@ internal sealed class MemberChanges(Conductor c)
         Observe();
         if (!replacement.IsShown || replacement.IsBehind || (replacement.Stage == Stage.Adding && node.IsAway))
             return false;
+        if (replacement.Stage == Stage.Empty && c.Others() is [_])
+            return Start(replacement); // The only voter commits nothing without a second one that it has added.
         if (Service.LeaderAmong(Talkers) is not { } leader || !IsCommitted(leader))
             return false;
         NotBuiltException.Require(
@@ -452,7 +462,15 @@ internal sealed class MemberChanges(Conductor c)
         if (leader == replacement.Node && replacement.Stage == Stage.Removing && (replacement.IsShown || replacement.Attempts % 3 == 2))
             Depose(replacement);
         else if (NeedsRequest(replacement))
+            AskAndSay();
+
+        void AskAndSay()
+        {
+            var isAnother = replacement.Request is { } last && last.Node != leader.Name;
             Ask(replacement, leader);
+            if (isAnother)
+                c.Say($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");
+        }
     }
 
     /// <summary>Asks the leader to hand over, or else cuts it off until another node leads.</summary>

@@ -29,7 +29,7 @@ internal static class RecoveryActivities
         if (!c.Stop(node, tail).IsTorn && tail is not null)
             c.Skip("a start after a torn write", c.CutsPower ? "no entry had two unflushed pages" : "that needs a power cut");
 
-        run.CountStart(node, leader, $"{node} starts again, and {leader} sends it that entry", Resend);
+        run.CountStart(node, leader, $"{node} starts again", Resend);
         if (!write.IsOk && !run.IsDisturbed)
             c.Skip("whether a node keeps what it acknowledges right after its start", "the write that waited for it did not succeed");
         if (!write.IsOk || !run.IsDisturbed)

@@ -11,50 +11,59 @@ internal static class Walk
 
     public const int MaxDeliveries = 99;
 
-    private const string Leader = "leader", Same = "same";
+    private const string Leader = "leader", Same = "same", Subject = "node";
 
-    /// <summary>The leader of the moment, the others in their order, and the node of the move before.</summary>
-    public static readonly ImmutableArray<string> Roles = [Leader, "second", "third", "fourth", Same];
+    /// <summary>The leader of the moment, the others in their order, the node of the move before, and that of the activity.</summary>
+    public static readonly ImmutableArray<string> Roles = [Leader, "second", "third", "fourth", Same, Subject];
 
     /// <summary>Without these, most walks would end in a cluster that only waits.</summary>
     private static readonly string[] Essential = ["isolate", "heal", "writes", "rejoin"];
 
-    /// <summary>Draws a walk from about half of the moves, so that each of them comes often (swarm testing, Groce et al. 2012).</summary>
-    public static Episode Draw(Activity activity, IReadOnlyList<Accident> possible, ref SeededRandom random)
+    /// <summary>Draws moves from about half of the kinds, so that each of them comes often (swarm testing, Groce et al. 2012).</summary>
+    public static AccidentAt[] Draw(Activity activity, IEnumerable<Accident> possible, int count, ref SeededRandom random)
     {
         var bag = new List<Accident>();
-        foreach (var move in possible)
+        foreach (var move in possible.Where(each => each.Steps.HasFlag(StepKind.Move)))
         {
             if (Essential.Contains(move.Name) || random.Below(2) == 0)
                 bag.Add(move);
         }
 
-        List<string> roles = [Leader, Same, Same, .. Roles.Take(activity.MinNodes)];
-        var moves = new AccidentAt[6 + random.Below(10)];
+        List<string> roles = [Leader, Same, activity.IsWalk ? Same : Subject, .. Roles.Take(activity.MinNodes)];
+        var moves = new AccidentAt[bag is [] ? 0 : count];
         for (var n = 0; n < moves.Length; n++)
         {
             var deliveries = random.Below(4) == 0 ? 20 + random.Below(20) : random.Below(7);
             moves[n] = new(random.Pick(bag), new StepId(StepKind.Move, deliveries)) { Role = random.Pick(roles) };
         }
 
-        return new(activity, [.. moves]);
+        return moves;
     }
 
     public static void Run(EpisodeRun run)
     {
         var c = run.Conductor;
-        c.Chains.Extend(run.Leader, c.Others(run.Leader), Chains.Count);
+        c.Chains.Extend(run.Leader, c.Others(run.Leader), run.Start.Lag ?? Chains.Count);
         run.Steps.Add(new(StepId.End));
         foreach (var move in run.Episode.Accidents)
-        {
-            var leader = run.CurrentLeader ?? c.Others().MaxBy(node => node.Term)!;
-            Member[] nodes = [leader, .. c.Others(leader)];
-            var node = move.Role == Same && !run.Node.IsWiped ? run.Node : nodes[Roles.IndexOf(move.Role!) % nodes.Length];
-            var burst = move.Accident.NeedsBurst ? FindBurst(c, node, leader) : null;
-            if (burst is not null || !move.Accident.NeedsBurst)
-                run.Strike(move, node, node == leader ? nodes[1] : leader, burst);
-            Deliver(c, move.Step.Number, new SeededRandom(move.Step.Number).Fork(move.Accident.Name));
-        }
+            Make(run, move);
+        if (c.Links.HasAny)
+            LastingAccidents.End(run);
+    }
+
+    /// <summary>Makes a move, in a walk or after an accident of any other episode.</summary>
+    public static void Make(EpisodeRun run, AccidentAt move)
+    {
+        var c = run.Conductor;
+        var leader = run.CurrentLeader ?? c.Others().MaxBy(node => node.Term)!;
+        Member[] nodes = [leader, .. c.Others(leader)];
+        var named = move.Role == Same ? run.Node : move.Role == Subject ? run.Subject : null;
+        var node = named is { IsWiped: false } ? named : nodes[Roles.IndexOf(move.Role!) % nodes.Length];
+        var burst = move.Accident.NeedsBurst ? FindBurst(c, node, leader) : null;
+        if (burst is not null || !move.Accident.NeedsBurst)
+            run.Strike(move, node, node == leader ? nodes[1 % nodes.Length] : leader, burst);
+        var connected = Array.FindAll(c.All, each => each != run.Absent);
+        Deliver(c, connected, move.Step.Number, new SeededRandom(move.Step.Number).Fork(move.Accident.Name));
     }
 
     /// <summary>The largest burst from or to a node. If there is none, the leader gets a write.</summary>
@@ -68,21 +77,24 @@ internal static class Walk
     }
 
     /// <summary>Delivers bursts, link by link in a drawn order. Time passes for all nodes when nothing is left to deliver.</summary>
-    private static void Deliver(Conductor c, int count, SeededRandom random)
+    private static void Deliver(Conductor c, Member[] nodes, int count, SeededRandom random)
     {
         const int maxEmptyBursts = 200;
         for (var (ticks, empty) = (0, 0); count > 0 && ticks < c.Habits.Ticks(2 * Habits.LongestTimeout) && empty < maxEmptyBursts;)
         {
-            if (c.Waiting(c.All, c.All).DistinctBy(burst => (burst.Connection, burst.From)).ToList() is [_, ..] oldest)
+            if (c.Waiting(nodes, nodes).DistinctBy(burst => (burst.Connection, burst.From)).ToList() is [_, ..] oldest)
             {
                 var burst = random.Pick(oldest);
                 (count, empty) = burst.Bytes > 0 ? (count - 1, empty) : (count, empty + 1);
-                c.Release([burst]);
+                if (burst.FillsBuffer)
+                    c.Release(burst, burst.Bytes); // Without the rest, so that the next move may find the sender still writing.
+                else
+                    c.Release([burst]);
                 continue;
             }
 
             ticks++;
-            foreach (var node in random.Shuffle(c.All))
+            foreach (var node in random.Shuffle(nodes))
                 c.Tick(node);
         }
     }

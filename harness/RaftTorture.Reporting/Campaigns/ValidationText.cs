@@ -35,9 +35,10 @@ public static class ValidationText
             yield return (Method.Rules, $"{Passed(answer.Rules)} rules of Raft held{Failed(answer.Rules, "failed")}");
         if (answer.Activities.Count > 0)
         {
-            var (tried, all) = answer.Pairs;
+            var ((tried, all), combined) = (answer.Pairs, Count(answer.Combined, "combination"));
             var reached = answer.Activities.Count(item => item.Validity != Validity.Unknown);
-            var share = all == 0 ? "no accident tried" : $"{tried:N0} of {Count(all, "accident")} tried ({100 * tried / all} %)";
+            var share = all == 0 ? "no accident tried"
+                : $"{tried:N0} of {Count(all, "single accident")} ({100 * tried / all} %) and {combined} tried";
             var activities = $"{reached} of {answer.Activities.Count} activities reached{Failed(answer.Activities, "failed")}";
             yield return (Method.Fuzz, $"{share}; {activities}");
         }

@@ -25,6 +25,7 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "durable-entry",
             "up-to-date"),
         MinorityCommit = new("minority-commit", "A leader counts an entry as committed without a majority.", "majority"),
+        MinorityLeader = new("minority-leader", "A node counts its votes wrongly, or has lost members from its configuration.", "majority"),
         KeptConflict = new("kept-conflict", "A deposed leader kept its own entries where its successor had others.", "previous-entry"),
         DivergedReplica = new("diverged-replica", "One replica has skipped or lost an entry that the others have applied.", SameState),
         DivergedSinceRestart = new("diverged-since-restart", "One replica differs since a restart or a snapshot.", SameState),
@@ -65,6 +66,10 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "stuck-command",
             "A change of members, a transfer or a snapshot that was disturbed keeps later ones from working.",
             "A healthy cluster completes changes of members, transfers and snapshots (§6, §7; thesis §3.10)."),
+        FalseTransfer = new(
+            "false-transfer",
+            "A leader takes writes during a transfer, or reports success before its successor can win.",
+            "A leader takes no requests while it hands over (thesis §3.10)."),
         AppliedFalls = new(
             "applied-falls",
             "A running node has gone back in its log, for example to an old snapshot.",

@@ -59,7 +59,7 @@ internal sealed class EtcdSystem(SystemContext setting, string program) : IOpera
     /// <summary>
     /// etcd refuses membership changes for 5 s after it lost contact to a member. A new member that was not heard announces itself again after 7 s.
     /// </summary>
-    public MembershipBehavior Members { get; } = new(IsForGood: true, TimeSpan.FromSeconds(10));
+    public MembershipBehavior Members { get; } = new(IsForGood: true, TimeSpan.FromSeconds(10)) { JoinsWithExactMembers = true };
 
     /// <summary>Its log and snapshots have checksums. Its key-value store has none, so it could not detect damage there.</summary>
     public ImmutableArray<string> DataFiles => ["etcd/member/wal/*.wal", "etcd/member/snap/*.snap"];

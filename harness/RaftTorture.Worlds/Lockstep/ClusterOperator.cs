@@ -11,6 +11,8 @@ namespace RaftTorture.Worlds.Lockstep;
 internal sealed class ClusterOperator(
     Func<string, IWorldNode> nodeOf, Func<NodeEndpoint, INodeDisk> diskOf, IStarter starter, MembershipBehavior members) : IClusterOperator
 {
+    private readonly HashSet<string> _wiped = [];
+
     public bool AddsBeforeStart => members.AddsBeforeStart;
 
     public bool IsOrderGuessed => members is { IsGuessed: true, JoinsByItself: false };
@@ -47,8 +49,13 @@ internal sealed class ClusterOperator(
             throw new ClusterException($"{node} is still running after SIGKILL");
         await diskOf(nodeOf(node).Endpoint).WipeAsync(cancellationToken);
         nodeOf(node).Admin.RenewId();
+        _wiped.Add(node);
     }
 
-    public Task JoinAsync(string node, CancellationToken cancellationToken) =>
-        starter.StartAsync(nodeOf(node), new StartHow(Joins: true), cancellationToken);
+    public Task JoinAsync(string node, CancellationToken cancellationToken)
+    {
+        _wiped.Remove(node);
+        var how = new StartHow(Joins: true) { Unnamed = members.JoinsWithExactMembers ? [.. _wiped] : [] };
+        return starter.StartAsync(nodeOf(node), how, cancellationToken);
+    }
 }

@@ -18,7 +18,9 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
     /// <summary>The sockets that stand for a peer's address in the network of a node.</summary>
     private readonly Dictionary<(SteppedNode Node, IPEndPoint Peer), Socket> _udp = [];
 
+    private readonly List<Socket> _listeners = [];
     private int _step, _lastId;
+    private int? _bufferBytes;
 
     public IReadOnlyList<Burst> Held => _held;
 
@@ -31,7 +33,23 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (!_tcpPorts.Add(port))
             return;
         foreach (var node in nodes)
-            loop.Listen(node.Outside.CreateSocket(SocketType.Stream), new IPEndPoint(IPAddress.Any, port), socket => Accept(node, socket));
+        {
+            if (loop.Listen(CreateSocket(node), new IPEndPoint(IPAddress.Any, port), socket => Accept(node, socket)) is { } listener)
+                _listeners.Add(listener);
+        }
+    }
+
+    /// <inheritdoc cref="ISteppedNodes.LimitBuffers"/>
+    /// <remarks>TCP cannot take back a window that it has offered. So a connection that is open already takes that much more.</remarks>
+    public void LimitBuffers(int? bytes)
+    {
+        _bufferBytes = bytes;
+        foreach (var listener in _listeners)
+            listener.ReceiveBufferSize = bytes ?? MaxHeldBytes;
+        foreach (var node in nodes)
+            node.LimitUnsentBytes(bytes);
+        foreach (var end in _connections.Values.SelectMany(connection => connection.Ends.Values).OfType<SocketEnd>())
+            end.LimitReads(bytes);
     }
 
     /// <summary>Lets all others reach this port of a node.</summary>
@@ -72,6 +90,14 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
             connection.Ends.GetValueOrDefault(node.Name)?.IsBroken = true;
     }
 
+    private Socket CreateSocket(SteppedNode node)
+    {
+        var socket = node.Outside.CreateSocket(SocketType.Stream);
+        if (_bufferBytes is { } bytes)
+            socket.ReceiveBufferSize = bytes;
+        return socket;
+    }
+
     private void Accept(SteppedNode caller, Socket socket)
     {
         var address = (IPEndPoint)socket.LocalEndPoint!;
@@ -87,8 +113,13 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         _held[^1].IsOpening = true;
     }
 
-    private void Attach(Connection connection, SteppedNode node, SteppedNode peer, Socket socket) =>
-        connection.Ends[node.Name] = new SocketEnd(loop, socket, node.Name, data => Hold(connection, node, peer, data, data.Length == 0));
+    private void Attach(Connection connection, SteppedNode node, SteppedNode peer, Socket socket)
+    {
+        var end = new SocketEnd(loop, socket, node.Name, data => Hold(connection, node, peer, data, data.Length == 0));
+        connection.Ends[node.Name] = end;
+        if (_bufferBytes is not null)
+            end.LimitReads(_bufferBytes);
+    }
 
     private void Hold(Connection connection, SteppedNode from, SteppedNode to, byte[] data, bool isEnd)
     {
@@ -98,7 +129,9 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (isEnd || last?.Step != _step)
             _held.Add(last = new HeldBurst(connection.Id, from.Name, to.Name, _step, Deliver) { IsEnd = isEnd });
         last.Append(data);
-        if (_held.Sum(burst => burst.Connection == connection.Id && burst.From == from.Name ? (long)burst.Bytes : 0) > MaxHeldBytes)
+        var heldBytes = _held.Sum(burst => burst.Connection == connection.Id && burst.From == from.Name ? (long)burst.Bytes : 0);
+        last.FillsBuffer = heldBytes >= _bufferBytes;
+        if (last.FillsBuffer || heldBytes > MaxHeldBytes)
             connection.Ends[from.Name]?.PauseReading();
 
         bool Deliver(byte[] bytes) => Pass(connection, from, to, bytes, isEnd);
@@ -109,7 +142,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
     {
         if (!connection.Ends.ContainsKey(to.Name))
         {
-            if (!isEnd && SocketEnd.Connect(to.Outside.CreateSocket(SocketType.Stream), from.Address, connection.Address) is { } socket)
+            if (!isEnd && SocketEnd.Connect(CreateSocket(to), from.Address, connection.Address) is { } socket)
             {
                 Attach(connection, to, from, socket);
             }

@@ -114,7 +114,7 @@ internal sealed class SocketLoop : IDisposable
 /// <summary>The harness's end of a TCP connection to a node or a client. It never blocks.</summary>
 internal sealed class SocketEnd
 {
-    private const int Tcp = 6, QuickAck = 12;
+    private const int Tcp = 6, WindowClamp = 10, QuickAck = 12;
 
     /// <summary>Linux has no smaller send buffer. So a read of less cannot have woken a node that waited for space.</summary>
     private const int MinBufferBytes = 2048;
@@ -125,6 +125,7 @@ internal sealed class SocketEnd
     private readonly Queue<ReadOnlyMemory<byte>> _unsent = new();
     private readonly Action _read;
     private int _sentOfFirst;
+    private int? _maxReadBytes;
     private bool _mustShutDown, _mustClose, _hasReadEnd;
 
     /// <param name="node">Null for a client.</param>
@@ -183,6 +184,19 @@ internal sealed class SocketEnd
             _loop.Watch(_socket, _read);
     }
 
+    /// <summary>Reads at most so many bytes at a time. Null lifts that, and enlarges a small receive buffer.</summary>
+    public void LimitReads(int? bytes)
+    {
+        _maxReadBytes = bytes;
+        if (bytes is null && !IsClosed && _socket.ReceiveBufferSize < ushort.MaxValue)
+        {
+            _socket.ReceiveBufferSize = _loop.Buffer.Length;
+            _socket.SetRawSocketOption(Tcp, WindowClamp, BitConverter.GetBytes(_loop.Buffer.Length));
+        }
+
+        ResumeReading();
+    }
+
     /// <summary>Lets the other side read the end, after all that was sent.</summary>
     public void ShutDown()
     {
@@ -205,10 +219,10 @@ internal sealed class SocketEnd
 
     private void Read(Action<byte[]> received)
     {
-        var count = _socket.Receive(_loop.Buffer, SocketFlags.None, out var error);
+        var count = _socket.Receive(_loop.Buffer.AsSpan(0, _maxReadBytes ?? _loop.Buffer.Length), SocketFlags.None, out var error);
         if (error == SocketError.WouldBlock)
             return;
-        if (count is <= 0 or >= MinBufferBytes)
+        if (count is <= 0 or >= MinBufferBytes || _maxReadBytes is not null)
             Touch();
         IsBroken |= error != SocketError.Success;
         if (count > 0)

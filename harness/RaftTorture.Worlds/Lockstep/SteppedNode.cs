@@ -108,6 +108,21 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
         Keeper?.Jump(ns);
     }
 
+    /// <summary>Makes a write to any TCP socket wait while so many bytes are unsent, whatever the size of the send buffer is.</summary>
+    /// <param name="bytes">Null for no limit.</param>
+    public void LimitUnsentBytes(int? bytes) => NamespaceThread.Do(Inside.Path, () =>
+    {
+        try
+        {
+            File.WriteAllText("/proc/sys/net/ipv4/tcp_notsent_lowat", $"{(uint?)bytes ?? uint.MaxValue}");
+            return true;
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            return false; // A container may not write there. The send buffer of a new connection then adds about 80 kB.
+        }
+    });
+
     public void HoldDisk(DiskHold hold) => Keeper?.HoldDisk(hold);
 
     public void ReleaseDiskCall() => Keeper?.ReleaseDiskCall();

@@ -19,7 +19,7 @@ public class FuzzTests : SweepFixture
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
         var episode = Fact(run, "unreadable-data", "episode");
-        Assert.That(episode, Does.Match("^catch-up/behind: power-cut at (disk|message) [0-9]+$"));
+        Assert.That(episode, Does.Match(@"^catch-up/behind(: [^,]+| \w+=\S+)$"));
         Assert.That(Fact(run, "unreadable-data", "repeat"), Does.Contain($"--episode '{episode}'"));
         Assert.That(output, Does.Contain("does not start again").And.Contain("AssertionError: old <data>").And.Contain("Likely: "));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "report.html")), Does.Contain("old &lt;data&gt;"));
@@ -55,6 +55,18 @@ public class FuzzTests : SweepFixture
         Assert.That(exitCode, Is.Zero, output + error);
         Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (disk 1)").And.Contain("is killed, and starts again"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
+    }
+
+    [Test]
+    public async Task Accidents_overlap_on_a_sound_system_with_small_buffers_and_without_root()
+    {
+        const string episode = "catch-up/deposed tail=9 values=9000 buffer=4096: hang at disk 1, hold-both node +3, power-cut third +2";
+        using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), "--system", TinyRaft(), "--episode", episode);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That(output, Does.Contain("gets 9 writes").And.Contain("that call hangs").And.Contain("Their connections stay open"));
     }
 
     [Test]

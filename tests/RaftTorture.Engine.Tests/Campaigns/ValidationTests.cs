@@ -19,7 +19,8 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
         Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(outcome.Summary, Does.Match(@"^no finding; 1 rule held, \d of 40 accidents tried, \d runs? valid$"));
+        Assert.That(outcome.Summary, Does.Match(
+            @"^no finding; 1 rule held, \d of 40 single accidents and 0 combinations tried, \d runs? valid$"));
     }
 
     [Test]

@@ -154,6 +154,25 @@ public sealed class TimekeeperTests
     }
 
     [Test]
+    public void An_asynchronous_write_that_must_not_block_is_refused_and_its_blocking_repetition_hangs()
+    {
+        Start($"""
+            {OpenLog}; c = ctypes.c_long(); libc.syscall(206, 1, ctypes.byref(c)); libc = ctypes.CDLL(None, use_errno=True)
+            for flags in os.RWF_DSYNC | os.RWF_NOWAIT, os.RWF_DSYNC:
+                block = ctypes.c_char_p(struct.pack('12xIHxxIQQ24x', flags, 1, file, ctypes.addressof(c), 8))
+                note(libc.syscall(209, c, ctypes.c_long(1), ctypes.byref(block)) == 1 or ctypes.get_errno())
+            """);
+
+        _keeper.HoldDisk(DiskHold.Flushes);
+        _keeper.Advance(200 * Second, Limit);
+        Assert.That(Notes(), Is.EqualTo(["11"]), "EAGAIN");
+        _keeper.HoldDisk(DiskHold.None);
+        _keeper.Advance(0, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["11", "True"]));
+    }
+
+    [Test]
     public void A_held_call_fails_once_and_its_repetition_has_no_new_data()
     {
         Start($"{OpenLog}; os.write(file, b'x'); attempt(os.fsync, file); attempt(os.fsync, file)");

@@ -23,10 +23,17 @@ public sealed class EpisodeTests
         new(Lockstep with { Episodes = ["catch-up/behind:"] }, "is not an accident at 'message N'"),
         new(Lockstep with { Episodes = ["recovery/torn: slow-disk at disk 1"] }, "slow-disk cannot happen at a start: choose from"),
         new(Lockstep with { Episodes = ["catch-up/behind", "recovery/first-start"] }, "it must be the first of its cluster"),
+        new(Lockstep with { Episodes = ["catch-up/behind tail=3"] }, "'tail=3' is not a setting of catch-up/behind, which has lag=,"),
+        new(Lockstep with { Episodes = ["catch-up/behind lag=99999999999"] }, "'lag' must be a number from 0 to 2000"),
+        new(Lockstep with { Episodes = ["catch-up/behind lag=1 lag=2"] }, "'lag' is set twice"),
+        new(Lockstep with { Episodes = ["catch-up/behind second=led+"] }, "unknown past '': choose from led,"),
+        new(Lockstep with { Episodes = ["election/deposed: remove node +1"] }, "unknown move 'remove' for election/deposed"),
+        new(Lockstep with { Episodes = [""] }, "unknown activity ''"),
     ];
 
     [TestCase("recovery/first-start: disk-error at sync-write 2")]
     [TestCase("transfer/equal")]
+    [TestCase("catch-up/deposed tail=90 second=led+restart: hang at disk 1, cut-off leader +3, power-cut at end")]
     [TestCase("members/join: snapshot-power-cut at end")]
     [TestCase(Episode.Example)]
     public void An_episode_is_printed_as_it_is_read(string text)
@@ -46,6 +53,14 @@ public sealed class EpisodeTests
         var finding = Shrink(met, episodes => episodes[^1].Contains("power-cut", StringComparison.Ordinal));
 
         Assert.That((string.Join("; ", finding.Failure.Episodes), finding.Repeated), Is.EqualTo((Guilty, (3, 3))));
+    }
+
+    [Test]
+    public void A_finding_loses_the_settings_that_it_does_not_need()
+    {
+        var finding = Shrink(["catch-up/deposed lag=3 tail=90 third=led: lost at message 1"], episodes => episodes[^1].Contains("tail"));
+
+        Assert.That($"{finding.Failure.Episodes.Single()}", Is.EqualTo("catch-up/deposed tail=90"));
     }
 
     [Test]

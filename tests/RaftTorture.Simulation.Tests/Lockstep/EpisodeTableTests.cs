@@ -12,7 +12,7 @@ namespace RaftTorture.Simulation.Tests.Lockstep;
 [Parallelizable(ParallelScope.All)]
 internal sealed class EpisodeTableTests
 {
-    private static readonly MemorySystem Operated = Correct.Single(system => system.Name == "pre-votes") with { HasOperator = true };
+    internal static readonly MemorySystem Operated = Correct.Single(system => system.Name == "pre-votes") with { HasOperator = true };
 
     private static IEnumerable<TestCaseData> EachHabit => CorrectForEpisodes.Select(system => new TestCaseData(system.Name));
 
@@ -20,7 +20,7 @@ internal sealed class EpisodeTableTests
         Accident.All.Where(accident => accident.Steps != StepKind.Move).Select(accident => new TestCaseData(accident.Name));
 
     [TestCaseSource(nameof(EachHabit))]
-    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 70);
+    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 120);
 
     [TestCaseSource(nameof(EachHabit)), Nightly]
     public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
@@ -116,7 +116,7 @@ internal sealed class EpisodeTableTests
 
     [Test]
     public void A_kill_does_not_stand_in_for_a_torn_write() => Assert.That(
-        Play(Plain with { CanCutPower = false }, "catch-up/behind: torn-head at disk 1").Trial.Outcomes.Single().WhyNot,
+        Play(Plain with { CanCutPower = false }, "catch-up/behind: torn-head at disk 1").Verdict.Summary,
         Does.StartWith("needs a power cut"));
 
     [Test]
@@ -149,17 +149,24 @@ internal sealed class EpisodeTableTests
         Assert.That(search.Next(isEnding: false), Is.Null);
     }
 
-    [TestCase("S13", "install-snapshot/large: power-cut at disk 1", Symptoms.Behind)]
     [TestCase("M05", "members/deposed", Symptoms.Members)]
-    [TestCase("R11", "install-snapshot/behind", Symptoms.State)]
+    [TestCase("R11", "take-snapshot/follower", Symptoms.State)]
     [TestCase("D02", "take-snapshot/follower", "crash-exit-code-1")]
-    [TestCase("Q06", "failover/replicated", Symptoms.State)]
+    [TestCase("Q06", "failover/unsent", Symptoms.State)]
     public void The_search_finds_a_mutant_and_the_finding_is_shrunk_and_repeats(string mutant, string episode, string symptom)
     {
         var finding = Search(Operated.With(mutant), Operated, Activity.Any, episodes: 200).Findings.First(each => each.IsDone);
 
         Assert.That(($"{finding.Failure.Episodes[^1]}", finding.Failure.Symptom), Is.EqualTo((episode, symptom)));
         Assert.That(finding.Repeated.Failures, Is.Positive);
+    }
+
+    [Test]
+    public void A_search_of_snapshots_finds_one_that_is_not_sent_again_after_a_restart()
+    {
+        var finding = Search(Operated.With("S13"), Operated, "install-snapshot", episodes: 200).Findings.First(each => each.IsDone);
+
+        Assert.That((finding.Failure.Episodes[^1].HasRestart, finding.Repeated.Failures), Is.EqualTo((true, 3)));
     }
 
     [Test]
@@ -214,21 +221,6 @@ internal sealed class EpisodeTableTests
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         var after = story.SkipWhile(sentence => !sentence.EndsWith("(message 1).", StringComparison.Ordinal));
         Assert.That(after.First(sentence => sentence.Contains("lists the voters")), Does.Not.Contain("n1 n2 n3"));
-    }
-
-    [Test]
-    public void A_slow_activity_gets_fewer_episodes_but_one_of_the_first()
-    {
-        var search = new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1);
-        var counting = search.Next(isEnding: false)!;
-        var slow = counting.Episodes[^1].Activity;
-        var outcomes = Play(Operated, Operated.Measure(), counting.Episodes, seed: 2).Trial.Outcomes;
-        search.Add(counting, outcomes.ConvertAll(each => each with { ElapsedNs = each.Episode.Activity == slow ? 100 : 1 }), null, false);
-
-        var given = search.Next(isEnding: false)!.Episodes.Where(each => each.Accidents.Length == 1).Select(each => each.Activity).ToList();
-
-        Assert.That(given.Take(3), Does.Contain(slow));
-        Assert.That(given.Skip(3), Is.Not.Empty.And.Not.Contain(slow));
     }
 
     [Test]
@@ -319,53 +311,6 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void An_activity_has_every_accident_before_a_light_one_comes_twice_and_then_some_are_combined()
-    {
-        var given = new List<Episode>();
-
-        Search(Operated, Operated, "catch-up", episodes: 120, given);
-
-        var singles = given.Where(episode => episode is { Accidents: [{ Accident.Weight: 1 }], MinNodes: 3 }).ToList();
-        Assert.That(singles.Take(25).Select(episode => episode.Accidents[0].Accident), Is.Unique);
-        Assert.That(singles.Take(25).Select(episode => episode.Activity).Distinct().Count(), Is.EqualTo(3));
-        Assert.That(singles.Take(25).Select(episode => episode.Accidents[0].Step).Distinct().Count(), Is.GreaterThan(2));
-        Assert.That(given, Has.Some.Matches<Episode>(episode => episode.Accidents.Length > 1));
-    }
-
-    [Test]
-    public void A_search_skips_the_pairs_that_an_earlier_one_has_tried()
-    {
-        var first = FirstPairs(tried: []);
-
-        var second = FirstPairs(tried: first);
-
-        Assert.That(FirstPairs(tried: []), Is.Not.Empty.And.EqualTo(first));
-        Assert.That(second, Is.Not.Empty);
-        Assert.That(second.Intersect(first), Is.Empty);
-
-        static string[] FirstPairs(string[] tried)
-        {
-            var search = new EpisodeSearch(Activity.Select(["catch-up"]), seed: 1, tried);
-            var counting = search.Next(isEnding: false)!;
-            search.Add(counting, Play(Operated, Operated.Measure(), counting.Episodes, seed: 2).Trial.Outcomes, null, false);
-            return [.. search.Next(isEnding: false)!.Episodes.Where(each => each.Accidents.Length == 1).Select(each => $"{each}")];
-        }
-    }
-
-    [Test]
-    public void Trials_stay_short_while_an_activity_waits_for_a_cluster_of_its_own()
-    {
-        var search = new EpisodeSearch(Activity.Select(["recovery", "catch-up", "members/remove-fourth"]), seed: 1);
-        foreach (var counting in Enumerable.Range(0, 3).Select(_ => search.Next(isEnding: false)!))
-            search.Add(counting, Play(Operated, Operated.Measure(), counting.Episodes, seed: 2).Trial.Outcomes, null, false);
-
-        var (first, second) = (search.Next(isEnding: false)!.Episodes, search.Next(isEnding: false)!.Episodes);
-
-        Assert.That((first[0].Activity.Id, first.Length), Is.EqualTo(("recovery/first-start", 10)));
-        Assert.That(second[0].Activity.Id, Is.EqualTo("members/remove-fourth"));
-    }
-
-    [Test]
     public void A_node_may_refuse_to_join_while_another_is_out()
     {
         const string walk = "walk/four: remove third +40, remove fourth +40";
@@ -374,19 +319,6 @@ internal sealed class EpisodeTableTests
 
         Assert.That((verdict.Validity, trial.WhyUnresolved(new TrialEnd(verdict))), Is.EqualTo((Validity.Unknown, (string?)null)));
         Assert.That(trial.SkippedChecks.Select(each => each.Check), Has.One.Contains("while another is out"));
-    }
-
-    [Test]
-    public void Only_one_trial_learns_how_members_are_changed()
-    {
-        var search = new EpisodeSearch(Activity.All, seed: 1);
-        var snapshots = Enumerable.Range(0, 8).Select(_ => search.Next(isEnding: false)!).ToList();
-        var (_, counted, _) = Play(Operated, Operated.Measure(), snapshots[0].Episodes, seed: 2);
-        search.Add(snapshots[0], counted.Outcomes, failure: null, isCutShort: false);
-
-        EpisodeBatch[] all = [.. snapshots, .. Enumerable.Range(0, 20).Select(_ => search.Next(isEnding: false)!)];
-
-        Assert.That(all.Count(batch => batch.Episodes.Any(episode => episode.UsedCommands.Contains(Commands.Remove))), Is.EqualTo(1));
     }
 
     [Test]
@@ -422,16 +354,18 @@ internal sealed class EpisodeTableTests
         var search = Search(system, system, Activity.Any, episodes);
 
         Assert.That(search.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
-        var unbuilt = search.Tallies.Where(tally => tally.Steps.IsEmpty).Select(tally => $"{tally.Activity}: {tally.WhyNot}");
-        string[] lacking = system.ListsLearnersAsVoters ? ["members/promote: needs learners, but a new member votes at once"] : [];
-        Assert.That(unbuilt, Is.EqualTo(lacking));
+        var unbuilt = search.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
+        string[] lacking = system.ListsLearnersAsVoters ? ["members/promote"]
+            : system.MinVoters > 1 ? ["members/shrink", "members/grow"] : [];
+        Assert.That(unbuilt.Select(each => each.Activity.Id), Is.EqualTo(lacking), string.Join('\n', unbuilt.Select(each => each.WhyNot)));
+        Assert.That(unbuilt, Is.All.Property("IsUntestable").True);
     }
 
-    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
+    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
         MemorySystem system, string episode, MemorySystem? measured = null) =>
         Play(system, (measured ?? system).Measure(), [Episode.Parse(episode)], seed: 2);
 
-    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
+    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
         MemorySystem system, Habits habits, ImmutableArray<Episode> episodes, ulong seed)
     {
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [.. episodes.Select(episode => $"{episode}")] };
@@ -443,7 +377,7 @@ internal sealed class EpisodeTableTests
 
     /// <summary>Runs the trials of a sweep, until a finding is shrunk or so many episodes have ended.</summary>
     /// <param name="measured">The same system without its bug.</param>
-    private static EpisodeSearch Search(
+    internal static EpisodeSearch Search(
         MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null)
     {
         var (search, trials) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), 0);
@@ -451,7 +385,7 @@ internal sealed class EpisodeTableTests
         MemoryCluster.Sweep(new FuzzSearch(plan, search), _ => system, measured.Measure(), (trial, _) =>
         {
             Assert.That(++trials, Is.LessThan(episodes + 50), "the trials end without episodes");
-            given?.AddRange(trial.Plan.Episodes!.Value.Select(Episode.Parse));
+            given?.AddRange(trial.CompletePlan(trial.Plan).Episodes!.Value.Select(Episode.Parse));
             return !IsWanted();
         });
         return search;

@@ -26,7 +26,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     private readonly Dictionary<(string Node, string Command), long> _pauseEndsMs = [];
     private (Request Request, bool WasLeader)? _slow;
     private string? _crash, _starting;
-    private int _step, _removals;
+    private int _step, _removals, _transfers;
+    private int? _bufferBytes;
     private bool _hasCutPower;
 
     public MemoryCluster(MemorySystem system, int nodes, ulong seed)
@@ -67,6 +68,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public IReadOnlyList<HistoryEvent> History => _history;
 
+    public long SleptNs { get; private set; }
+
     public List<string> Story { get; } = [];
 
     /// <summary>Gives a search its trials one after the other, each on a new cluster, as a sweep does.</summary>
@@ -83,7 +86,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             var trial = next.Create(cluster, habits);
             var verdict = cluster.Run(trial);
             habits = habits.Merge(habits, trial.Conductor.Habits);
-            next.Add(new TrialEnd(verdict));
+            next.Add(new TrialEnd(verdict, Seconds: cluster.ElapsedNs / 1e9));
             if (isOver?.Invoke(next, verdict) is true)
                 return;
         }
@@ -159,6 +162,13 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         Close(_connections[connection], node);
     }
 
+    public void LimitBuffers(int? bytes) => _bufferBytes = bytes;
+
+    /// <summary>Whether more of a node's bytes wait on one connection than its buffer takes.</summary>
+    public bool IsStillWriting(string node) =>
+        _held.Where(burst => burst.From == node).GroupBy(burst => burst.Connection)
+            .Any(same => same.Sum(each => each.Bytes) > _bufferBytes);
+
     public RoleReport? AskRole(string node) => _nodes[node].IsUp ? _nodes[node].Report : null;
 
     public MemberList? AskMembers(string node) => _nodes[node].Members;
@@ -170,9 +180,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public Request Operate(string node, Operation command)
     {
+        if (command.F == Commands.Transfer && GoesAstray())
+            command = command with { Key = _nodes.Keys.Except([node, command.Key]).First() };
         var request = new Request(node, command);
         var isRefused = (command.F == _system.RefusesAfterPowerCut && _nodes.Values.Any(each => each.HasLostPower)) || command.F switch
         {
+            Commands.Remove when _system.MinVoters > 1 && VotersInLog(node) <= _system.MinVoters => true,
             Commands.Remove => (_system.RefusesOwnRemoval && command.Key == node) || ++_removals % (_system.RefusedRemovals + 1) != 0,
             Commands.Add => _system.AddsOnlyRunningNodes && !_nodes[command.Key].IsUp,
             Commands.Snapshot or Commands.Transfer => _nodes[node].NowMs < _pauseEndsMs.GetValueOrDefault((node, command.F)),
@@ -296,7 +309,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         return null;
     }
 
-    public void Sleep(long ns) => _step += (int)(ns / 1_000_000);
+    public void Sleep(long ns) => (_step, SleptNs) = (_step + (int)(ns / 1_000_000), SleptNs + ns);
 
     public void TakeSnapshot(string node)
     {
@@ -339,8 +352,21 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         var burst = _held.FindLast(each => each.Connection == connection.Id && each.From == from);
         if (burst?.Step != _step)
             _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step) { IsOpening = isOpening && _system.GreetingBytes == 0 });
-        burst.Add(message);
+        var output = new ArrayBufferWriter<byte>();
+        MessageCodec.Encode(message, output);
+        var bytes = output.WrittenCount;
+        for (; bytes > _bufferBytes; bytes -= _bufferBytes.Value)
+        {
+            burst.Add(null, _bufferBytes.Value);
+            burst.FillsBuffer = true;
+            _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step));
+        }
+
+        burst.Add(output.WrittenSpan.ToArray(), bytes);
     }
+
+    private bool GoesAstray() =>
+        (_system.IgnoresSuccessor && ++_transfers % 3 == 0) || (_system.LosesTransferToRequests && _invocations.Count > 0);
 
     private void Step(Action action)
     {
@@ -413,11 +439,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
         public override int Bytes => _written - _taken;
 
-        public void Add(Message message)
+        /// <param name="encoded">The message that these bytes complete; null for none.</param>
+        public void Add(byte[]? encoded, int bytes)
         {
-            var output = new ArrayBufferWriter<byte>();
-            MessageCodec.Encode(message, output);
-            _messages.Enqueue((output.WrittenSpan.ToArray(), _written += output.WrittenCount));
+            _written += bytes;
+            if (encoded is not null)
+                _messages.Enqueue((encoded, _written));
         }
 
         /// <returns>The messages that these bytes complete.</returns>

@@ -28,7 +28,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
-    private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries;
+    private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
     private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll;
     private long? _unansweredTransferMs;
     private NodeId? _lastKnownLeader;
@@ -50,7 +50,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public bool Leads => Replica.Role == Role.Leader;
 
     public RoleReport Report => new(
-        system.ReportsLastKnownLeader ? _lastKnownLeader == id : Leads,
+        system.ReportsLastKnownLeader ? _lastKnownLeader == id
+        : Leads || (system.ElectsItselfAfterPowerCut && HasLostPower && Replica.Role == Role.Candidate),
         system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
         !system.ReportsApplied ? null
         : system.ReportsLogLength ? Replica.LastIndex.Value
@@ -137,7 +138,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             var (slice, before) = (Math.Min(ns, SliceMs * 1_000_000L * system.Slowdown), NowMs);
             Jump(slice);
             ns -= slice;
-            Handle(new Batch([], []));
+            if (!(system.BlocksInWrites && cluster.IsStillWriting(Name)))
+                Handle(new Batch([], []));
             FireTimers(before);
         }
         while (ns > 0);
@@ -152,7 +154,9 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public void Receive(Message message, Incarnation sender)
     {
-        if (system.HangsInLoneTransfer && NowMs - _unansweredTransferMs > 600)
+        if (system.IsDeafAfterRefusal && message is Message.RequestVote candidate && candidate.LastLogIndex < Replica.LastIndex)
+            _deafUntilMs = NowMs + 700;
+        if (NowMs < _deafUntilMs || (system.HangsInLoneTransfer && NowMs - _unansweredTransferMs > 600))
             return;
         _unansweredTransferMs = null;
         if (_contacts.TryGetValue(message.From, out var contact))

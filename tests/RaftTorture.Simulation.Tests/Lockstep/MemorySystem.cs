@@ -56,6 +56,9 @@ internal sealed record MemorySystem(string Name)
         new("a removal that is repeated until it is answered") { RemovalPollMs = 1000 },
         new("a silent voter is demoted") { DemotesAfterMs = 1000 },
         new("a silent voter is removed") { RemovesAfterMs = 1000 },
+        new("no timer fires while a write to a peer blocks") { BlocksInWrites = true },
+        new("at least two voters") { MinVoters = 2 },
+        new("a transfer that only makes the leader step down") { IgnoresSuccessor = true },
         new("the length of the log as the applied index") { ReportsLogLength = true, HasDigests = false },
     ];
 
@@ -179,6 +182,14 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A leader removes a member that is silent for so long.</summary>
     public int? RemovesAfterMs { get; init; }
 
+    public bool BlocksInWrites { get; init; }
+
+    /// <summary>A removal that would leave fewer is refused.</summary>
+    public int MinVoters { get; init; } = 1;
+
+    /// <summary>One in three transfers goes to another node than the one that was named.</summary>
+    public bool IgnoresSuccessor { get; init; }
+
     public bool ReportsLogLength { get; init; }
 
     public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
@@ -230,6 +241,15 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>Another one: a leader that is asked for a snapshot removes a member, although that answers.</summary>
     public bool DropsMemberAtSnapshot { get; init; }
+
+    /// <summary>Another one: a node that has lost power needs no vote to call itself the leader.</summary>
+    public bool ElectsItselfAfterPowerCut { get; init; }
+
+    /// <summary>Another one: with a request open, a transfer goes to another node, and reports success.</summary>
+    public bool LosesTransferToRequests { get; init; }
+
+    /// <summary>Another one: a node hears nobody for an election timeout after a candidate with a shorter log has asked it.</summary>
+    public bool IsDeafAfterRefusal { get; init; }
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 

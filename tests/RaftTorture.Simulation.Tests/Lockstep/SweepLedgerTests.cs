@@ -120,17 +120,13 @@ internal sealed class SweepLedgerTests
     {
         var counted = Fuzz("catch-up/behind", Plain, trials: 1).Episodes.Tallies[0];
         var all = counted.Accidents.SelectMany(
-            each => each.Open.Select(step => $"{new Episode(counted.Activity, [new(each.Accident, step)])}"));
+            each => each.Steps.Select(step => $"{new Episode(counted.Activity, [new(each.Accident, step.Step)])}"));
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1, all));
-        var verdicts = new List<Validity>();
+        var before = search.Ledger.Decide(countsNeeds: true);
 
-        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) =>
-        {
-            verdicts.Add(search.Ledger.Decide(countsNeeds: true));
-            return verdicts.Count == 2;
-        });
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
 
-        Assert.That(verdicts, Is.EqualTo([Validity.Unknown, Validity.Valid]));
+        Assert.That((before, search.Ledger.Decide(countsNeeds: true)), Is.EqualTo((Validity.Unknown, Validity.Valid)));
         Assert.That(search.Episodes.Tallies[0].TriedPairs, Is.Not.Empty);
     }
 
@@ -184,7 +180,7 @@ internal sealed class SweepLedgerTests
 
         MemoryCluster.Sweep(search, _ => system, system.Measure(), (_, _) => true);
 
-        Assert.That(search.Ledger.SkippedChecks().Select(each => each.Check.Check), Is.EqualTo(checks));
+        Assert.That(search.Ledger.SkippedChecks().Select(each => each.Check.Check), Is.EquivalentTo([LastingAccidents.HeldLink, .. checks]));
     }
 
     [Test]

@@ -14,7 +14,7 @@ static enum disk_hold disk_hold;
 static enum disk_fault disk_fault;
 static struct disk_report report;
 static const char *data;
-static int has_written;
+static int has_written, has_refused_submission;
 
 /* --- What a call does, and to which file --- */
 
@@ -182,15 +182,28 @@ static int apply_fault(struct thread *t, registers *r, const struct disk_call *c
     return disk_fault == FULL;
 }
 
+static int is_nonblocking_submission(const struct thread *t, const registers *r) {
+    struct iocb block;
+    i64 address;
+    return !read_memory(t->id, r->rdx, &address, 8) && !read_memory(t->id, address, &block, sizeof block)
+        && block.aio_rw_flags & RWF_NOWAIT;
+}
+
 static void let_pass(struct thread *t, registers *r, const struct disk_call *call) {
+    if (disk_hold == FLUSHES && call->kind == ASYNC_FLUSH && is_nonblocking_submission(t, r))
+        has_refused_submission = 1, skip_call(t, r, -EAGAIN);
     if (apply_fault(t, r, call) && !report.failed.kind) report.failed = *call;
     has_written |= call->kind == WRITE;
 }
 
 /* --- Holding --- */
 
-/* An asynchronous flush is a step, but cannot hang: that would also stop a node that does not wait for it. */
-static int must_wait(enum disk_kind kind) {
+/*
+ * To hold io_submit would also stop a node that does not wait for its write. But with RWF_NOWAIT a busy disk answers EAGAIN, and the node
+ * then submits the write from a thread that may block. That one hangs.
+ */
+static int must_wait(const struct thread *t, const registers *r, enum disk_kind kind) {
+    if (disk_hold == FLUSHES && kind == ASYNC_FLUSH) return has_refused_submission && !is_nonblocking_submission(t, r);
     if (disk_hold == FLUSHES) return kind == FLUSH || kind == SYNC_WRITE;
     if (kind == WRITE) return disk_hold == CALLS_AND_WRITES;
     return (disk_hold == ALL_CALLS || disk_hold == CALLS_AND_WRITES) && kind != NO_DISK_CALL && kind != ALLOCATION;
@@ -200,7 +213,7 @@ void begin_disk_call(struct thread *t, registers *r) {
     struct disk_call call;
     if (!disk_hold && !disk_fault) return;
     describe(t, r, &call);
-    if (!(t->is_held = must_wait(call.kind))) let_pass(t, r, &call);
+    if (!(t->is_held = must_wait(t, r, call.kind))) let_pass(t, r, &call);
 }
 
 /* The one that was reported last stays the first, so that a request is about the call that the harness has seen. */

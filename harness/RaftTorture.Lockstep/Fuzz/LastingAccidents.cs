@@ -1,0 +1,109 @@
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.Member;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>The accidents that last until a <c>heal</c> or the end of their episode, so that others happen inside them.</summary>
+/// <remarks>What each returns says after the audit whether it was seen to hit.</remarks>
+internal static class LastingAccidents
+{
+    /// <summary>The name of a check that may be skipped.</summary>
+    public const string HeldLink = "whether all nodes together serve while one link is held";
+
+    public static Func<bool> Hold(EpisodeRun run, Member sender, Member receiver)
+    {
+        var hasHeld = run.Conductor.Links.Hold(sender, receiver);
+        run.Conductor.Say($"From now on all that {sender} sends to {receiver} is held. Their connections stay open.");
+        return hasHeld;
+    }
+
+    /// <param name="other">Null if there is no such node.</param>
+    public static Func<bool> HoldBoth(EpisodeRun run, Member? other)
+    {
+        if (other is null)
+            return () => false;
+        var (c, node) = (run.Conductor, run.Node);
+        var (there, back) = (c.Links.Hold(node, other), c.Links.Hold(other, node));
+        c.Say($"From now on all traffic between {node} and {other} is held. Their connections stay open.");
+        return () => there() || back();
+    }
+
+    public static Func<bool> Silence(EpisodeRun run)
+    {
+        var (c, node, peer) = (run.Conductor, run.Node, run.Peer);
+        var (there, back) = (c.Links.Silence(node, peer), c.Links.Silence(peer, node));
+        c.Say($"The connections between {node} and {peer} stay open, and deliver nothing more. New ones work.");
+        return () => there() || back();
+    }
+
+    /// <summary>At a disk call, that one hangs, and the node's other calls pass it. Otherwise all its flushes hang.</summary>
+    public static Func<bool> Hang(EpisodeRun run, Member node)
+    {
+        var c = run.Conductor;
+        if (!c.Abilities.OwnsClocks)
+            return () => false;
+        var (before, call) = (node.HungCalls, c.IsHanging(node) ? null : c.Cluster.Nodes.HeldDiskCall(node.Name));
+        var isAtCall = call is { Kind: not DiskCallKind.AsyncFlush };
+        c.HoldFlushes(node, isAtCall ? DiskHold.WaitingCalls : DiskHold.Flushes);
+        if (call is not null && !isAtCall)
+            c.Step(() => c.Cluster.Nodes.ReleaseDiskCall(node.Name)); // It only submits the write, which hangs in another call.
+        c.Say(isAtCall ? "From now on that call hangs." : $"From now on the flushes of {node} hang.");
+        return () => node.HungCalls > before || run.Activity.IsWalk;
+    }
+
+    /// <summary>One node at a time, so that the next one is cut off before the last has caught up.</summary>
+    public static Func<bool> Isolate(EpisodeRun run)
+    {
+        if (run.Conductor.All.Any(node => node.IsAway))
+            Heal(run);
+        run.Node.IsAway = true;
+        run.Conductor.Say($"{run.Node} is cut off, and stays so.");
+        return () => true;
+    }
+
+    public static Func<bool> Heal(EpisodeRun run)
+    {
+        var wasHeld = run.Conductor.LetGo();
+        if (wasHeld)
+            run.Conductor.Say("Nothing is cut off or held back any more.");
+        return () => wasHeld;
+    }
+
+    /// <summary>What still lasts at the end of an episode does so through writes and an election timeout. Then it is healed.</summary>
+    /// <exception cref="FindingException">A majority that is connected does not serve.</exception>
+    public static void End(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        if (c.Links.HasAny || c.All.Any(c.IsHanging))
+        {
+            if (run.LeaderWithout(run.Subject) is { } leader)
+                c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.3);
+            c.Elapse(run.Reachable, LongestTimeout);
+            c.Say($"That lasts while an election timeout passes for {Names(run.Reachable)}.");
+        }
+
+        if (c.Links.Ends is [_, _] ends && run is { Absent: null, Members.IsOpen: false } && c.Quorums.IsOn)
+            RequireService(c, ends);
+        Heal(run);
+    }
+
+    /// <summary>
+    /// Only pre-votes and a leader that steps down keep one end of a broken link from deposing the other for ever (thesis, sections 6.2
+    /// and 9.6). In any other system that end is left out. So it is if the nodes in between may have lost their votes.
+    /// </summary>
+    private static void RequireService(Conductor c, Member[] ends)
+    {
+        c.Links.AreKept = true;
+        if (c.LetGo())
+            c.Say($"All is healed but the link between {Names(ends)}.");
+        var whyNotAll = c.Habits is not { HasPreVotes: true, StepDownNs: not null } ? "that needs pre-votes, and a leader that steps down"
+            : c.Habits.DropsVoters ? Audit.VoterDropped
+            : null;
+        if (whyNotAll is not null)
+            c.Skip(HeldLink, whyNotAll);
+        var nodes = whyNotAll is null ? c.All : c.Others(ends.MinBy(node => (node.Leads, node.Term))!);
+        if (c.TryAwaitService(nodes) is { } leader)
+            c.Say($"Time passes for {Names(nodes)}, and {leader} acknowledges a write.");
+        c.Links.AreKept = false;
+    }
+}

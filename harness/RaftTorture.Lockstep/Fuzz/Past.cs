@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios.Faults;
+using static RaftTorture.Lockstep.NotBuiltException;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Something that a node has been through before an episode. It may have left state behind that nobody resets.</summary>
+/// <param name="Happen">Takes a follower of a healthy cluster.</param>
+/// <param name="Command">The command of the operator that it needs; null for none.</param>
+internal sealed record Past(string Name, Action<EpisodeRun, Member> Happen, string? Command = null)
+{
+    public static ImmutableArray<Past> All { get; } =
+    [
+        new("led", (run, node) => MakeLeader(run.Conductor, node)),
+        new("restart", (run, node) => run.Conductor.Restart(node, PowerTail.Metadata)) { Restarts = true },
+        new("snapshot", TakeSnapshot, Commands.Snapshot),
+        new("install", LogActivities.InstallBefore) { NeedsSnapshots = true },
+        new("rejoin", (run, node) => run.Members.Reach(run.Members.Begin(node)!, Stage.Done), Commands.Remove) { Restarts = true },
+    ];
+
+    public bool Restarts { get; private init; }
+
+    public bool NeedsSnapshots { get; private init; }
+
+    /// <summary>Gives the nodes of an episode their pasts. Afterwards each has its role again.</summary>
+    public static void Build(EpisodeRun run)
+    {
+        var (c, leader, second, third) = run;
+        if (!run.Start.Pasts.Any())
+            return;
+        foreach (var (role, past) in run.Start.Pasts)
+        {
+            var node = new[] { leader, second, third }[role];
+            if (c.Stabilize() == node)
+                MakeLeader(c, node == leader ? second : leader);
+            c.WasDisturbed |= past.Restarts;
+            past.Happen(run, node);
+        }
+
+        if (c.Stabilize() != leader)
+            MakeLeader(c, leader);
+        c.EqualizeLogs(leader);
+    }
+
+    public bool IsPossible(LockstepAbilities abilities) => abilities.Has(Command) && !(Restarts && abilities.WhyNoRestart is not null);
+
+    public override string ToString() => Name;
+
+    private static void MakeLeader(Conductor c, Member node)
+    {
+        Require(Audit.TryMakeLeader(c, node), $"{node} did not become the leader");
+        c.Say($"{node} is made the leader{c.ForTerm(node)}.");
+    }
+
+    private static void TakeSnapshot(EpisodeRun run, Member node) =>
+        Require(LogActivities.TryCompact(run.Conductor, node, run.Conductor.Others(node)), $"{node} took no snapshot");
+}

@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using RaftTorture.Scenarios;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>How an episode's start differs from the default of its activity, as in <c>lag=3 tail=90 second=led+restart</c>.</summary>
+internal sealed record StartingState(ImmutableArray<(string Name, string Value)> Settings)
+{
+    public static readonly StartingState Default = new([]);
+
+    /// <summary>The settings that have a <see cref="Past"/>, in the order of <see cref="EpisodeRun"/>'s nodes.</summary>
+    private static readonly string[] Roles = ["leader", "second", "third"];
+
+    private static readonly Quantity[] Quantities =
+    [
+        new("lag", Min: 0, MaxDrawn: 200, Max: 2000, activity => activity is { IsRecovery: false, Id: not "transfer/no-majority" }),
+        new("tail", Min: 1, MaxDrawn: 300, Max: 2000, activity => activity is { HasConflict: true, Name: not "failover" }),
+        new("terms", Min: 1, MaxDrawn: 3, Max: 20, activity => activity.IsCatchUp),
+        new("ahead", Min: 1, MaxDrawn: 3, Max: 20, activity => activity.IsCatchUp || activity.Id == "election/higher-term"),
+        new("values", Min: 100, MaxDrawn: Clients.TearingBytes, Max: 60_000, activity => !activity.IsRecovery),
+        new("buffer", Min: 4096, MaxDrawn: 16_384, Max: LinkFaults.OrdinaryBufferBytes, activity => !activity.IsRecovery),
+    ];
+
+    /// <summary>The writes that a node lacks, or that come before the activity. Each number is null for the activity's default.</summary>
+    public int? Lag => Number("lag");
+
+    /// <summary>The entries that only a deposed leader has.</summary>
+    public int Tail => Number("tail") ?? 5;
+
+    /// <summary>The further leaders that a node misses.</summary>
+    public int Terms => Number("terms") ?? 0;
+
+    /// <summary>How often it becomes a candidate meanwhile.</summary>
+    public int? Ahead => Number("ahead");
+
+    /// <inheritdoc cref="Chains.LastBytes"/>
+    public int ValueBytes => Number("values") ?? 0;
+
+    /// <inheritdoc cref="LinkFaults.BufferBytes"/>
+    public int? BufferBytes => Number("buffer");
+
+    /// <summary>What the nodes go through before the episode, each with the index of its role.</summary>
+    public IEnumerable<(int Role, Past Past)> Pasts =>
+        from setting in Settings
+        where Roles.Contains(setting.Name)
+        from name in setting.Value.Split('+')
+        select (Array.IndexOf(Roles, setting.Name), Past.All.First(past => past.Name == name));
+
+    /// <summary>Draws about half of the numbers, each order of magnitude equally often. One start in four gives a node a past.</summary>
+    public static StartingState Draw(Activity activity, bool hasTerms, IReadOnlyList<Past> possible, ref SeededRandom random)
+    {
+        var settings = new List<(string, string)>();
+        foreach (var each in Quantities.Where(each => each.Applies(activity) && (hasTerms || each.Name != "ahead")))
+        {
+            var number = (int)((each.Min + 1) * Math.Pow((each.MaxDrawn + 2.0) / (each.Min + 1), random.Fraction())) - 1;
+            if (random.Below(2) == 0)
+                settings.Add((each.Name, $"{number}"));
+        }
+
+        if (random.Below(4) == 0)
+            settings.Add((random.Pick(Roles), string.Join('+', random.Shuffle(possible).Take(1 + random.Below(2)))));
+        return new([.. settings]);
+    }
+
+    /// <param name="refusal">Makes the exception for a mistake.</param>
+    public static StartingState Parse(Activity activity, string[] words, Func<string, Exception> refusal)
+    {
+        var quantities = Array.FindAll(Quantities, each => each.Applies(activity));
+        string[] names = [.. quantities.Select(each => each.Name), .. activity.IsFirstStart ? [] : Roles];
+        var known = names is [] ? "none" : $"{string.Join("=, ", names)}=";
+        var settings = new List<(string Name, string Value)>();
+        foreach (var word in words)
+        {
+            if (word.Split('=') is not [var name, var value] || !names.Contains(name))
+                throw refusal($"'{word}' is not a setting of {activity}, which has {known}");
+            if (settings.Exists(each => each.Name == name))
+                throw refusal($"'{name}' is set twice");
+            if (Array.Find(quantities, each => each.Name == name) is { } quantity && !quantity.Allows(value))
+                throw refusal($"'{name}' must be a number from {quantity.Min} to {quantity.Max}, not '{value}'");
+            if (Roles.Contains(name) && value.Split('+').Except(Past.All.Select(past => past.Name)).FirstOrDefault() is { } unknown)
+                throw refusal($"unknown past '{unknown}': choose from {string.Join(", ", Past.All)}, joined by '+'");
+            settings.Add((name, value));
+        }
+
+        return settings is [] ? Default : new([.. settings]);
+    }
+
+    /// <summary>With a space before each setting.</summary>
+    public override string ToString() => string.Concat(Settings.Select(each => $" {each.Name}={each.Value}"));
+
+    private int? Number(string name) =>
+        Settings.FirstOrDefault(each => each.Name == name).Value is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
+
+    private sealed record Quantity(string Name, int Min, int MaxDrawn, int Max, Predicate<Activity> Applies)
+    {
+        public bool Allows(string text) =>
+            int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= Min && n <= Max;
+    }
+}

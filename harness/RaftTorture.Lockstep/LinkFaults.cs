@@ -1,0 +1,97 @@
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>The faults of links that last: held links, silent connections and small buffers. No node sees a connection end.</summary>
+internal sealed class LinkFaults(Conductor c)
+{
+    /// <summary>Linux gives a new connection more than this, so no system is blamed for what it does with less.</summary>
+    public const int OrdinaryBufferBytes = 64 * 1024;
+
+    private readonly HashSet<(string From, string To)> _held = [];
+
+    /// <summary>For each direction, the newest of its connections that are silent. Later ones have higher numbers.</summary>
+    private readonly Dictionary<(string From, string To), int> _silent = [];
+
+    private readonly Dictionary<(string From, string To), long> _blockedBytes = [];
+    private int _newestConnection = -1;
+
+    public bool HasAny => _held.Count + _silent.Count > 0;
+
+    /// <summary>The nodes at the ends of the links that are held or silent.</summary>
+    public Member[] Ends => [.. c.All.Where(node => _held.Concat(_silent.Keys).Any(link => IsAt(link, node)))];
+
+    /// <summary>Whether <see cref="Heal"/> does nothing, because the cluster must serve with these faults.</summary>
+    public bool AreKept { get; set; }
+
+    /// <summary>How many bytes a connection takes before its sender must wait; null for megabytes.</summary>
+    public int? BufferBytes { get; private set; }
+
+    public bool Blocks(Burst burst) => HasAny && (_held.Contains((burst.From, burst.To)) || IsSilent(burst));
+
+    /// <summary>Holds all that one node sends to another, also on new connections. It arrives when the link heals.</summary>
+    /// <returns>Says whether any bytes were held.</returns>
+    public Func<bool> Hold(Member sender, Member receiver) => Begin(sender, receiver, link => _held.Add(link));
+
+    /// <summary>The connections that are open deliver nothing more in this direction. New ones work, also if the link was held.</summary>
+    /// <inheritdoc cref="Hold"/>
+    public Func<bool> Silence(Member sender, Member receiver) => Begin(sender, receiver, link =>
+    {
+        _held.Remove(link);
+        _silent[link] = _newestConnection;
+    });
+
+    /// <summary>Ends the silent connections, and delivers what the held links have.</summary>
+    /// <returns>Whether there was a fault to heal.</returns>
+    public bool Heal()
+    {
+        if (!HasAny || AreKept)
+            return false;
+        var blocked = c.Cluster.Nodes.Held.Where(Blocks).ToLookup(IsSilent);
+        _held.Clear();
+        _silent.Clear();
+        c.Lose([.. blocked[true]]);
+        foreach (var burst in blocked[false])
+            c.Release(burst, burst.Bytes);
+        return true;
+    }
+
+    /// <summary>Forgets the faults of a node whose traffic is lost.</summary>
+    public void Forget(Member node)
+    {
+        _held.RemoveWhere(link => IsAt(link, node));
+        foreach (var link in _silent.Keys.Where(link => IsAt(link, node)).ToList())
+            _silent.Remove(link);
+    }
+
+    /// <inheritdoc cref="ISteppedNodes.LimitBuffers"/>
+    public void LimitBuffers(int? bytes)
+    {
+        if (bytes != BufferBytes)
+            c.Step(() => c.Cluster.Nodes.LimitBuffers(BufferBytes = bytes));
+    }
+
+    /// <summary>Called for each burst that a node sends.</summary>
+    public void NoteSent(Burst burst)
+    {
+        _newestConnection = Math.Max(_newestConnection, burst.Connection);
+        if (!Blocks(burst))
+            return;
+        _blockedBytes[(burst.From, burst.To)] = _blockedBytes.GetValueOrDefault((burst.From, burst.To)) + burst.Bytes;
+        c.Record(MoveKind.Park, burst, burst.Bytes);
+    }
+
+    private static bool IsAt((string From, string To) link, Member node) => link.From == node.Name || link.To == node.Name;
+
+    private bool IsSilent(Burst burst) => burst.Connection <= _silent.GetValueOrDefault((burst.From, burst.To), -1);
+
+    private Func<bool> Begin(Member sender, Member receiver, Action<(string From, string To)> add)
+    {
+        var link = (sender.Name, receiver.Name);
+        var (waiting, before) = (c.Waiting([sender], [receiver]), _blockedBytes.GetValueOrDefault(link));
+        add(link);
+        foreach (var burst in waiting)
+            NoteSent(burst);
+        return () => _blockedBytes.GetValueOrDefault(link) > before;
+    }
+}

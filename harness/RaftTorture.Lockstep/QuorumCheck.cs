@@ -1,0 +1,95 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>Finds a new leader, or an acknowledged write, without bytes from a majority.</summary>
+/// <remarks>Any byte counts as a vote or an acknowledgement. So this misses some mistakes, and needs to know no protocol.</remarks>
+internal sealed class QuorumCheck(Conductor c)
+{
+    /// <summary>The name of the check, for when it is skipped.</summary>
+    public const string Name = "whether each new leader and each write has bytes from a majority";
+
+    /// <summary>The last delivery on each link: its number, and the receiver's clock.</summary>
+    private readonly Dictionary<(string From, string To), (long Number, long ClockNs)> _heard = [];
+
+    /// <summary>For each open write, the number of the last delivery before it.</summary>
+    private readonly Dictionary<Request, long> _writes = [];
+
+    /// <summary>For each node, its highest term, and when on its clock it last reported that one and a lower one.</summary>
+    private readonly Dictionary<Member, (long Term, long SeenNs, long? LowerNs)> _terms = [];
+
+    private long _deliveries;
+
+    /// <summary>While it is off, it only takes notes.</summary>
+    public bool IsOn { get; set; }
+
+    public void NoteDelivery(Burst burst)
+    {
+        if (burst.Bytes > 0)
+            _heard[(burst.From, burst.To)] = (++_deliveries, c.Named(burst.To).ClockNs);
+    }
+
+    public void NoteRequest(Request request)
+    {
+        if (IsOn && request.IsWrite)
+            _writes[request] = _deliveries;
+    }
+
+    /// <summary>A write may be forwarded or redirected, so any node may be the one that has heard the majority.</summary>
+    /// <exception cref="FindingException">The write has succeeded, and none has.</exception>
+    public void CheckAnswer(Request request)
+    {
+        if (!_writes.Remove(request, out var sentAt) || !request.IsOk || !IsOn)
+            return;
+        if (MayBeMajority(c.Named(request.Node), 1 + c.All.Max(node => HeardBy(node).Length)))
+            return;
+        var message = $"{request.Node} acknowledged a write of {request.Operation.Key} without a majority: since the request, "
+            + $"it has received bytes from {Describe(HeardBy(c.Named(request.Node)))}";
+        throw new FindingException(RuleOutcome.Replicas, message) { Symptom = Symptoms.MinorityCommit };
+
+        Member[] HeardBy(Member node) => Senders(node, heard => heard.Number > sentAt);
+    }
+
+    /// <summary>The votes of a term come after the node has reported a lower one. That report may lag by half an election time.</summary>
+    /// <param name="isNewLeader">Whether no node was seen to lead this term before.</param>
+    /// <exception cref="FindingException">It leads, and has not heard a majority since then.</exception>
+    public void CheckRole(Member node, RoleReport report, bool isNewLeader)
+    {
+        // A node may report no term while it starts, and its last durable one while a flush hangs.
+        var isKnown = _terms.TryGetValue(node, out var known);
+        if (!IsOn || report.Term < Math.Max(1, known.Term) || (!isNewLeader && c.Cluster.Nodes.HeldDiskCall(node.Name) is not null))
+            return;
+        var lowerNs = isKnown && report.Term > known.Term ? known.SeenNs : known.LowerNs;
+        _terms[node] = (report.Term, node.ClockNs, lowerNs);
+        if (!isNewLeader || lowerNs is null)
+            return;
+        var voters = Senders(node, heard => heard.ClockNs >= lowerNs - (c.Habits.ElectionNs / 2));
+        if (MayBeMajority(node, 1 + voters.Length))
+            return;
+        var message = $"{node} leads term {report.Term} without a majority: since it reported a lower term, "
+            + $"it has received bytes from {Describe(voters)}";
+        throw new FindingException(RuleOutcome.Elections, message) { Symptom = Symptoms.MinorityLeader };
+    }
+
+    private string Describe(Member[] senders) =>
+        $"{(senders is [] ? "none" : $"only {Member.Names(senders)}")} of its {c.All.Length - 1} peers";
+
+    private Member[] Senders(Member node, Predicate<(long Number, long ClockNs)> counts) =>
+        Array.FindAll(c.All, peer => _heard.TryGetValue((peer.Name, node.Name), out var heard) && counts(heard));
+
+    /// <summary>Whether so many nodes are a majority of the fewest voters that a sound node can count on.</summary>
+    private bool MayBeMajority(Member node, int count)
+    {
+        // A node that has joined may be listed as a voter long before it is one.
+        var voters = Math.Min(c.All.Count(each => !each.WasReplaced), Math.Max(2, c.All.Count(each => !each.HasJoined)));
+        if (count > voters / 2)
+            return true;
+
+        // A system may drop silent voters. The node is then at most one such change ahead of the others, whose lists say how far that is.
+        return c.All.Any(each => each.WasSilent || each.MayBeDropped) && c.Others(node).Any(peer => count > (VotersOf(peer) - 1) / 2);
+
+        int VotersOf(Member peer)
+        {
+            var listed = peer.BeganAsVoter ? c.Cluster.AskMembers(peer.Name)?.Voters : null;
+            return c.All.Count(each => !each.IsBeingReplaced && listed?.Contains(each.Name) is not false);
+        }
+    }
+}
