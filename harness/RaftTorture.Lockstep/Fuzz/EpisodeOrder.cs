@@ -6,14 +6,11 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>Chooses the next episode of a search.</summary>
 /// <remarks>
 /// The activity that has had the least time is next. Its first turn counts its steps. Then it gets single accidents, and later mostly
-/// drawn episodes. No activity, accident or step has a weight.
+/// drawn episodes. No activity and no accident has a weight.
 /// </remarks>
 internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, SeededRandom random)
 {
-    /// <summary>An activity gets only single accidents for so many turns, unless this share of the time has passed.</summary>
-    private const int SingleTurns = 4;
-
-    /// <inheritdoc cref="SingleTurns"/>
+    /// <summary>An activity gets only single accidents until it has had each of them, or this share of the time has passed.</summary>
     private const double SingleShare = 1.0 / 3;
 
     /// <summary>After that, one turn in so many goes to a single accident, so that all of them are tried in the end.</summary>
@@ -64,7 +61,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
         // An accident completes a start, which leaves no step for a second one.
         var wantsSingle = activity.IsRecovery || tally.IsWaiting || (tally.Turns + 1) % SingleOneIn == 0
-            || (tally.Turns < SingleTurns && slot.ElapsedShare < SingleShare);
+            || (slot.ElapsedShare < SingleShare && fitting.Exists(each => each.HasOpenSteps && TurnsOf(each, activity) == 0));
         return wantsSingle && fitting.FindAll(each => each.HasOpenSteps) is [_, ..] open ? ChooseSingle(tally, open, slot)
             : fitting is [] || activity.IsRecovery ? null
             : WithStart(activity, DrawSeveral(tally, fitting, possible), slot);
@@ -77,18 +74,23 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>The accident that the activity has had least from any start, at the class of steps that it has had least.</summary>
     private Episode ChooseSingle(ActivityTally tally, List<AccidentTally> open, EpisodeSlot slot)
     {
-        var name = tally.Activity.Name;
+        var activity = tally.Activity;
 
         // The verdict waits for a first hit, and those that need large values or a removed node often miss.
-        var single = _random.Shuffle(open).MinBy(each => (
-            tally.IsWaiting && each.Accident.Prepare is not null, !slot.Learns(each.Accident.Command),
-            _turns.GetValueOrDefault((each.Accident, name, null))))!;
-        var steps = _random.Shuffle(single.Open.GroupBy(step => step.Class))
-            .MinBy(same => _turns.GetValueOrDefault((single.Accident, name, same.Key)))!;
-        foreach (var key in new[] { (single.Accident, name, null), (single.Accident, name, (string?)steps.Key) })
-            _turns[key] = _turns.GetValueOrDefault(key) + 1;
-        return new(tally.Activity, [new(single.Accident, _random.Pick([.. steps]).Step)]);
+        var single = _random.Shuffle(open).MinBy(each =>
+            (tally.IsWaiting && each.Accident.Prepare is not null, !slot.Learns(each.Accident.Command), TurnsOf(each, activity)))!;
+
+        // An activity does its work at its first disk call and in its largest burst. A recovery relies on its files only at its end.
+        var step = TurnsOf(single, activity) == 0 && (single.Accident.NeedsBurst || single.Accident.Steps.HasFlag(StepKind.Disk))
+            ? single.Open.MaxBy(each => (activity.IsRecovery && each.Step == StepId.End, each.Call is not null, each.Bytes))!
+            : _random.Shuffle(single.Open).MinBy(each => TurnsOf(single, activity, each.Class))!;
+        foreach (var stepClass in new[] { null, step.Class })
+            _turns[(single.Accident, activity.Name, stepClass)] = TurnsOf(single, activity, stepClass) + 1;
+        return new(activity, [new(single.Accident, step.Step)]);
     }
+
+    private int TurnsOf(AccidentTally single, Activity activity, string? stepClass = null) =>
+        _turns.GetValueOrDefault((single.Accident, activity.Name, stepClass));
 
     /// <summary>Draws an accident at a step. Moves follow it, or one time in four an accident at another step.</summary>
     private AccidentAt[] DrawSeveral(ActivityTally tally, List<AccidentTally> fitting, List<Accident> possible)
@@ -115,7 +117,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
 /// <summary>The place in a trial for which an episode is chosen.</summary>
 /// <param name="Nodes">How many the episode must need, so that it is repeated on as many; null for any number.</param>
-/// <param name="Abilities">Null until an episode has ended.</param>
+/// <param name="Abilities">Null until a trial has had a cluster.</param>
 /// <param name="Running">The episodes of the other trials.</param>
 /// <param name="ElapsedShare">The share of the time limit that has passed.</param>
 internal sealed record EpisodeSlot(
@@ -128,8 +130,9 @@ internal sealed record EpisodeSlot(
 
     public bool HasSize(int needed) => needed == (Nodes ?? needed);
 
-    /// <summary>What one trial is learning, the others wait for.</summary>
+    /// <summary>Whether an activity can run here now. What one trial is learning, the others wait for.</summary>
     public bool Fits(Activity activity) => (IsFirst || !activity.IsFirstStart)
+        && (Abilities is null || activity.WhyUntestable(Abilities, Habits) is null)
         && (IsLearned(activity.Command) || MayLearn(activity.Command!))
         && !(IsUnknown(activity) && Running.Any(other => other.Activity.Name == activity.Name && IsUnknown(other.Activity)));
 

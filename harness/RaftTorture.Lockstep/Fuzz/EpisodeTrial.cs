@@ -208,7 +208,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             CommandMoves.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
 
         // An election costs as much as a short episode, and what keeps the followers from one lasts until the end of the trial.
-        if (run.Members.HasAny || run.Activity.IsWalk || Begun % EpisodesOfRound == 0 || (AskForNext is null && Begun == _episodes.Length))
+        var mayBeLast = Begun % EpisodesOfRound == 0 || (AskForNext is null ? Begun == _episodes.Length : run == _firstStart);
+        if (run.Members.HasAny || run.Activity.IsWalk || mayBeLast)
             Audit.RequireMajorityWithout(c, c.AwaitService(c.All), c.All);
         if (run.Members.HasAny)
             run.Members.RequireKept();

@@ -26,7 +26,7 @@ internal sealed class EpisodeOrderTests
     {
         var given = Give("catch-up", episodes: 300).Where(episode => !episode.Accidents.IsEmpty).ToList();
 
-        Assert.That(given.Take(12).Select(episode => episode.Accidents.Single().Accident), Is.Unique);
+        Assert.That(given.Take(25).Select(episode => episode.Accidents.Single().Accident), Is.Unique);
         Assert.That(given.Count(episode => episode.Accidents.Length > 1), Is.InRange(given.Count / 2, given.Count * 3 / 4));
         Assert.That(given.Select(episode => episode.Start.Tail).Distinct().Count(), Is.GreaterThan(10));
     }
