@@ -499,6 +499,8 @@ internal sealed class Conductor
 
     private void Started(Member node)
     {
+        if (node.IsLeaving)
+            Cluster.AllowExit(node.Name); // An election may restart a voter whose removal is open.
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
         node.HighestApplied = null;
         AskRole(node);

@@ -65,6 +65,12 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether that has begun in this scenario. Some node may not count it as a voter then.</summary>
     public bool WasReplaced { get; set; }
 
+    /// <summary>
+    /// Whether the log may have a configuration with only this voter. It must never lose its disk then: while it catches up under the same
+    /// id, it would reach that entry, and rightly elect itself.
+    /// </summary>
+    public bool WasOnlyVoter { get; set; }
+
     /// <summary>Whether it has ever started as a new member.</summary>
     public bool HasJoined { get; set; }
 

@@ -128,25 +128,28 @@ internal sealed record EpisodeSlot(
     /// <summary>Whether no accident has happened to the cluster.</summary>
     public bool IsFresh { get; init; } = true;
 
+    /// <summary>False once a node <see cref="Member.WasOnlyVoter"/>.</summary>
+    public bool MayRemove { get; init; } = true;
+
     public bool HasSize(int needed) => needed == (Nodes ?? needed);
 
     /// <summary>Whether an activity can run here now. What one trial is learning, the others wait for.</summary>
     public bool Fits(Activity activity) => (IsFirst || !activity.IsFirstStart)
         && (Abilities is null || activity.WhyUntestable(Abilities, Habits) is null)
-        && (IsLearned(activity.Command) || MayLearn(activity.Command!))
+        && (CanUse(activity.Command) || MayLearn(activity.Command!))
         && !(IsUnknown(activity) && Running.Any(other => other.Activity.Name == activity.Name && IsUnknown(other.Activity)));
 
     /// <summary>Whether an accident or a past may use a command.</summary>
-    public bool Allows(string? command) => IsLearned(command) || Learns(command);
+    public bool Allows(string? command) => CanUse(command) || Learns(command);
 
     /// <summary>Whether an episode with this command would be the first to try it. That needs a cluster that has had no accident.</summary>
     public bool Learns(string? command) => command is not null && !Habits.CommandNs.ContainsKey(command) && MayLearn(command);
 
-    /// <summary>A change of members that has failed leaves its cluster useless, so it is tried anew each time.</summary>
-    public bool IsLearned(string? command) =>
-        command is null || (Habits.CommandNs.TryGetValue(command, out var ns) && (ns is not null || command != Commands.Remove));
+    /// <summary>Whether a command was tried before. A change of members must also have worked, or it would spoil the cluster.</summary>
+    public bool CanUse(string? command) => command is null
+        || (Habits.CommandNs.TryGetValue(command, out var ns) && (command != Commands.Remove || (ns is not null && MayRemove)));
 
-    private bool MayLearn(string command) => IsFresh && !Running.Any(other => other.UsedCommands.Contains(command));
+    private bool MayLearn(string command) => IsFresh && MayRemove && !Running.Any(other => other.UsedCommands.Contains(command));
 
     private bool IsUnknown(Activity activity) =>
         activity.HasOneVoter ? Habits.ShrinksToOne is null : activity.Name == "install-snapshot" && Habits.SnapshotEntries is null;

@@ -94,14 +94,15 @@ internal sealed class EpisodeSearch
         End(batch, last, last.ElapsedNs);
         c.Habits = Learn(c);
         var nodes = HasFixedSize && WhyNoBystander is null ? (int?)null : batch.Episodes[0].MinNodes;
-        var slot = SlotFor(nodes, elapsedShare) with { IsFirst = false, IsFresh = !c.WasDisturbed };
+        var mayRemove = !c.All.Any(node => node.WasOnlyVoter);
+        var slot = SlotFor(nodes, elapsedShare) with { IsFirst = false, IsFresh = !c.WasDisturbed, MayRemove = mayRemove };
         var count = batch.Episodes.Length;
         var mustEnd = count % EpisodeTrial.EpisodesOfRound == 0
             && (count == EpisodesOfTrial || nodes > Episode.NodeCount || Tallies.Any(WaitsForCluster));
         return !mustEnd && _order.Choose(slot) is { } next ? Give(batch, next).Episodes[^1] : null;
 
         bool WaitsForCluster(ActivityTally tally) => tally is { IsWaiting: true, Activity: var activity }
-            && (activity.IsFirstStart || !slot.HasSize(activity.MinNodes) || !slot.IsLearned(activity.Command));
+            && (activity.IsFirstStart || !slot.HasSize(activity.MinNodes) || !slot.CanUse(activity.Command));
     }
 
     /// <summary>Takes what a trial knows of the system. An activity that needs something that is missing gets no episode.</summary>

@@ -119,6 +119,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var hasFailed = c.Habits.CommandNs.GetValueOrDefault(Commands.Remove, 0) is null;
         return episode.Activity.WhyUntestable(c.Abilities, c.Habits)
             ?? (episode.MinNodes > Math.Min(c.All.Length, c.Abilities.Voters ?? int.MaxValue) ? $"needs {episode.MinNodes} voters"
+            : episode.Activity.HasOneVoter && c.All.Length > Episode.NodeCount ? $"needs {Episode.NodeCount} nodes, not {c.All.Length}"
             : impossible is { NeedsPowerCut: true } && c.Abilities.WhyNoPowerCut is { } why
                 ? $"needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(why)}"
             : impossible is not null ? $"{impossible} needs restarts or a command under 'operator' that this system lacks"

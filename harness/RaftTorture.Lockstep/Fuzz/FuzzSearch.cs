@@ -146,7 +146,9 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
         if (trial is not null)
             episodes.Learn(trial.Conductor);
         return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"))
-            + (failure is null ? "" : $"\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}");
+            + (failure is not null ? $"\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}"
+                : outcomes.Count < begun.Length ? $"\n    {begun[^1]}: cut short while it waited for {trial?.Conductor.Awaited}"
+                : "");
 
         static string Describe(EpisodeOutcome outcome) =>
             outcome.WhyNot ?? $"{outcome.Steps.Length} steps in {outcome.ElapsedNs / 1e9:0.0} s";

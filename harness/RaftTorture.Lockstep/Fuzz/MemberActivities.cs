@@ -61,7 +61,7 @@ internal static class MemberActivities
         var changes = new MemberChanges(c) { DemandsChanges = false };
         try
         {
-            changes.Reach(BeginLastRemoval(c, changes, changes.Begin(c.Others(c.Stabilize())[^1])!).Removal, Stage.Empty);
+            changes.Reach(BeginLastRemoval(c, changes, changes.Require(c.Others(c.Stabilize())[^1])).Removal, Stage.Empty);
             changes.Restore();
             c.Habits = c.Habits with { ShrinksToOne = true };
         }
@@ -72,6 +72,7 @@ internal static class MemberActivities
         }
 
         c.Stabilize();
+        Audit.TryMakeLeader(c, c.All.First(node => node.WasOnlyVoter));
     }
 
     public static void Promote(EpisodeRun run)
@@ -113,12 +114,14 @@ internal static class MemberActivities
     {
         changes.Reach(first, Stage.Empty);
         var leader = changes.AwaitService();
-        return (leader, changes.Begin(c.Others(leader)[0], leavesOneVoter: true)!);
+        var removal = changes.Require(c.Others(leader)[0], leavesOneVoter: true);
+        leader.WasOnlyVoter = true;
+        return (leader, removal);
     }
 
     private static Replacement Begin(EpisodeRun run, Member member)
     {
         run.Conductor.Chains.Extend(run.Leader, run.Conductor.Others(run.Leader), run.Start.Lag ?? Chains.Count);
-        return run.Members.Begin(member) ?? throw new NotBuiltException($"{member} cannot leave while another node is out");
+        return run.Members.Require(member);
     }
 }

@@ -62,12 +62,12 @@ internal sealed class MemberChanges(Conductor c)
 
     /// <summary>Notes that a node is to be replaced. Nothing is asked for yet.</summary>
     /// <param name="leavesOneVoter">Whether it is the second of three to go, after the first has lost its disk.</param>
-    /// <returns>Null if it is being replaced already, or if too many others are.</returns>
+    /// <returns>Null if it is being replaced already, if too many others are, or if it <see cref="Member.WasOnlyVoter"/>.</returns>
     /// <exception cref="NotBuiltException">The members cannot be read.</exception>
     public Replacement? Begin(Member node, bool leavesOneVoter = false)
     {
         // Of five, two empty nodes and one that has missed their removal would be a majority without the data.
-        if (Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 || leavesOneVoter ? 2 : 1))
+        if (node.WasOnlyVoter || Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 || leavesOneVoter ? 2 : 1))
             return null;
         if (!HasAny && !c.WasDisturbed && Service.LeaderAmong(c.All) is { } leader)
         {
@@ -82,6 +82,11 @@ internal sealed class MemberChanges(Conductor c)
         _all.Add(new Replacement(node));
         return _all[^1];
     }
+
+    /// <summary>Like <see cref="Begin"/>, for a script that cannot go on without it.</summary>
+    /// <exception cref="NotBuiltException">The node cannot leave.</exception>
+    public Replacement Require(Member node, bool leavesOneVoter = false) => Begin(node, leavesOneVoter) ?? throw new NotBuiltException(
+        $"{node} cannot leave {(node.WasOnlyVoter ? "after it was the only voter" : "while another node is out")}");
 
     /// <summary>Asks a node once for the next change of a replacement.</summary>
     public Request Ask(Replacement replacement, Member asked)

@@ -15,7 +15,7 @@ internal sealed record Past(string Name, Action<EpisodeRun, Member> Happen, stri
         new("restart", (run, node) => run.Conductor.Restart(node, PowerTail.Metadata)) { Restarts = true },
         new("snapshot", TakeSnapshot, Commands.Snapshot),
         new("install", LogActivities.InstallBefore) { NeedsSnapshots = true },
-        new("rejoin", (run, node) => run.Members.Reach(run.Members.Begin(node)!, Stage.Done), Commands.Remove) { Restarts = true },
+        new("rejoin", (run, node) => run.Members.Reach(run.Members.Require(node), Stage.Done), Commands.Remove) { Restarts = true },
     ];
 
     public bool Restarts { get; private init; }

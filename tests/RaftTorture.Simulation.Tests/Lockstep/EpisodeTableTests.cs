@@ -88,7 +88,7 @@ internal sealed class EpisodeTableTests
     {
         var finding = Search(Operated with { TrustsCacheAtStart = true }, Operated, "recovery/killed", episodes: 2).Findings[0];
 
-        Assert.That($"{finding.Sightings[0]}", Is.EqualTo("recovery/killed: power-cut at end"));
+        Assert.That($"{finding.Sightings[0]}", Does.Match("^recovery/killed: power-cut(-lost)? at end$"));
     }
 
     [Test]

@@ -119,6 +119,14 @@ internal sealed class LastingAccidentTests
         Assert.That(story.SkipWhile(each => !each.Contains("loses power")), Has.Some.Match(@"lists the voters n\d(,| and)"));
     }
 
+    [Test]
+    public void A_node_that_was_the_only_voter_never_loses_its_disk()
+    {
+        var c = Play(Operated, "members/shrink").Trial.Conductor;
+
+        Assert.That(c.All.Where(node => new MemberChanges(c).Begin(node) is null).Select(node => node.HasJoined), Is.EqualTo([false]));
+    }
+
     [TestCase("C03", "catch-up/behind", "none of its 2 peers")]
     [TestCase("E10", "walk/four", "of its 3 peers")]
     public void A_write_without_bytes_from_a_majority_is_found_although_it_is_never_lost(string mutant, string episode, string heard)

@@ -180,7 +180,8 @@ internal sealed class SweepLedgerTests
 
         MemoryCluster.Sweep(search, _ => system, system.Measure(), (_, _) => true);
 
-        Assert.That(search.Ledger.SkippedChecks().Select(each => each.Check.Check), Is.EquivalentTo([LastingAccidents.HeldLink, .. checks]));
+        Assert.That(
+            search.Ledger.SkippedChecks().Select(each => each.Check.Check), Is.EquivalentTo([LastingAccidents.HeldLink, .. checks]));
     }
 
     [Test]
