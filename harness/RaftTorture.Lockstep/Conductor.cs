@@ -65,6 +65,9 @@ internal sealed class Conductor
     /// </summary>
     public bool RunsEpisodes { get; set; }
 
+    /// <summary>Whether an unresolved episode will be run again by itself, so that this trial can leave a doubt to that one.</summary>
+    public bool IsSearching { get; set; }
+
     /// <summary>Whether an applied index that goes back ends the trial.</summary>
     public bool WatchesApplied { get; set; }
 

@@ -58,7 +58,7 @@ internal static class Service
         c.Awaited = $"{Names(majority)} to serve";
 
         // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
-        var expectsExcuse = !isRepeat && (change is not null || (c.Habits.DropsVoters && MayHideChange()));
+        var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Habits.DropsVoters && MayHideChange()));
         var (deadline, write) = (new Deadline(c) { WaitsInRealTime = !expectsExcuse }, new ProbeWrite(c));
         var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
         try
@@ -89,8 +89,9 @@ internal static class Service
 
             if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom))
                 throw;
-            c.Skip(Audit.EachMajority, "one served only after all nodes had been connected, while the voters could change");
-            return c.TryAwaitService(majority, voters, change, isRepeat: true);
+            var leader = c.TryAwaitService(majority, voters, change, isRepeat: true);
+            c.WhyUnresolved ??= leader is null ? null : $"{stall.Message}; they served after all nodes had been connected";
+            return leader;
         }
 
         Member? GiveUp(string why)

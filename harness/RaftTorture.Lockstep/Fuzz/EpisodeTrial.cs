@@ -37,6 +37,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     protected override void Play()
     {
         (Conductor.RunsEpisodes, Conductor.WatchesApplied, Conductor.Quorums.IsOn) = (true, true, DoAllVote);
+        Conductor.IsSearching = AskForNext is not null;
         for (var episode = _episodes.FirstOrDefault(); episode is not null;)
         {
             (Begun, HasBegun) = (Begun + 1, true);
@@ -81,7 +82,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         }
 
         var whyNot = failed?.Message ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"))
-            ?? (run == _firstStart ? c.WhyUnresolved : null);
+            ?? c.WhyUnresolved;
         return (new EpisodeOutcome(episode, whyNot)
         {
             IsNeed = failed is { IsNeed: true },

@@ -104,7 +104,8 @@ internal static class LogActivities
         c.Elapse(c.All, LongestTimeout, () => !command!.IsOpen);
         run.Restart(node, PowerTail.Metadata);
 
-        bool IsDone() => CommandMoves.HasSnapshot(node, command, before);
+        // The command may time out while the node goes on writing.
+        bool IsDone() => CommandMoves.HasSnapshot(node, command, before) || (command is { IsOpen: false } && node.Snapshot > before);
     }
 
     /// <summary>Asks a node for a snapshot, or else gives it the time to take one by itself.</summary>

@@ -179,11 +179,23 @@ internal sealed class LastingAccidentTests
     {
         var cluster = new MemoryCluster(Plain, nodes: 3, seed: 2);
         var c = new Conductor(cluster, new() { Seed = 1, LivenessSeconds = 20, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
+        c.IsSearching = true;
 
         var wait = () => c.TryAwaitService([c.Stabilize()], change: new(IsListed: () => false, Completes: () => isExcused));
 
         Assert.That(wait, isExcused ? Throws.Nothing : Throws.TypeOf<FindingException>());
         Assert.That(cluster.SleptNs, isExcused ? Is.Zero : Is.Positive);
+    }
+
+    [Test]
+    public void A_stall_that_ends_while_its_excuse_is_looked_for_is_unresolved()
+    {
+        var c = Play(Plain, "catch-up/behind").Trial.Conductor;
+        (c.IsSearching, c.RunsEpisodes, c.All[0].IsAway) = (true, false, true);
+
+        c.TryAwaitService(c.All[..2], change: new(IsListed: () => false, Completes: () => c.All[0].IsAway = false));
+
+        Assert.That(c.WhyUnresolved, Does.EndWith("they served after all nodes had been connected"));
     }
 
     private static IEnumerable<string> Skipped(MemorySystem system, string episode) =>
