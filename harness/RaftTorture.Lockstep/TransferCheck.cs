@@ -45,12 +45,13 @@ internal sealed class TransferCheck(Conductor c)
     {
         if (_open is not { } open)
             return;
+        open.HasCampaigned |= open.Successor.Term > open.Term && c.Others(open.Successor).All(node => node.Term <= open.Term);
         if (open.Successor.ClaimsToLead || open.Command is { IsOpen: false, IsOk: false })
             _open = null;
         else if (open.LateWrites.Exists(write => write.IsOk) && open.Leader.Leads && open.Leader.Term == open.Term)
             (_open, _lost) = (null, open with { Outcome = $"it then committed a write while {open.Successor} campaigned" });
         else if (c.All.FirstOrDefault(node => node.Leads && node.Term > open.Term) is { } winner)
-            (_open, _lost) = (null, open with { Outcome = $"{winner} became the leader of term {winner.Term}" });
+            (_open, _lost) = (null, open.HasCampaigned ? null : open with { Outcome = $"{winner} became the next leader" });
     }
 
     /// <summary>Gives the transfer the time to end. The transfers of the audit are not judged.</summary>
@@ -58,7 +59,7 @@ internal sealed class TransferCheck(Conductor c)
     {
         if (_open is not null)
             c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer) + Habits.LongestTimeout, () => _open is null);
-        _lost ??= _open;
+        _lost ??= _open is { HasCampaigned: false } ? _open : null;
         NoteFault();
     }
 
@@ -83,6 +84,9 @@ internal sealed class TransferCheck(Conductor c)
     {
         /// <summary>Those sent after the answer, while the successor campaigns. It cannot win if one is committed.</summary>
         public List<Request> LateWrites { get; } = [];
+
+        /// <summary>Whether the successor was the first in a later term. Sound voters may still refuse it, as after their start.</summary>
+        public bool HasCampaigned { get; set; }
 
         public string Outcome { get; init; } = $"{Successor} did not become the leader";
     }

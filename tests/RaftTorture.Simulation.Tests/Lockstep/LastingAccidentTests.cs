@@ -166,6 +166,17 @@ internal sealed class LastingAccidentTests
     }
 
     [Test]
+    public void A_successor_may_lose_its_election_to_voters_that_refuse_it()
+    {
+        var system = Plain with { HasOperator = true, QuietAfterStartMs = 300 };
+
+        var (verdict, _, story) = Play(system, "walk/four second=restart third=restart: transfer fourth +99");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(story, Has.None.Contains("As a control"));
+    }
+
+    [Test]
     public void A_transfer_that_answers_at_once_or_ignores_its_successor_is_not_judged()
     {
         var careless = Operated with { LosesTransferToRequests = true, IgnoresSuccessor = true };
