@@ -1,6 +1,5 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Plans;
-using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep;
 
@@ -48,9 +47,14 @@ internal static class Audit
     /// <param name="isWhole">Whether the cluster was seen to need exactly a majority.</param>
     public static IEnumerable<TrialOutcome.Skipped> SkippedByHabits(Conductor c, bool isWhole)
     {
+        const string noTerms = "the nodes do not report their current term, or 'one-leader' is off";
         var habits = c.Habits;
         if (!habits.HasTerms)
-            yield return new("whether a term has two leaders", "the nodes do not report their current term, or 'one-leader' is off");
+            yield return new("whether a term has two leaders", noTerms);
+        if (!habits.HasTerms && c.Quorums.IsOn)
+            yield return new(QuorumCheck.NameForLeaders, noTerms);
+        if (!habits.HasTerms && c.RunsEpisodes && c.Abilities.CanTransfer)
+            yield return new(TransferCheck.Name, noTerms);
         if (!habits.IsAppliedComparable)
             yield return new("whether each node applies all entries", "the followers report no applied index that reaches the leader's");
         else if (c.WatchesApplied && !habits.AppliedOnlyRises)
@@ -61,7 +65,9 @@ internal static class Audit
             yield return new("whether the nodes list the same members", "at most one lists them, or they differ without any accident");
         if (!isWhole)
             yield return new(EachMajority, "the cluster was not seen to commit with exactly a majority");
-        if (c.RunsEpisodes && !isWhole && !c.Quorums.IsOn)
+        if (c.RunsEpisodes && !c.Abilities.ChecksMajority)
+            yield return new(QuorumCheck.Name, "'majority' is off");
+        else if (c.RunsEpisodes && !isWhole && !c.Quorums.IsOn)
             yield return new(QuorumCheck.Name, "the cluster was not seen to commit with exactly a majority");
         if (c.Cluster.Nodes.UsesIoUring)
             yield return new("the timers and disk calls that go through io_uring", "the nodes use it, and the tracer cannot see into it");
@@ -186,37 +192,7 @@ internal static class Audit
     /// <summary>Makes a node the leader, and asks it for the keys.</summary>
     /// <returns>Null, or what could not be done.</returns>
     private static string? ReadAsLeader(Conductor c, Member node) =>
-        TryMakeLeader(c, node) ? ReadKeys(c, node) : $"{node} did not become the leader";
-
-    /// <summary>Makes a node the leader of a healthy cluster, by a transfer or else by an election.</summary>
-    public static bool TryMakeLeader(Conductor c, Member node)
-    {
-        var leader = Service.LeaderAmong(c.All) ?? c.Stabilize();
-        if (leader != node && c.Abilities.CanTransfer)
-        {
-            var transfer = c.Clients.Operate(leader, Commands.Transfer, node);
-            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), () => node.Leads);
-            leader = c.Stabilize();
-            c.Clients.Abandon(transfer);
-        }
-
-        for (var attempt = 0; attempt < 3 && leader != node; attempt++)
-        {
-            c.Exchange(leader, [node]); // Reads may have made the log longer.
-            c.TryElect(node, [.. c.Others(node, leader).Append(leader).Take(c.All.Length / 2)]);
-            leader = c.Stabilize();
-        }
-
-        if (leader != node)
-        {
-            // One node need not be able to win, but those without the leader must elect somebody.
-            c.Say($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");
-            c.TryAwaitService(c.Others(leader));
-            leader = c.Stabilize();
-        }
-
-        return leader == node;
-    }
+        c.TryMakeLeader(node) ? ReadKeys(c, node) : $"{node} did not become the leader";
 
     /// <summary>The leader has just committed a write with all others, so no lease is in doubt.</summary>
     private static string? ReadKeys(Conductor c, Member leader)

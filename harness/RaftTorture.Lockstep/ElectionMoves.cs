@@ -177,6 +177,36 @@ internal static class ElectionMoves
         c.Say($"{node} is elected{c.ForTerm(node)} by {Names(voters)}.");
     }
 
+    /// <summary>Makes a node the leader of a healthy cluster, by a transfer or else by an election.</summary>
+    public static bool TryMakeLeader(this Conductor c, Member node)
+    {
+        var leader = Service.LeaderAmong(c.All) ?? c.Stabilize();
+        if (leader != node && c.Abilities.CanTransfer)
+        {
+            var transfer = c.Clients.Operate(leader, Commands.Transfer, node);
+            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), () => node.Leads);
+            leader = c.Stabilize();
+            c.Clients.Abandon(transfer);
+        }
+
+        for (var attempt = 0; attempt < 3 && leader != node; attempt++)
+        {
+            c.Exchange(leader, [node]); // Reads may have made the log longer.
+            c.TryElect(node, [.. c.Others(node, leader).Append(leader).Take(c.All.Length / 2)]);
+            leader = c.Stabilize();
+        }
+
+        if (leader != node)
+        {
+            // One node need not be able to win, but those without the leader must elect somebody.
+            c.Say($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");
+            c.TryAwaitService(c.Others(leader));
+            leader = c.Stabilize();
+        }
+
+        return leader == node;
+    }
+
     /// <summary>Lets a node hear a leader on one connection alone. Heartbeats often have their own, so which one is a guess.</summary>
     /// <param name="guess">Counts from the newest connection.</param>
     /// <returns>Whether it follows that leader afterwards.</returns>

@@ -193,6 +193,9 @@ internal sealed record LockstepAbilities(
     /// <summary>False if the target file switches off <c>rising-applied</c>.</summary>
     public bool ChecksApplied { get; init; } = true;
 
+    /// <summary>False if the target file switches off <c>majority</c>.</summary>
+    public bool ChecksMajority { get; init; } = true;
+
     /// <param name="command">One of <see cref="Commands"/>, or null for none.</param>
     public bool Has(string? command) => command switch
     {

@@ -4,8 +4,9 @@ namespace RaftTorture.Lockstep;
 /// <remarks>Any byte counts as a vote or an acknowledgement. So this misses some mistakes, and needs to know no protocol.</remarks>
 internal sealed class QuorumCheck(Conductor c)
 {
-    /// <summary>The name of the check, for when it is skipped.</summary>
-    public const string Name = "whether each new leader and each write has bytes from a majority";
+    /// <summary>The names of the check, and of the half that needs terms, for when they are skipped.</summary>
+    public const string Name = "whether each new leader and each write has bytes from a majority",
+        NameForLeaders = "whether each new leader has bytes from a majority";
 
     /// <summary>The last delivery on each link: its number, and the receiver's clock.</summary>
     private readonly Dictionary<(string From, string To), (long Number, long ClockNs)> _heard = [];

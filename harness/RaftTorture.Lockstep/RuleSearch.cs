@@ -6,7 +6,8 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>Gives each rule its trials, and records what they show.</summary>
 /// <remarks>For each rule it keeps the trial that explains the outcome, and the first trial of any other failure.</remarks>
-internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules) : TrialSearch
+/// <param name="comeAgain">See <see cref="RuleTally.ComesAgain"/>.</param>
+internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAgain = false) : TrialSearch
 {
     /// <summary>For the systems that take it from the plan. A snapshot is then due after a few batches of writes.</summary>
     private const int SnapshotThreshold = 50;
@@ -18,7 +19,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules) : TrialSear
     private readonly HashSet<Rule> _cutShort = [];
     private int _baselines;
 
-    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => new RuleTally(rule))];
+    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => new RuleTally(rule) { ComesAgain = comeAgain })];
 
     /// <remarks>A failure gets the name of its rule only here, because the baselines after it decide whether that is to blame.</remarks>
     public override Ledger Ledger => new([

@@ -33,6 +33,9 @@ internal sealed class RuleTally(Rule rule)
 
     public Rule Rule => rule;
 
+    /// <summary>Whether a later sweep tries it again if it stays undecided. A case that is not built then gets few attempts.</summary>
+    public bool ComesAgain { get; init; }
+
     public int Trials { get; private set; }
 
     /// <summary>Whether its first trial has begun.</summary>
@@ -136,6 +139,8 @@ internal sealed class RuleTally(Rule rule)
             return variant.Attempts == 0 ? 1 : null;
         if (ofCase.Sum(each => each.Built) is > 0 and var built)
             return built < FewAttempts && variant.Built > 0 ? RepeatRank : null;
+        if (ComesAgain && variant.Attempts >= FewAttempts && ofCase.Sum(each => each.Attempts) >= MaxAttempts)
+            return null;
         return ofCase.All(each => each.Attempts == 0) ? 0 : 1 + variant.Attempts;
     }
 

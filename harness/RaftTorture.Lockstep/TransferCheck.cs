@@ -20,7 +20,7 @@ internal sealed class TransferCheck(Conductor c)
 
     public void BeginEpisode() => (_open, _lost, _isCalm) = (null, null, c.Habits.HasTerms);
 
-    /// <summary>A connection has ended, a node has, or a burst or a disk call has waited for long.</summary>
+    /// <summary>A connection or a node has ended, a burst or a disk call has waited for long, or an election was forced.</summary>
     public void NoteFault() => (_open, _isCalm) = (null, false);
 
     /// <summary>Called when a node has got a command of the operator.</summary>

@@ -127,7 +127,7 @@ public sealed class MethodRun
 
     private async Task<MethodReport> SweepAsync(TestRun template, CancellationToken interrupt)
     {
-        var sweep = Sweep.For(template);
+        var sweep = Sweep.For(template, isInValidation: true);
         (sweep.Jobs, sweep.Earlier, sweep.Habits) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
         sweep.Changed = (counts, soFar) => Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts });
         var (record, _, startFailure) = await sweep.RunAsync(interrupt);

@@ -12,9 +12,9 @@ internal sealed class RuleSweep : Sweep
 {
     private readonly RuleSearch _search;
 
-    public RuleSweep(TestRun template) : base(template)
+    public RuleSweep(TestRun template, bool isInValidation) : base(template)
     {
-        _search = new(Plan, Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true));
+        _search = new(Plan, Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true), comeAgain: isInValidation && !AreNamed);
         var services = (template.System is { } system ? system.ComposeNodes : SystemCatalog.ComposeNodesOf(Plan))?.Length;
         var but = services is null ? "" : $", but the Compose file has {services}";
         foreach (var tally in _search.Tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length || tally.Rule.NodeCount < services))

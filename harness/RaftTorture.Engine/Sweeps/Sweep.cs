@@ -96,10 +96,13 @@ public abstract class Sweep
     public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan is { Trial: null, Episodes: null };
 
     /// <summary>The sweep of a run's plan.</summary>
-    public static Sweep For(TestRun template)
+    public static Sweep For(TestRun template) => For(template, isInValidation: false);
+
+    /// <param name="isInValidation">Whether a search waits for it, and undecided rules come again after that.</param>
+    internal static Sweep For(TestRun template, bool isInValidation)
     {
         template = template with { Plan = ResolvedPlan.Resolve(template.Plan, PlanOrigin.Code, template.System).Plan };
-        return template.Plan.IsFuzz ? new FuzzSweep(template) : new RuleSweep(template);
+        return template.Plan.IsFuzz ? new FuzzSweep(template) : new RuleSweep(template, isInValidation);
     }
 
     /// <inheritdoc cref="TestRun.RunAsync(CancellationToken)"/>

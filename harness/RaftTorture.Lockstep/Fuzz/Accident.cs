@@ -32,7 +32,7 @@ public sealed record Accident(string Name, StepKind Steps)
         // Second activities, which are begun and left to themselves.
         new("snapshot", Disk | Message | Move) { Strike = StartSnapshot, Command = Commands.Snapshot },
         new("transfer", Disk | Message | Move) { Strike = StartTransfer, Command = Commands.Transfer, NeedsLeader = true },
-        new("compaction", Message | Move) { Strike = run => Compact(run, run.Node), NeedsLeader = true },
+        new("compaction", Message | Move) { Strike = run => Compact(run, run.Node), NeedsLeader = true, NeedsSnapshots = true },
         new("requests", Disk | Move) { Strike = StartWrites },
         new("timeouts", Message | Move) { Strike = run => TimeOut(run, run.Node) },
         new("peer-timeouts", Message) { Strike = run => TimeOut(run, run.Peer) },
@@ -84,6 +84,14 @@ public sealed record Accident(string Name, StepKind Steps)
         new("silent", Message | Move) { Strike = LastingAccidents.Silence, Lasts = true },
         new("hang", Disk | Move) { Strike = run => LastingAccidents.Hang(run, run.Node), Lasts = true },
         new("peer-hang", Message) { Strike = run => LastingAccidents.Hang(run, run.Peer), Lasts = true },
+
+        // A whole second activity happens while the step waits.
+        new("new-leader", Message | Move) { Strike = run => Seen(OverlappingAccidents.ElectAnother(run)), NeedsLeader = true },
+        new("left-behind", Disk | Message | Move)
+        {
+            Strike = run => Seen(OverlappingAccidents.SendSnapshot(run)), Lasts = true, NeedsLeader = true, NeedsSnapshots = true,
+        },
+        new("steady-writes", Message) { Strike = OverlappingAccidents.KeepWriting, NeedsLeader = true, CoversLaterSteps = true },
     ];
 
     internal bool Restarts { get; private init; }
@@ -91,6 +99,8 @@ public sealed record Accident(string Name, StepKind Steps)
     internal bool NeedsLeader { get; private init; }
 
     internal bool NeedsBurst { get; private init; }
+
+    internal bool NeedsSnapshots { get; private init; }
 
     /// <summary>Whether it comes before the first write that leads to its disk call, if there is one.</summary>
     internal bool HitsWrites { get; private init; }
@@ -114,12 +124,16 @@ public sealed record Accident(string Name, StepKind Steps)
 
     private bool HitsAll { get; init; }
 
+    /// <summary>Whether it happens again at each later step, so that a search needs only the first.</summary>
+    private bool CoversLaterSteps { get; init; }
+
     private Predicate<DiskCall> CanHit { get; init; } = _ => true;
 
     public override string ToString() => Name;
 
     /// <summary>Whether a search tries it at a step.</summary>
-    internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call));
+    internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call))
+        && (!CoversLaterSteps || seen.Step == new StepId(Message, 1));
 
     internal bool IsPossible(LockstepAbilities abilities) =>
         !((Restarts || Command == Commands.Remove) && abilities.WhyNoRestart is not null)
@@ -248,7 +262,7 @@ public sealed record Accident(string Name, StepKind Steps)
         return Seen(true);
     }
 
-    private static Func<bool> Compact(EpisodeRun run, Member absent)
+    internal static Func<bool> Compact(EpisodeRun run, Member absent)
     {
         var c = run.Conductor;
         var count = c.Habits.SnapshotEntries ?? (c.Abilities.CanSnapshot ? LogActivities.SomeWrites : Lag.FewWrites);

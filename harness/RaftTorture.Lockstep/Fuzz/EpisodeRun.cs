@@ -74,6 +74,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>What accidents do when the activity has ended. It is then not cut short after the last of them.</summary>
     public List<Action> Afterwards { get; } = [];
 
+    /// <summary>What an accident does before each further step that is a message; null for nothing.</summary>
+    public Action? BeforeEachMessage { get; set; }
+
     /// <summary>What was about to be delivered, for an accident at a message.</summary>
     public Burst? Burst { get; private set; }
 
@@ -93,7 +96,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public List<SeenStep> Steps { get; } = [];
 
     /// <summary>Whether all accidents have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
-    private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed && Afterwards.Count == 0;
+    private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed && Afterwards.Count == 0 && BeforeEachMessage is null;
 
     /// <summary>Writes wait only just before an accident that hits them. A node may write to a log whenever it is asked anything.</summary>
     private DiskHold Hold =>
@@ -200,6 +203,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if ((isNew || followsDisk) && NextStep(new(StepKind.Message, 0) { IsRepeat = !isNew }) is { } step)
         {
             Burst = burst;
+            BeforeEachMessage?.Invoke();
             Reach(step, burst.Bytes, $"{burst.Bytes:N0} bytes are on their way from {burst.From} to {burst.To}");
         }
     }

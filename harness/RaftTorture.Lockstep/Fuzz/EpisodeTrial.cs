@@ -36,8 +36,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
     protected override void Play()
     {
-        (Conductor.RunsEpisodes, Conductor.WatchesApplied, Conductor.Quorums.IsOn) = (true, true, DoAllVote);
-        Conductor.IsSearching = AskForNext is not null;
+        (Conductor.RunsEpisodes, Conductor.WatchesApplied, Conductor.IsSearching) = (true, true, AskForNext is not null);
+        Conductor.Quorums.IsOn = DoAllVote && Conductor.Abilities.ChecksMajority;
         for (var episode = _episodes.FirstOrDefault(); episode is not null;)
         {
             (Begun, HasBegun) = (Begun + 1, true);
@@ -88,9 +88,12 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             IsNeed = failed is { IsNeed: true },
             Steps = [.. run.Steps],
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
-            Accidents = [.. Accident.All.Where(each => each.IsPossible(c.Abilities) && each.Suits(episode.Activity))],
+            Accidents = [.. Accident.All.Where(IsPossible)],
             SkippedChecks = [.. SkippedChecks],
         }, c.WhyUnresolved is null && c.All.All(node => node.Membership == Membership.Voter));
+
+        bool IsPossible(Accident each) =>
+            each.IsPossible(c.Abilities) && each.Suits(episode.Activity) && !(each.NeedsSnapshots && c.Habits.SnapshotEntries == 0);
     }
 
     private EpisodeRun Begin(Episode episode)

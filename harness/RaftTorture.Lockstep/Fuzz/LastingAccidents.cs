@@ -48,7 +48,7 @@ internal static class LastingAccidents
         if (call is not null && !isAtCall)
             c.Step(() => c.Cluster.Nodes.ReleaseDiskCall(node.Name)); // It only submits the write, which hangs in another call.
         c.Say(isAtCall ? "From now on that call hangs." : $"From now on the flushes of {node} hang.");
-        return () => node.HungCalls > before || run.Activity.IsWalk;
+        return () => node.HungCalls > before;
     }
 
     /// <summary>One node at a time, so that the next one is cut off before the last has caught up.</summary>

@@ -72,7 +72,7 @@ internal static class MemberActivities
         }
 
         c.Stabilize();
-        Audit.TryMakeLeader(c, c.All.First(node => node.WasOnlyVoter));
+        c.TryMakeLeader(c.All.First(node => node.WasOnlyVoter));
     }
 
     public static void Promote(EpisodeRun run)

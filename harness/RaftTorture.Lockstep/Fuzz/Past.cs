@@ -48,7 +48,7 @@ internal sealed record Past(string Name, Action<EpisodeRun, Member> Happen, stri
 
     private static void MakeLeader(Conductor c, Member node)
     {
-        Require(Audit.TryMakeLeader(c, node), $"{node} did not become the leader");
+        Require(c.TryMakeLeader(node), $"{node} did not become the leader");
         c.Say($"{node} is made the leader{c.ForTerm(node)}.");
     }
 

@@ -23,8 +23,8 @@ public static class StatusVerdict
     /// <summary>The names of the checks in a target file.</summary>
     public const string OneLeader = "one-leader", RisingTerms = "rising-terms", SameLog = "same-log";
 
-    /// <summary>Only episodes check it, because only there the status of every step is known.</summary>
-    public const string RisingApplied = "rising-applied";
+    /// <summary>Only episodes check these, because only there the status of every step is known.</summary>
+    public const string RisingApplied = "rising-applied", Majority = "majority";
 
     private const string LagRemedy = "if a status may report its role or its term late, set 'status-checks: {one-leader: false}'";
 

@@ -196,7 +196,10 @@ internal static class TargetYaml
     {
         var patterns = fields.Fields("log-patterns")?.Only("fail", "ignore", "defaults");
         var bounds = fields.Fields("resources")?.Only([.. Resource.All.Select(resource => resource.Key)]);
-        string[] names = [StatusVerdict.OneLeader, StatusVerdict.RisingTerms, StatusVerdict.RisingApplied, StatusVerdict.SameLog];
+        string[] names =
+        [
+            StatusVerdict.OneLeader, StatusVerdict.RisingTerms, StatusVerdict.RisingApplied, StatusVerdict.SameLog, StatusVerdict.Majority,
+        ];
         var status = fields.Fields("status-checks")?.Only(names);
         var isDurable = fields.Boolean("durable") ?? true;
         return new NodeChecks

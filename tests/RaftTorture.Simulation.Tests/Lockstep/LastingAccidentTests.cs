@@ -10,7 +10,7 @@ namespace RaftTorture.Simulation.Tests.Lockstep;
 [Parallelizable(ParallelScope.All)]
 internal sealed class LastingAccidentTests
 {
-    /// <summary>Together they have each lasting accident, each setting of a starting state, and each past.</summary>
+    /// <summary>Together they have each lasting and overlapping accident, each setting of a starting state, and each past.</summary>
     private static readonly string[] Rows =
     [
         "catch-up/behind lag=1 terms=1: hold-in at message 1, timeouts node +3",
@@ -20,6 +20,9 @@ internal sealed class LastingAccidentTests
         "install-snapshot/large ahead=1 buffer=4096: hang at disk 1, cut-off leader +2",
         "failover/unsent leader=rejoin third=install+snapshot: peer-hang at message 1, requests leader +9",
         "walk/four: hold-both second +30, silent same +30, hang third +0, writes same +0",
+        "catch-up/behind: new-leader at message 2",
+        "take-snapshot/follower: left-behind at disk 1",
+        "transfer/equal: steady-writes at message 1",
     ];
 
     private static IEnumerable<string> Habits => CorrectForEpisodes.Select(system => system.Name);
@@ -89,6 +92,34 @@ internal sealed class LastingAccidentTests
     }
 
     [Test]
+    public void A_hang_misses_if_no_call_has_waited() => Assert.That(
+        Play(Operated with { HasVisibleFlushes = false }, "walk/three: hang second +0").Verdict.Summary,
+        Does.Contain("no move was seen to hit"));
+
+    [TestCase("new-leader", Validity.Invalid)]
+    [TestCase("peer-cut-off", Validity.Valid)]
+    public void A_voter_that_still_follows_the_old_leader_is_found(string accident, Validity validity) =>
+        Assert.That(Play(Plain.With("E15"), $"catch-up/behind: {accident} at message 1", Plain).Verdict.Validity, Is.EqualTo(validity));
+
+    [TestCase("left-behind", Validity.Invalid)]
+    [TestCase("lost", Validity.Valid)]
+    public void A_node_that_is_left_behind_gets_a_snapshot(string accident, Validity validity)
+    {
+        var system = Operated with { IgnoresSnapshotWithinLog = true };
+
+        Assert.That(Play(system, $"catch-up/deposed tail=300: {accident} at message 1", Operated).Verdict.Validity, Is.EqualTo(validity));
+    }
+
+    [Test]
+    public void Steady_writes_come_before_each_message_and_are_audited()
+    {
+        var trial = Play(Operated, "catch-up/far-behind: steady-writes at message 1").Trial;
+
+        var messages = trial.Outcomes.Single().Steps.Count(each => each.Step.Kind == StepKind.Message);
+        Assert.That(trial.Conductor.Clients.Keys, Has.Count.EqualTo(messages).And.Count.GreaterThan(1));
+    }
+
+    [Test]
     public void A_majority_that_does_not_serve_beside_a_held_link_is_found()
     {
         var system = Operated with { IsDeafAfterRefusal = true };
@@ -155,6 +186,15 @@ internal sealed class LastingAccidentTests
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(trial.SkippedChecks.Select(each => each.Check), Does.Contain(QuorumCheck.Name));
     }
+
+    [Test]
+    public void A_system_with_smaller_quorums_can_switch_the_check_off() => Assert.That(
+        Skipped(Operated.With("E10") with { ChecksMajority = false }, "walk/four"), Does.Contain(QuorumCheck.Name));
+
+    [Test]
+    public void The_checks_that_need_terms_are_named_without_them() => Assert.That(
+        Skipped(Operated with { ChecksOneLeader = false }, "transfer/equal"),
+        Is.SupersetOf([QuorumCheck.NameForLeaders, TransferCheck.Name]));
 
     [TestCase("transfer/equal", new[] { "false-transfer" })]
     [TestCase("transfer/equal: lost at message 1", new string[0])]

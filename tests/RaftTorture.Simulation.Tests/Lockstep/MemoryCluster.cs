@@ -55,6 +55,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         {
             MaxValueBytes = _system.MaxValueBytes,
             ChecksOneLeader = _system.ChecksOneLeader,
+            ChecksMajority = _system.ChecksMajority,
             HasCas = _system.HasCas,
             CanSnapshot = _system.HasOperator,
             CanTransfer = _system.HasOperator,

@@ -115,6 +115,8 @@ internal sealed record MemorySystem(string Name)
 
     public bool ChecksOneLeader { get; init; } = true;
 
+    public bool ChecksMajority { get; init; } = true;
+
     public bool CanCutPower { get; init; } = true;
 
     public bool OwnsClocks { get; init; } = true;

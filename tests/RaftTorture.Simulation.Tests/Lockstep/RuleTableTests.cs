@@ -271,6 +271,20 @@ internal sealed class RuleTableTests
         AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. Held: a shorter log");
     }
 
+    [TestCase(false, 60)]
+    [TestCase(true, 12)]
+    public void Cases_that_are_not_built_get_few_attempts_if_their_rule_comes_again(bool comesAgain, int trials)
+    {
+        var tally = new RuleTally(Rule.Find("up-to-date")!) { ComesAgain = comesAgain };
+        while (tally.Next(elapsedShare: 0) is var (choice, _))
+        {
+            tally.Begin(choice);
+            tally.Add(choice, new(RuleState.NotTested, "n2 did not win"));
+        }
+
+        Assert.That(tally.Trials, Is.EqualTo(trials));
+    }
+
     [TestCase("plain", "heartbeat 50 ms")]
     [TestCase("timeouts of many seconds", "heartbeat 15")]
     [TestCase("pre-votes and a late step-down", "steps down after 6")]

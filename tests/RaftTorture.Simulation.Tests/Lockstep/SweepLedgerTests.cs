@@ -165,7 +165,7 @@ internal sealed class SweepLedgerTests
     [TestCase("no applied index", new[] { "whether each node applies all entries" })]
     [TestCase("the length of the log", new[] { "whether an applied index goes back" })]
     [TestCase("a constant digest", new[] { "whether the digests of the nodes agree" })]
-    [TestCase("no check of leaders", new[] { "whether a term has two leaders" })]
+    [TestCase("no check of leaders", new[] { "whether a term has two leaders", QuorumCheck.NameForLeaders })]
     public void A_check_that_a_habit_switches_off_is_named(string habit, string[] checks)
     {
         var system = habit switch

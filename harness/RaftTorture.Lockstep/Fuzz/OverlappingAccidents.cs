@@ -1,0 +1,65 @@
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.Member;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>The accidents that put an election, a snapshot or writes into the middle of an activity.</summary>
+/// <remarks>Moves can do the same, but a draw seldom has the three or four that it takes.</remarks>
+internal static class OverlappingAccidents
+{
+    /// <summary>The leader's traffic waits during an election. Then it talks to a voter that has not yet heard of the result.</summary>
+    /// <returns>Whether another node has won.</returns>
+    public static bool ElectAnother(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        if (run.LeaderWithout(run.Node) is not { } old
+            || run.Reachable.Except([old]).OrderBy(node => node != run.Node).ToArray() is not [.. var voters, var winner]
+            || voters is [])
+            return false;
+        c.Transfers.NoteFault();
+        var hasWon = c.TryElect(winner, voters);
+        c.Say($"The traffic of {old} waits, while {winner} {(hasWon ? $"is elected{c.ForTerm(winner)} by" : "asks")} {Names(voters)}.");
+        if (!hasWon)
+            return false;
+        var write = c.Write(old)[0];
+        c.Drive(old, voters, () => !write.IsOpen || !old.Leads, elections: 0.3);
+        c.Say($"{old} gets a write of {write.Operation.Key}, and talks to {Names(voters)} again (answer: {Clients.AnswerOf(write)}).");
+        return true;
+    }
+
+    /// <summary>A follower misses entries that the leader then compacts. A disk call that waits hangs until the episode ends.</summary>
+    /// <returns>Whether the leader has compacted them.</returns>
+    public static bool SendSnapshot(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        var behind = run.Node == run.CurrentLeader ? run.Peer : run.Node;
+        if (c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null && !c.IsHanging(run.Node))
+            LastingAccidents.Hang(run, run.Node);
+        if (run.LeaderWithout(behind) is not { } leader || !Accident.Compact(run, behind)())
+            return false;
+        c.Lose([leader], [behind]);
+        c.Drive(leader, [.. run.Reachable.Except([leader])], () => behind.Applied >= leader.Applied, LongestTimeout);
+        c.Say($"All that {leader} has sent to {behind} is lost. Then it gets the time to send its snapshot.");
+        return true;
+    }
+
+    /// <summary>No time passes for these writes, so each falls between two messages.</summary>
+    /// <returns>What says after the audit whether any was sent.</returns>
+    public static Func<bool> KeepWriting(EpisodeRun run)
+    {
+        var (c, subject, sent) = (run.Conductor, run.Subject, 0);
+        c.Say($"From now on the leader gets a write before each message of {subject}, and talks to the other nodes first.");
+        run.BeforeEachMessage = Write;
+        Write();
+        return () => sent > 0;
+
+        void Write()
+        {
+            if (run.Reachable.Where(node => node.ClaimsToLead).MinBy(node => node.Term) is not { } leader)
+                return;
+            sent++;
+            c.Clients.Write(leader, c.Clients.NewKey(isAudited: true));
+            c.Exchange(leader, [.. run.Reachable.Except([leader, subject]).Where(_ => leader != subject)]);
+        }
+    }
+}
