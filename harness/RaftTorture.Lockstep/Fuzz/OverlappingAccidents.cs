@@ -27,8 +27,8 @@ internal static class OverlappingAccidents
         return true;
     }
 
-    /// <summary>A follower misses entries that the leader then compacts. A disk call that waits hangs until the episode ends.</summary>
-    /// <returns>Whether the leader has compacted them.</returns>
+    /// <summary>A follower misses entries that the leader then compacts. A disk call that waits hangs until the next heal.</summary>
+    /// <returns>Whether the leader has committed them, and has not refused a snapshot.</returns>
     public static bool SendSnapshot(EpisodeRun run)
     {
         var c = run.Conductor;
@@ -59,7 +59,8 @@ internal static class OverlappingAccidents
                 return;
             sent++;
             c.Clients.Write(leader, c.Clients.NewKey(isAudited: true));
-            c.Exchange(leader, [.. run.Reachable.Except([leader, subject]).Where(_ => leader != subject)]);
+            if (leader != subject)
+                c.Exchange(leader, [.. run.Reachable.Except([leader, subject])]);
         }
     }
 }
