@@ -69,7 +69,7 @@ public sealed class ClockInjectorTests
         await using var node = await LoneNode.StartAsync();
         await using var kernel = new OwnKernel();
         await using var injector = Injector(kernel, node);
-        var effect = await ApplyAsync(injector, new Fault.BumpClock(["n1"], 1));
+        var effect = await ApplyAsync(injector, new Fault.BumpClock(["n1"], 0));
         Assert.That(effect.Confirmed, Is.False);
         Assert.That(effect.Evidence, Does.Contain("cannot be distinguished from none"));
     }
