@@ -51,7 +51,7 @@ internal sealed class TransferCheck(Conductor c)
         else if (open.LateWrites.Exists(write => write.IsOk) && open.Leader.Leads && open.Leader.Term == open.Term)
             (_open, _lost) = (null, open with { Outcome = $"it then committed a write while {open.Successor} campaigned" });
         else if (c.All.FirstOrDefault(node => node.Leads && node.Term > open.Term) is { } winner)
-            (_open, _lost) = (null, open.HasCampaigned ? null : open with { Outcome = $"{winner} became the next leader" });
+            (_open, _lost) = (null, UnlessRefused(open with { Outcome = $"{winner} became the next leader" }));
     }
 
     /// <summary>Gives the transfer the time to end. The transfers of the audit are not judged.</summary>
@@ -59,7 +59,7 @@ internal sealed class TransferCheck(Conductor c)
     {
         if (_open is not null)
             c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer) + Habits.LongestTimeout, () => _open is null);
-        _lost ??= _open is { HasCampaigned: false } ? _open : null;
+        _lost ??= UnlessRefused(_open);
         NoteFault();
     }
 
@@ -78,6 +78,14 @@ internal sealed class TransferCheck(Conductor c)
         var message = $"{lost.Leader} reported that its transfer to {lost.Successor} had succeeded, but {lost.Outcome}. "
             + "Until then no message was lost, and no node had restarted";
         throw new FindingException(LivenessVerdict.Name, message) { Symptom = Symptoms.FalseTransfer };
+    }
+
+    /// <summary>Null if the voters may be the reason why the successor does not lead.</summary>
+    private Transfer? UnlessRefused(Transfer? lost)
+    {
+        if (lost is { HasCampaigned: true, Command.IsOk: true })
+            c.Skip(Name, "a successor campaigned and lost, which sound voters may cause");
+        return lost is { HasCampaigned: true } ? null : lost;
     }
 
     private sealed record Transfer(Request Command, Member Leader, Member Successor, long Term)

@@ -181,6 +181,9 @@ public sealed record Accident(string Name, StepKind Steps)
 
     private static Func<bool> Lose(EpisodeRun run)
     {
+        // Another accident of this step may have ended the connection.
+        if (!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst))
+            return Seen(false);
         run.Conductor.Lose([run.Burst!]);
         run.Conductor.Say("They are lost with their connection.");
         return Seen(!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst));

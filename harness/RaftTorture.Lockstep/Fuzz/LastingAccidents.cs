@@ -82,7 +82,7 @@ internal static class LastingAccidents
             c.Say($"That lasts while an election timeout passes for {Names(run.Reachable)}.");
         }
 
-        if (c.Links.Ends is [_, _] ends && run is { Absent: null, Members.IsOpen: false } && c.Quorums.IsOn)
+        if (c.Links.Ends is [_, _] ends && run is { Absent: null, Members.IsOpen: false })
             RequireService(c, ends);
         Heal(run);
     }
@@ -93,6 +93,12 @@ internal static class LastingAccidents
     /// </summary>
     private static void RequireService(Conductor c, Member[] ends)
     {
+        if (!c.Quorums.IsOn)
+        {
+            c.Skip(HeldLink, "that needs the check of majorities");
+            return;
+        }
+
         c.Links.AreKept = true;
         if (c.LetGo())
             c.Say($"All is healed but the link between {Names(ends)}.");

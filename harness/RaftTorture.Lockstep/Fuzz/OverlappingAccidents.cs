@@ -28,19 +28,20 @@ internal static class OverlappingAccidents
     }
 
     /// <summary>A follower misses entries that the leader then compacts. A disk call that waits hangs until the next heal.</summary>
-    /// <returns>Whether the leader has committed them, and has not refused a snapshot.</returns>
+    /// <returns>Whether bytes have then reached the follower. If snapshots are reported, the leader must have a new one.</returns>
     public static bool SendSnapshot(EpisodeRun run)
     {
         var c = run.Conductor;
         var behind = run.Node == run.CurrentLeader ? run.Peer : run.Node;
         if (c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null && !c.IsHanging(run.Node))
             LastingAccidents.Hang(run, run.Node);
-        if (run.LeaderWithout(behind) is not { } leader || !Accident.Compact(run, behind)())
+        if (run.LeaderWithout(behind) is not { Snapshot: var before } leader || !Accident.Compact(run, behind)())
             return false;
         c.Lose([leader], [behind]);
+        var received = behind.CountFrom(leader);
         c.Drive(leader, [.. run.Reachable.Except([leader])], () => behind.Applied >= leader.Applied, LongestTimeout);
         c.Say($"All that {leader} has sent to {behind} is lost. Then it gets the time to send its snapshot.");
-        return true;
+        return received() > 0 && !(leader.Snapshot <= before);
     }
 
     /// <summary>No time passes for these writes, so each falls between two messages.</summary>

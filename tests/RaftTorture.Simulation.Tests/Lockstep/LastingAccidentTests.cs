@@ -110,6 +110,15 @@ internal sealed class LastingAccidentTests
         Assert.That(Play(system, $"catch-up/deposed tail=300: {accident} at message 1", Operated).Verdict.Validity, Is.EqualTo(validity));
     }
 
+    [TestCase("hold-in", "left-behind")]
+    [TestCase("give-up", "lost")]
+    public void An_accident_does_not_count_if_another_has_taken_its_traffic(string first, string second)
+    {
+        var trial = Play(Operated, $"catch-up/behind: {first} at message 1, {second} at message 1").Trial;
+
+        Assert.That(trial.Outcomes.Single().WhyNot, Is.EqualTo($"{second} at message 1 was not seen to hit"));
+    }
+
     [Test]
     public void Steady_writes_come_before_each_message_and_are_audited()
     {
@@ -192,6 +201,11 @@ internal sealed class LastingAccidentTests
         Skipped(Operated.With("E10") with { ChecksMajority = false }, "walk/four"), Does.Contain(QuorumCheck.Name));
 
     [Test]
+    public void Without_that_check_a_held_link_is_named_as_not_judged() => Assert.That(
+        Skipped(Operated with { ChecksMajority = false }, "catch-up/behind: hold-both at message 1"),
+        Does.Contain(LastingAccidents.HeldLink));
+
+    [Test]
     public void The_checks_that_need_terms_are_named_without_them() => Assert.That(
         Skipped(Operated with { ChecksOneLeader = false }, "transfer/equal"),
         Is.SupersetOf([QuorumCheck.NameForLeaders, TransferCheck.Name]));
@@ -209,11 +223,14 @@ internal sealed class LastingAccidentTests
     public void A_successor_may_lose_its_election_to_voters_that_refuse_it()
     {
         var system = Plain with { HasOperator = true, QuietAfterStartMs = 300 };
+        var (episode, habits) = (Episode.Parse("walk/four second=restart third=restart: transfer fourth +99"), system.Measure());
 
-        var (verdict, _, story) = Play(system, "walk/four second=restart third=restart: transfer fourth +99");
+        // The next timeout decides whether the successor wins after all.
+        var plays = Enumerable.Range(1, 10).Select(seed => Play(system, habits, [episode], (ulong)seed)).ToList();
 
-        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
-        Assert.That(story, Has.None.Contains("As a control"));
+        Assert.That(plays.Select(play => play.Verdict.Validity), Is.All.EqualTo(Validity.Valid));
+        Assert.That(plays.SelectMany(play => play.Trial.SkippedChecks).Select(each => each.Why), Has.Some.Contains("campaigned and lost"));
+        Assert.That(plays.SelectMany(play => play.Story), Has.None.Contains("As a control"));
     }
 
     [Test]
