@@ -142,9 +142,11 @@ internal static class LogActivities
             c.Commit(leader, c.Others(leader, behind));
             leader = c.Others(leader, behind)[0];
             c.Elect(leader, c.Others(leader, behind));
-            c.Lose(c.All, [behind]);
         }
 
+        // The connections end only now, because a rival in these elections is recognized by its requests to all nodes.
+        if (run.Start.Terms > 0)
+            c.Lose(c.All, [behind]);
         return (leader, behind);
     }
 
