@@ -44,6 +44,17 @@ public class FuzzTests : SweepFixture
         Assert.That(output, Does.Contain("is still not ready").And.Contain("it ran, but did not become ready"));
     }
 
+    [Test, Slow]
+    public async Task A_node_of_etcd_misses_several_leaders()
+    {
+        Require.Programs("etcd");
+        using var run = TortureRun.StartFuzz([], "--system", "etcd", "--episode", "catch-up/behind terms=3");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+    }
+
     [Test]
     public async Task An_episode_passes_on_a_sound_system_without_root()
     {
