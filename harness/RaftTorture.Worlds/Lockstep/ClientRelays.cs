@@ -68,7 +68,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
 
     private void Accept(SteppedNode node, IPEndPoint at, Socket client)
     {
-        if (SocketEnd.Connect(node.Outside.CreateSocket(SocketType.Stream), address, at) is not { } server)
+        if (loop.Connect(node.Outside.CreateSocket(SocketType.Stream), address, at) is not { } server)
         {
             client.Dispose();
             return;

@@ -142,7 +142,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
     {
         if (!connection.Ends.ContainsKey(to.Name))
         {
-            if (!isEnd && SocketEnd.Connect(CreateSocket(to), from.Address, connection.Address) is { } socket)
+            if (!isEnd && loop.Connect(CreateSocket(to), from.Address, connection.Address) is { } socket)
             {
                 Attach(connection, to, from, socket);
             }

@@ -7,6 +7,12 @@ namespace RaftTorture.Worlds.Lockstep;
 /// <summary>The sockets of a stepped cluster. One thread looks at them, and only when it asks.</summary>
 internal sealed class SocketLoop : IDisposable
 {
+    /// <summary>A full backlog drops the SYN. The longer timeout leaves room for its retransmission after a second.</summary>
+    private const int ConnectTimeoutMs = 2000, FullBacklogTimeoutMs = 5;
+
+    /// <summary>The addresses at which the last connection has timed out.</summary>
+    private readonly HashSet<IPEndPoint> _fullBacklogs = [];
+
     private readonly Dictionary<Socket, Action?> _readers = [];
     private readonly Dictionary<Socket, Action> _writers = [];
     private readonly Epoll _epoll = new();
@@ -65,6 +71,26 @@ internal sealed class SocketLoop : IDisposable
 
         Watch(socket, () => accepted(socket.Accept()));
         return socket;
+    }
+
+    /// <summary>Connects to a node. One that listens and accepts nothing, as until it has a leader, is waited for only once.</summary>
+    /// <returns>Null if it does not listen there, or if its backlog stays full.</returns>
+    public Socket? Connect(Socket socket, IPAddress from, IPEndPoint to)
+    {
+        try
+        {
+            socket.SendTimeout = _fullBacklogs.Remove(to) ? FullBacklogTimeoutMs : ConnectTimeoutMs;
+            socket.Bind(new IPEndPoint(from, 0));
+            socket.Connect(to);
+            return socket;
+        }
+        catch (SocketException failed)
+        {
+            if (failed.SocketErrorCode == SocketError.TimedOut)
+                _fullBacklogs.Add(to);
+            socket.Dispose();
+            return null;
+        }
     }
 
     /// <summary>Ends a wait in <see cref="Poll"/>. Only this method may be called from other threads.</summary>
@@ -143,24 +169,6 @@ internal sealed class SocketEnd
 
     /// <summary>Whether the other side is known to read no more. After a plain end it may still wait for an answer.</summary>
     public bool IsBroken { get; set; }
-
-    /// <summary>Connects to a node.</summary>
-    /// <returns>Null if it does not listen there.</returns>
-    public static Socket? Connect(Socket socket, IPAddress from, IPEndPoint to)
-    {
-        try
-        {
-            socket.SendTimeout = 2000;
-            socket.Bind(new IPEndPoint(from, 0));
-            socket.Connect(to);
-            return socket;
-        }
-        catch (SocketException)
-        {
-            socket.Dispose();
-            return null;
-        }
-    }
 
     public void Send(ReadOnlyMemory<byte> data)
     {

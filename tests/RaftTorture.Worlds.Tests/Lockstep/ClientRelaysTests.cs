@@ -80,6 +80,26 @@ public sealed class ClientRelaysTests
     }
 
     [Test]
+    public void A_full_backlog_shortens_the_timeout_until_a_connection_succeeds()
+    {
+        using var listener = _node.Outside.CreateSocket(SocketType.Stream);
+        listener.Bind(new IPEndPoint(_node.Address, 0));
+        listener.Listen(0);
+        var usual = TimeoutOfConnection()!.Value;
+
+        Assert.That(TimeoutOfConnection(), Is.Null);
+        listener.Listen(10);
+        Assert.That(TimeoutOfConnection(), Is.LessThan(usual));
+        Assert.That(TimeoutOfConnection(), Is.EqualTo(usual));
+
+        int? TimeoutOfConnection()
+        {
+            using var socket = _node.Outside.CreateSocket(SocketType.Stream);
+            return _loop.Connect(socket, IPAddress.Loopback, (IPEndPoint)listener.LocalEndPoint!)?.SendTimeout;
+        }
+    }
+
+    [Test]
     public void Nobody_waits_for_a_client_that_has_left_before_its_answer()
     {
         _client.Send("ask"u8);
