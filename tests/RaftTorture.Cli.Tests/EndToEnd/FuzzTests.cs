@@ -47,7 +47,7 @@ public class FuzzTests : SweepFixture
     [Test, Slow]
     public async Task A_node_of_etcd_misses_several_leaders()
     {
-        Require.Programs("etcd");
+        Need.Program("etcd");
         using var run = TortureRun.StartFuzz([], "--system", "etcd", "--episode", "catch-up/behind terms=3");
 
         var (exitCode, output, error) = await run.EndAsync();
