@@ -24,7 +24,7 @@ internal static class LogActivities
         c.Chains.Extend(leader, c.Others(leader, behind), count);
         c.Lose([leader, behind], [leader, behind]);
         c.Say($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. What it sends to {behind} is lost.");
-        var (isDone, move) = CatchingUp(c, leader, behind);
+        var (isDone, move) = CatchingUp(run, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
     }
 
@@ -35,7 +35,7 @@ internal static class LogActivities
         var count = LearnSnapshotEntries(run);
         var (leader, behind) = Separate(run);
         var lag = BuildLag(c, leader, behind, count, snapshots, run.Start.Lag);
-        var (isDone, move) = CatchingUp(c, leader, behind);
+        var (isDone, move) = CatchingUp(run, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
 
         // The bytes that the node has received show a snapshot only with the default sizes.
@@ -67,7 +67,7 @@ internal static class LogActivities
         foreach (var node in rest)
             TryCompact(c, node, c.Others(node, behind));
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
-        var (isDone, move) = CatchingUp(c, leader, behind);
+        var (isDone, move) = CatchingUp(run, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
         run.Observe(lag.IsSnapshot || !run.Start.Settings.IsEmpty, $"{count} writes caused no snapshot");
     }
@@ -76,7 +76,7 @@ internal static class LogActivities
     public static void InstallBefore(EpisodeRun run, Member node)
     {
         var (c, count) = (run.Conductor, LearnSnapshotEntries(run));
-        FallBehindAndCatchUp(c, run.CurrentLeader ?? c.Stabilize(), node, count);
+        FallBehindAndCatchUp(run, run.CurrentLeader ?? c.Stabilize(), node, count);
     }
 
     /// <summary>The restart at the end shows whether the snapshot and the rest of the log fit together.</summary>
@@ -160,10 +160,11 @@ internal static class LogActivities
         c.Say($"{node} hears nobody for some election timeouts, and what it sends is lost.");
     }
 
-    private static Lag FallBehindAndCatchUp(Conductor c, Member leader, Member node, int count)
+    private static Lag FallBehindAndCatchUp(EpisodeRun run, Member leader, Member node, int count)
     {
+        var c = run.Conductor;
         var lag = BuildLag(c, leader, node, count, snapshots: 1);
-        var (isDone, move) = CatchingUp(c, leader, node);
+        var (isDone, move) = CatchingUp(run, leader, node);
         move(isDone);
         Require(isDone(), $"{node} did not catch up on {count} writes");
         c.Say($"{node} catches up{(lag.IsSnapshot ? " by a snapshot" : "")}.");
@@ -189,16 +190,19 @@ internal static class LogActivities
     }
 
     /// <summary>Without an applied index, a node has caught up when the leader commits a write with a majority that needs it.</summary>
-    private static (Func<bool> IsDone, Action<Func<bool>> Move) CatchingUp(Conductor c, Member leader, Member behind)
+    private static (Func<bool> IsDone, Action<Func<bool>> Move) CatchingUp(EpisodeRun run, Member leader, Member behind)
     {
-        var (applied, write) = (leader.Applied, (Request?)null);
+        var (c, applied, write) = (run.Conductor, leader.Applied, (Request?)null);
         if (c.Habits.IsAppliedComparable)
         {
             var peersAfter = c.Habits.ApplyNs > 0 ? 0 : LongestTimeout;
-            return (() => leader.Leads && behind.Applied >= applied, until => Drive(c.Others(leader), until, peersAfter));
+            return (HasApplied, until => Drive(c.Others(leader), until, peersAfter));
         }
 
         return (() => write is { IsOk: true }, WriteWithIt);
+
+        // An accident may have deposed the leader, which need never lead again.
+        bool HasApplied() => (leader.Leads || run.IsDisturbed) && behind.Applied >= applied;
 
         void WriteWithIt(Func<bool> until)
         {
@@ -234,7 +238,7 @@ internal static class LogActivities
         int[] guesses = c.Abilities.CanSnapshot ? [SomeWrites, Lag.FewWrites, Lag.ManyWrites] : [Lag.FewWrites, Lag.ManyWrites];
         foreach (var count in guesses.TakeWhile(_ => c.Habits.SnapshotEntries is null))
         {
-            var lag = FallBehindAndCatchUp(c, leader, c.Others(leader)[0], count);
+            var lag = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
             if (lag.IsSnapshot || count == Lag.ManyWrites)
                 c.Habits = c.Habits with { SnapshotEntries = lag.IsSnapshot ? count : 0 };
         }

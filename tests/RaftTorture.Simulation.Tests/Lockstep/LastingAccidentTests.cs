@@ -120,6 +120,14 @@ internal sealed class LastingAccidentTests
     }
 
     [Test]
+    public void A_node_may_catch_up_under_another_leader()
+    {
+        var (verdict, _, _) = Play(Operated, "catch-up/behind: peer-cut-off at message 1, power-cut at end");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
     public void Steady_writes_come_before_each_message_and_are_audited()
     {
         var trial = Play(Operated, "catch-up/far-behind: steady-writes at message 1").Trial;
