@@ -85,12 +85,14 @@ internal sealed class QuorumCheck(Conductor c)
             return true;
 
         // A system may drop silent voters. The node is then at most one such change ahead of the others, whose lists say how far that is.
-        return c.All.Any(each => each.WasSilent || each.MayBeDropped) && c.Others(node).Any(peer => count > (VotersOf(peer) - 1) / 2);
+        return c.All.Any(each => each.WasSilent || each.MayBeDropped) && c.Others(node).Any(IsAllowedBy);
 
-        int VotersOf(Member peer)
+        // A missing list does not say how many were dropped, so it rules out only a node that acts alone.
+        bool IsAllowedBy(Member peer)
         {
             var listed = peer.BeganAsVoter ? c.Cluster.AskMembers(peer.Name)?.Voters : null;
-            return c.All.Count(each => !each.IsBeingReplaced && listed?.Contains(each.Name) is not false);
+            var remaining = c.All.Count(each => !each.IsBeingReplaced && listed?.Contains(each.Name) is not false);
+            return count > (remaining - 1) / 2 || (listed is null && count > 1);
         }
     }
 }

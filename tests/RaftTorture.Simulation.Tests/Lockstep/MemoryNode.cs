@@ -73,7 +73,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     /// <summary>Whether it has ended because its disk failed.</summary>
     public bool HasEnded { get; private set; }
 
-    public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty ? null : new(
+    public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty || (system.ListsOnlyAsLeader && !Leads) ? null : new(
         Replica.AppliedIndex.Value,
         [.. ListedVoters.Where(voter => voter != id || !system.ListsOnlyPeers).Select(voter => $"{voter}").Except(_forgotten)],
         [.. Learners.Except(ListedVoters).Select(learner => $"{learner}")]);

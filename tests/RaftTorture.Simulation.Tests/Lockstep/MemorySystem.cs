@@ -181,6 +181,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A node leaves itself out of its list of voters.</summary>
     public bool ListsOnlyPeers { get; init; }
 
+    /// <summary>A node lists no members unless it leads.</summary>
+    public bool ListsOnlyAsLeader { get; init; }
+
     /// <summary>A leader removes a member that is silent for so long.</summary>
     public int? RemovesAfterMs { get; init; }
 

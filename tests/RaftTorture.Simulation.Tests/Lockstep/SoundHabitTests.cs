@@ -53,6 +53,22 @@ internal sealed class SoundHabitTests
     }
 
     [Test]
+    public void Two_of_five_may_commit_after_two_silent_voters_were_removed([Values] bool listsOnlyAsLeader)
+    {
+        var cluster = new MemoryCluster(Operated with { RemovesAfterMs = 1000, ListsOnlyAsLeader = listsOnlyAsLeader }, nodes: 5, seed: 2);
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3", "n4", "n5"] };
+        var c = new Conductor(cluster, plan, Operated.Measure());
+        Calibration.AwaitWhole(c);
+        var leader = c.Stabilize();
+        var followers = c.Others(leader);
+        c.Quorums.IsOn = true;
+        c.Elapse([leader, .. followers[..3]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 4);
+        c.Elapse([leader, .. followers[..2]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 3);
+
+        Assert.That(c.TryCommit(leader, [followers[0]]).IsOk, Is.True);
+    }
+
+    [Test]
     public void A_list_that_has_never_had_all_nodes_drops_none()
     {
         var system = Operated with { ListsOnlyPeers = true };
