@@ -1,4 +1,4 @@
-# A campaign in four shards on Kubernetes (1.29 or newer). docs/containers.md has the commands around it.
+# A campaign in four shards on Kubernetes (1.29 or newer). docs/worlds/containers.md has the commands around it.
 # Each shard is a job with a claim of its own, so that no ReadWriteMany volume is needed. A pod that is deleted or evicted is replaced,
 # and resumes from the journal in its claim. The job campaign-merge waits until it is let go, and its result is the verdict.
 apiVersion: v1

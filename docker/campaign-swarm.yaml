@@ -1,4 +1,4 @@
-# A campaign of simulated seeds over the machines of a Docker swarm, a shard a task. docs/containers.md has the commands around it.
+# A campaign of simulated seeds over the machines of a Docker swarm, a shard a task. docs/worlds/containers.md has the commands around it.
 #     docker stack deploy -c docker/campaign-swarm.yaml campaign
 # Each shard keeps its results in a volume of its own, campaign-1 to campaign-4, on the machine that it ran on. One that is killed is started
 # again, and goes on from there; one that is through says so again.

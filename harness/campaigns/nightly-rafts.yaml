@@ -1,5 +1,6 @@
 # raft-torture campaign nightly-rafts
-# Other Raft implementations. docs/systems.md says how to build them, and docs/findings.md lists their known bugs. This needs no privileges.
+# Other Raft implementations. docs/findings/systems.md says how to build them, and docs/findings/findings.md lists their known bugs.
+# This needs no privileges.
 name: nightly-rafts
 seeds: 10
 systems:

@@ -1,4 +1,4 @@
-# A follower of DotNext.Net.Cluster 6.12.2 returns an overwritten value although it used a read barrier: see docs/findings.md.
+# A follower of DotNext.Net.Cluster 6.12.2 returns an overwritten value although it used a read barrier: see docs/findings/findings.md.
 # The leader is cut off after it has acknowledged writes, and before the followers learn that they are committed.
 name: dotnext-stale-read
 seed: 1

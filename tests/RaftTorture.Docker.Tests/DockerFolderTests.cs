@@ -62,7 +62,7 @@ public sealed class DockerFolderTests
     [Test]
     public void Every_right_of_the_helper_is_explained()
     {
-        var page = DockerFolder.Read("../docs/containers.md");
+        var page = DockerFolder.Read("../docs/worlds/containers.md");
         var spec = new HelperSpec("helper", ImmutableSortedDictionary<string, string>.Empty).ToContainer("image", [], withOptional: true).HostConfig!;
         foreach (var right in spec.CapAdd!)
             Assert.That(page, Does.Contain($"| `{right}`"), right);

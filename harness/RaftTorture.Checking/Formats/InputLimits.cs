@@ -2,7 +2,7 @@ using RaftTorture.Checking.Histories;
 
 namespace RaftTorture.Checking.Formats;
 
-/// <summary>The limits of all formats, which docs/check.md states. They protect the stack and the memory.</summary>
+/// <summary>The limits of all formats, which docs/histories/check.md states. They protect the stack and the memory.</summary>
 internal static class InputLimits
 {
     public const int MaxDepth = 64;

@@ -10,8 +10,8 @@ using RaftTorture.Checking.Results;
 namespace RaftTorture.Cli.Checks;
 
 /// <summary>
-/// The results as JSON: <c>files</c>, <c>limits</c> and <c>total</c>, as <c>docs/check.md</c> describes them. Fields may be added, but never
-/// changed.
+/// The results as JSON: <c>files</c>, <c>limits</c> and <c>total</c>, as <c>docs/histories/check.md</c> describes them.
+/// Fields may be added, but never changed.
 /// </summary>
 internal static class CheckJson
 {

@@ -17,7 +17,11 @@ public static class ReplayCommand
     public static Command Create()
     {
         var run = new SimulatedRunArgument(orRecorded: true);
-        var trace = new Option<string?>("--trace") { HelpName = "FILE", Description = "Write the events of all nodes to a file, in the format of docs/trace-format.md." };
+        var trace = new Option<string?>("--trace")
+        {
+            HelpName = "FILE",
+            Description = "Write the events of all nodes to a file, in the format of docs/histories/trace-format.md.",
+        };
         var page = new Option<string?>("--out") { HelpName = "FILE", Description = "Make a page that plays the run. Default: replay.html for recordings and lessons, else none." };
         var scenario = new Option<string?>("--scenario") { HelpName = "NAME", Description = $"Instead of a run: {Lessons} makes a page of lessons on Raft." };
         scenario.AcceptOnlyFromAmong(Lessons);

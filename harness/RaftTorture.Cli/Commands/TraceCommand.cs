@@ -26,7 +26,7 @@ public static class TraceCommand
         };
         check.Working = "checking the traces";
         check.SetAction(parsed => Check(parsed.GetRequiredValue(paths), parsed.InvocationConfiguration));
-        return new DocumentedCommand("trace", "Check traces of nodes. docs/trace-format.md describes the format.") { check };
+        return new DocumentedCommand("trace", "Check traces of nodes. docs/histories/trace-format.md describes the format.") { check };
     }
 
     private static int Check(string[] paths, InvocationConfiguration streams)

@@ -42,7 +42,7 @@ public static class WorldChecks
         }
         catch (Exception failure) when (failure is KernelException or ClusterException)
         {
-            return [WorldHealth.Absent(WorldCatalog.Ssh, failure.Message, "docs/ssh.md says what hosts need")];
+            return [WorldHealth.Absent(WorldCatalog.Ssh, failure.Message, "docs/worlds/ssh.md says what hosts need")];
         }
     }
 
@@ -133,7 +133,7 @@ internal static class DockerCheck
         }
         catch (Exception failure) when (failure is KernelException or ClusterException)
         {
-            return WorldHealth.Absent(World, failure.Message, "docs/containers.md describes the helper container");
+            return WorldHealth.Absent(World, failure.Message, "docs/worlds/containers.md describes the helper container");
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed record HelperSpec(string Name, ImmutableSortedDictionary<string,
     /// <summary>Raises limits of other processes. Some machines cannot grant it.</summary>
     public const string Optional = "SYS_RESOURCE";
 
-    /// <summary>See docs/containers.md for the reason of each.</summary>
+    /// <summary>See docs/worlds/containers.md for the reason of each.</summary>
     private static readonly ImmutableArray<string> Capabilities = ["NET_ADMIN", "NET_RAW", "SYS_ADMIN", "SYS_PTRACE", "KILL"];
 
     /// <summary>Loop devices, and the device that creates them.</summary>

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace RaftTorture.Scenarios.Traces;
 
-/// <summary>A line of a trace, as documented in <c>docs/trace-format.md</c>: a header or an event. Unknown fields are ignored.</summary>
+/// <summary>A line of a trace (<c>docs/histories/trace-format.md</c>): a header or an event. Unknown fields are ignored.</summary>
 /// <param name="Ts">Nanoseconds on the writer's clock; 0 if missing.</param>
 public sealed record TraceLine(long Ts, TraceHeader? Header, TraceEvent? Event, TraceExtra? Extra)
 {

@@ -123,7 +123,7 @@ public sealed record Lesson(string Title, int Servers, Action<LessonCluster> Tel
     /// <summary>
     /// Runs the lesson with one seed after the other, until one shows everything that the script waits for. The result is the same each time.
     /// </summary>
-    /// <returns>Lines in the format of <c>docs/trace-format.md</c>, with captions.</returns>
+    /// <returns>Lines in the format of <c>docs/histories/trace-format.md</c>, with captions.</returns>
     /// <exception cref="InvalidOperationException">No seed shows it: the protocol does not behave as the lesson says.</exception>
     public IReadOnlyList<byte[]> Play()
     {

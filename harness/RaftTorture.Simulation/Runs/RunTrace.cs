@@ -11,7 +11,7 @@ namespace RaftTorture.Simulation.Runs;
 
 /// <summary>
 /// The trace of a simulated run: the lines that real nodes write, on one clock, and lines tagged <c>world</c> with events that no node can know.
-/// <c>docs/simulation.md</c> lists them.
+/// <c>docs/node/simulation.md</c> lists them.
 /// </summary>
 public sealed class RunTrace
 {

@@ -81,7 +81,7 @@ internal sealed class TraceReader : IDisposable
         if (line.Event is not { } e)
             return;
         if (!_counts.TryGetValue(e.Nid, out var count))
-            throw new FormatException($"there is no header of {e.Nid} before this line (docs/trace-format.md shows one)");
+            throw new FormatException($"there is no header of {e.Nid} before this line (docs/histories/trace-format.md shows one)");
         if (line.Extra is { Seq: > 0 } extra && extra.Seq != count + 1)
             throw Bad($"lines are missing: this is number {extra.Seq} since the node's start, and the one before was number {count}", linesAreMissing: true);
         _counts[e.Nid] = count + 1;

@@ -5,8 +5,8 @@ using RaftTorture.Raft;
 namespace RaftTorture.Replica.Tracing;
 
 /// <summary>
-/// Traces what a replica does, one line per event, with the names of etcd raft where it has them. <c>docs/trace-format.md</c> lists the
-/// events. Without a tracer, a replica only pays for null checks.
+/// Traces what a replica does, one line per event, with the names of etcd raft where it has them. <c>docs/histories/trace-format.md</c>
+/// lists the events. Without a tracer, a replica only pays for null checks.
 /// </summary>
 /// <param name="header">Identifies the node.</param>
 /// <param name="sink">Receives the lines.</param>

@@ -7,10 +7,10 @@ namespace RaftTorture.Engine.Tests.Schemas;
 /// The tables of fields in the manual are generated from the schemas. Each follows a comment with the JSON pointer of its mapping. After
 /// changing a schema, run this test with <c>RAFTTORTURE_UPDATE_DOCS=1</c> to rewrite them.
 /// </summary>
-[TestFixture("target", "target-files.md")]
-[TestFixture("plan", "plans.md")]
-[TestFixture("campaign", "campaigns.md")]
-[TestFixture("results", "results.md")]
+[TestFixture("target", "guide/target-files.md")]
+[TestFixture("plan", "runs/plans.md")]
+[TestFixture("campaign", "ci/campaigns.md")]
+[TestFixture("results", "results/results.md")]
 [NonParallelizable] // One test may rewrite the page that the other reads.
 public sealed partial class ReferenceTablesTests(string kind, string page)
 {

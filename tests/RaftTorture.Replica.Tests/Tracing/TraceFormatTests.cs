@@ -47,7 +47,7 @@ public sealed class TraceFormatTests
     [Test]
     public void The_guide_shows_a_line_of_every_kind_as_it_is_written()
     {
-        var guide = File.ReadAllLines(Path.Combine(Repository(), "docs", "trace-format.md"));
+        var guide = File.ReadAllLines(Path.Combine(Repository(), "docs", "histories", "trace-format.md"));
 
         var missing = TraceExamples.Lines().GroupBy(NameIn).Where(kind => !kind.Intersect(guide).Any()).Select(kind => kind.First());
 
