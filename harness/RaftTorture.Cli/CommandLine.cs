@@ -14,8 +14,8 @@ public static partial class CommandLine
     private static readonly Example[] Examples =
     [
         new("raft-torture target new my-raft.yaml", "Starts the description of your own Raft, in any language."),
-        new("raft-torture validate my-raft.yaml", "Tests it for ten minutes, and writes a page with the answer."),
-        new("raft-torture run --mutant Q02 --time-limit 10", "Finds a known bug in the included five-node cluster."),
+        new("raft-torture target check my-raft.yaml", "Tries the description on a cluster, and prints what to add or correct."),
+        new("raft-torture validate my-raft.yaml", "Tests your Raft for ten minutes, and writes a page with the answer."),
     ];
 
     private static readonly (string Heading, NamedCommand[] Commands)[] Groups =
@@ -118,7 +118,7 @@ public static partial class CommandLine
 
     private static RootCommand Program(IEnumerable<Command> commands)
     {
-        var program = new RootCommand("Tests Raft implementations: starts a cluster, injects faults, and checks whether the clients' history is linearizable.");
+        var program = new RootCommand("Finds bugs in your Raft implementation, without changing it. Begin with these three commands.");
         foreach (var command in commands)
             program.Add(command);
         RefuseCommas(program);

@@ -50,6 +50,16 @@ public sealed class HelpTests
     }
 
     [Test]
+    public async Task The_first_page_begins_with_the_three_commands_of_a_newcomer()
+    {
+        var answer = await Invocation.OfAsync("--help");
+
+        var first = answer.Output.Split('\n').Where(line => line is [' ', ' ', not ' ', ..]).Take(3).Select(line => line.Trim());
+        string[] commands = ["target new", "target check", "validate"];
+        Assert.That(first, Is.EqualTo(commands.Select(command => $"raft-torture {command} my-raft.yaml")));
+    }
+
+    [Test]
     public void Run_shows_a_dozen_common_options_first_and_each_option_once()
     {
         var run = All.OfType<DocumentedCommand>().Single(command => command.Name == "run");

@@ -3,6 +3,7 @@ using RaftTorture.Cli.Help;
 using RaftTorture.Cli.Progress;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
 using RaftTorture.Systems.Reference;
 
 namespace RaftTorture.Cli.Commands;
@@ -17,7 +18,7 @@ public static class SweepCommands
         var command = new DocumentedCommand(
             "rules", "Test each rule of the Raft paper on an unchanged binary, by moving its cluster one step at a time.")
         {
-            new Example("raft-torture rules --system my-raft.yaml", "Tests all rules, within five minutes."),
+            new Example("raft-torture rules my-raft.yaml", "Tests all rules, within five minutes."),
             new Example("raft-torture rules --mutant E01 --rule durable-vote", "Shows a vote that the included node forgets."),
         };
         return Complete(
@@ -29,9 +30,9 @@ public static class SweepCommands
     public static Command CreateFuzz()
     {
         var command = new DocumentedCommand(
-            "fuzz", "Try accidents at the steps of snapshots, restarts and changes of members, as many as the time allows.")
+            "fuzz", "Inject faults at the steps of snapshots, restarts and changes of members, as many as the time allows.")
         {
-            new Example("raft-torture fuzz --system my-raft.yaml", "Searches for three minutes."),
+            new Example("raft-torture fuzz my-raft.yaml", "Searches for three minutes."),
             new Example("raft-torture fuzz --mutant S03 --activity install-snapshot", "Shows a bug of the included node."),
         };
         return Complete(
@@ -50,14 +51,16 @@ public static class SweepCommands
     {
         (string Flag, string? Description)[] flags =
         [
-            ("--system", null), .. own, ("--system-option", null), ("--nodes", null), ("--node-arg", null), ("--mutant", null),
-            ("--snapshot-threshold", null), ("--liveness-limit", null), ("--stop-at-violation", "End at the first finding."),
+            .. own, ("--system", "The same as SYSTEM."), ("--system-option", null), ("--nodes", null), ("--node-arg", null),
+            ("--mutant", null), ("--snapshot-threshold", null), ("--liveness-limit", null),
+            ("--stop-at-violation", "End at the first finding."),
         ];
         PlanOption[] options = [.. PlanOptions.Create().Where(option => flags.Any(each => each.Flag == option.Option.Name))];
         var seed = new Option<long?>("--seed") { HelpName = "N", Description = $"{seedDescription} Default: 1." };
         var (store, jobs) = (CommonOptions.Store(), CommonOptions.Jobs());
         jobs.Description = "At most so many trials at once. Default: two more than the processors.";
         var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
+        var system = AddSystemArgument(command);
         command.Add("Options", flags.Select(each => Find(each.Flag)));
         command.Add("Options", jobs, seed, store, nodeBinary);
         foreach (var (flag, description) in flags)
@@ -65,6 +68,7 @@ public static class SweepCommands
         command.SetAction(async parsed =>
         {
             var start = new Plan { Seed = parsed.GetValue(seed) ?? 1, World = WorldCatalog.Lockstep };
+            start = start with { System = parsed.GetValue(system) ?? start.System };
             var written = withDefaults(options.Aggregate(start, (plan, each) => each.Apply(parsed, plan)));
             var resolved = ResolvedPlan.Resolve(written, PlanOrigin.CommandLine);
             WorldSelector.Enter(resolved);
@@ -84,5 +88,34 @@ public static class SweepCommands
         return command;
 
         Option Find(string flag) => options.Single(each => each.Option.Name == flag).Option;
+    }
+
+    private static Argument<string?> AddSystemArgument(Command command)
+    {
+        var system = new Argument<string?>("system")
+        {
+            HelpName = "SYSTEM",
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = $"A target file, or a shipped system: {string.Join(", ", SystemCatalog.Names)}. "
+                + $"NAME@VERSION or NAME@/path/to/program chooses its program. Default: {Plan.ReferenceSystem}.",
+        };
+        command.Add(system);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(system)?.Tokens is not [{ Value: var name }])
+                return;
+
+            // The parser takes any word that it does not know for the argument, also a misspelt flag.
+            if (name.StartsWith('-'))
+            {
+                var hint = Typing.Meant(name, command) is { } meant ? $"; did you mean {meant}?" : "";
+                result.AddError($"'{name}' is not a flag of {command.Name}{hint}");
+            }
+            else if (result.GetResult("--system")?.Tokens is [.., { Value: var other }] && other != name)
+            {
+                result.AddError($"two systems are named, '{name}' and --system '{other}': give one");
+            }
+        });
+        return system;
     }
 }

@@ -20,7 +20,7 @@ public sealed class ValidateCommand
 {
     internal const string MethodCommand = "validate-case";
 
-    private const string SystemHeading = "The system", RunHeading = "Paced runs";
+    private const string SystemHeading = "The system", RunHeading = "Runs in real time";
 
     /// <summary>The flags of <c>run</c> that it passes on, each with another description or null.</summary>
     private static readonly (string Heading, string Flag, string? Description)[] PassedOn =
@@ -42,8 +42,8 @@ public sealed class ValidateCommand
     private readonly Option<int> _budget = new("--budget")
     {
         HelpName = "MIN",
-        Description =
-            $"Minutes for everything. From {Validation.MinutesForPoints} on, points has a share. Default: {Validation.DefaultMinutes}.",
+        Description = $"Minutes for everything. From {Validation.MinutesForPoints} minutes on, it also crashes nodes at each flush. "
+            + $"Default: {Validation.DefaultMinutes}.",
         DefaultValueFactory = _ => Validation.DefaultMinutes,
     };
 
@@ -61,8 +61,12 @@ public sealed class ValidateCommand
     {
         var flags = new ValidateCommand();
         var common = flags._options;
+        common.Jobs.Description = "At most so many methods at once, and so many clusters within rules or fuzz. "
+            + "Default: one of these two, beside a run in real time for every two processors.";
         var command = new DocumentedCommand(
-            "validate", "Test a Raft by rules, fuzz and paced runs, and give one answer. After an interruption, the same command resumes.")
+            "validate",
+            "Test a Raft against the rules of the paper and under faults, and give one answer. "
+            + "After an interruption, the same command resumes.")
         {
             flags._system,
             new Example("raft-torture validate my-raft.yaml", "Tests your own system for ten minutes."),
