@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Xml.Linq;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -39,12 +41,37 @@ public class ExportTests
     public void A_finding_has_the_same_path_for_code_hosts_whichever_run_showed_it(string file)
     {
         var finding = new Trial("night", "etcd", Validity.Invalid, "stale-read", "stale") { File = file };
-        using var log = JsonDocument.Parse(SarifLog.Render([finding]));
+        using var log = JsonDocument.Parse(SarifLog.Render([finding], ["etcd"]));
 
         var result = log.RootElement.GetProperty("runs")[0].GetProperty("results")[0];
         var place = result.GetProperty("locations")[0].GetProperty("physicalLocation").GetProperty("artifactLocation");
         Assert.That(place.GetProperty("uri").GetString(), Is.EqualTo("results.json"));
         Assert.That(result.GetProperty("message").GetProperty("text").GetString(), Does.Contain(file));
+    }
+
+    [Test]
+    public void An_alert_of_a_run_points_to_the_target_file_and_names_the_line_of_the_history()
+    {
+        var run = Broken with { Plan = Broken.Plan with { System = Path.GetFullPath("tests/my raft.yaml") } };
+        var line = run.Verdict.Violations().Single().FirstImpossible.Index + 1;
+
+        var sarif = TextOf("results.sarif", run);
+
+        Assert.That(sarif, Does.Contain("\"uri\": \"tests/my%20raft.yaml\"").And.Contain("\"startLine\": 1,"));
+        Assert.That(sarif, Does.Contain($"(see history.jsonl, line {line})"));
+    }
+
+    [TestCase("my-raft.yaml", "./my-raft.yaml")]
+    [TestCase("ci/raft.yml", "ci/raft.yml@1.3", "ci/raft.yml@/opt/raft")]
+    [TestCase("results.json", "../my-raft.yaml")]
+    [TestCase("results.json", "my-raft.yaml", "etcd")]
+    public void An_alert_of_a_campaign_points_to_its_only_target_file_within_the_working_directory(string uri, params string[] systems)
+    {
+        var plan = new CampaignPlan { Name = "night", Systems = [.. systems], Worlds = ["netns"], Seeds = 1 };
+
+        var files = CampaignFiles.Of(CampaignSummary.Of(plan, Shard.Whole, new([], [], [])), []);
+
+        Assert.That(files.Single(file => file.Name == "results.sarif").Text, Does.Contain($"\"uri\": \"{uri}\""));
     }
 
     [Test]

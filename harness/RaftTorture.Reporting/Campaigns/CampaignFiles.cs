@@ -28,7 +28,7 @@ public static class CampaignFiles
         [
             .. outcome.Mistakes.Where(foundBug => foundBug.Story is not null).Select(foundBug => ($"{Stories}/{foundBug.FileName}.yaml", foundBug.Story!.Plan)),
             ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, [])),
-            ("results.sarif", SarifLog.Render(trials)),
+            ("results.sarif", SarifLog.Render(trials, outcome.Plan.Systems)),
             .. lives.Count == 0 ? Array.Empty<(string, string)>() : [(FindingLife.FileName, FindingLife.Json(lives))],
             (RunExports.Summary,
                 outcome.Answer is null ? CampaignMarkdown.Render(outcome, lives) : ValidationText.Markdown(outcome, lives, isComplete)),

@@ -27,7 +27,7 @@ public static class RunExports
             .. ElleHistory.Lines(record.History) is { } lines ? [("elle.edn", lines.Select(line => $"{line}\n"))] : Array.Empty<(string, IEnumerable<string>)>(),
             ("results.edn", [ResultsEdn.Render(record.Verdict)]),
             ("junit.xml", [JUnitXml.Render(record.Plan.Name, trials, [new("seed", $"{record.Plan.Seed}"), .. record.Environment])]),
-            ("results.sarif", [SarifLog.Render(trials)]),
+            ("results.sarif", [SarifLog.Render(trials, [record.Plan.System])]),
             (Summary, [RunMarkdown.Render(record)]),
             (Script, [RepeatScript.Render(record)]),
         ];

@@ -7,6 +7,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Results;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Exports;
 
@@ -18,9 +19,12 @@ public static class SarifLog
 
     private static readonly JsonSerializerOptions Options = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    public static string Render(IEnumerable<Trial> trials)
+    /// <param name="trials">The results.</param>
+    /// <param name="systems">What was tested, as after <c>--system</c>. If that is one target file, all alerts point to it.</param>
+    public static string Render(IEnumerable<Trial> trials, IEnumerable<string> systems)
     {
-        Trial[] told = [.. trials.Where(trial => trial.IsProblem).Select(WithStablePath)];
+        var target = FindTargetFile(systems);
+        Trial[] told = [.. trials.Where(trial => trial.IsProblem).Select(trial => WithStablePath(trial, target))];
         string[] rules = [.. told.Select(RuleOf).Distinct().Order(StringComparer.Ordinal)];
         var log = new JsonObject
         {
@@ -46,7 +50,7 @@ public static class SarifLog
             ["id"] = id,
             ["shortDescription"] = Text(meaning),
             ["fullDescription"] = Text(meaning),
-            ["help"] = Text($"{meaning}. The report and the command that repeats the run are beside this file: report.html, summary.md."),
+            ["help"] = Text($"{meaning}. report.html and summary.md, beside results.sarif, have the report and the command to repeat it."),
         };
     }
 
@@ -57,11 +61,29 @@ public static class SarifLog
 
     private static string RuleOf(Trial trial) => VisibleText.Of(trial.Rule);
 
-    /// <summary>Points to <c>results.json</c> instead of a file in a folder, and names that file in the message.</summary>
-    /// <remarks>The folders of runs have other names each night, and to a code host another path is a new alert.</remarks>
-    private static Trial WithStablePath(Trial trial) => trial.File.Contains('/')
-        ? trial with { File = "results.json", Line = 1, Message = $"{trial.Message} (see {trial.File})" }
-        : trial;
+    /// <summary>The path of the only target file from the working directory, which in a CI job is the checkout.</summary>
+    /// <returns>Null if there is none, there are several systems, or the file is outside that directory.</returns>
+    private static string? FindTargetFile(IEnumerable<string> systems)
+    {
+        var names = systems.Select(system => File.Exists(system) ? system : SystemName.Parse(system).Name).Distinct().ToList();
+        if (names is not [var name] || Path.GetExtension(name) is not (".yaml" or ".yml"))
+            return null;
+        var path = Path.GetRelativePath(Environment.CurrentDirectory, name).Replace(Path.DirectorySeparatorChar, '/');
+        var isOutside = Path.IsPathRooted(path) || path.StartsWith("../", StringComparison.Ordinal);
+        return isOutside ? null : path;
+    }
+
+    /// <summary>Points to the target file, or to <c>results.json</c> instead of a file in a folder. The message has the evidence.</summary>
+    /// <remarks>
+    /// A code host can show only files of the repository. The folders of runs have other names each night, and another path is a new alert.
+    /// </remarks>
+    private static Trial WithStablePath(Trial trial, string? target)
+    {
+        if (target is null && !trial.File.Contains('/'))
+            return trial;
+        var evidence = trial.Line > 1 ? $"{trial.File}, line {trial.Line}" : trial.File;
+        return trial with { File = target ?? "results.json", Line = 1, Message = $"{trial.Message} (see {evidence})" };
+    }
 
     private static JsonObject ResultOf(Trial trial, int rule) => new()
     {
