@@ -105,4 +105,5 @@ runs:
       with:
         name: ${{ steps.evidence.outputs.name }}
         path: ${{ steps.evidence.outputs.path }}
+        include-hidden-files: true
         if-no-files-found: error

@@ -107,6 +107,7 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: nightly
+          include-hidden-files: true
           path: |
             merged
             trend

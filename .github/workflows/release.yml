@@ -1,12 +1,18 @@
-# For each tag such as v1.2.3: the archives, their checksums and the packages, tried once and attached to a release.
+# For each tag such as v1.2.3 whose tests pass: the archives, their checksums and the packages, tried once and attached to a release.
 name: release
 on:
   push:
     tags: ["v[0-9]*"]
 permissions:
-  contents: write
+  contents: read
 jobs:
+  tests:
+    uses: ./.github/workflows/ci.yml
+
   release:
+    needs: tests
+    permissions:
+      contents: write
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:

@@ -145,6 +145,15 @@ public sealed class GitHubActionTests
         Assert.That(Directory.GetFiles(copy, "*", SearchOption.AllDirectories), Is.EqualTo(new[] { $"{copy}/run/10.0.0.1%3A80/a%3Fb" }));
     }
 
+    [Test]
+    public void Hidden_files_are_part_of_the_evidence()
+    {
+        var (_, outputs) = Run("mkdir -p store/.raft; echo 1 > store/.raft/.term", "ARTIFACT=mine step evidence");
+
+        Assert.That(Path.Combine(ValuesOf("path", outputs).Single(), ".raft/.term"), Does.Exist);
+        Assert.That(File.ReadAllText(ActionFile).Split("actions/upload-artifact")[1], Does.Contain("include-hidden-files: true"));
+    }
+
     private static string[] ValuesOf(string name, string outputs) =>
         [.. outputs.Split('\n').Select(line => line.Split('=', 2)).Where(pair => pair[0] == name).Select(pair => pair[1])];
 
