@@ -55,6 +55,10 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
     /// <summary>Whether the time was up before it had all its attempts.</summary>
     public bool LackedTime { get; init; }
 
+    /// <summary>A habit or an answer of the system that was seen to be in its way; null for none. More time would not remove it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Obstacle { get; init; }
+
     /// <summary>Of an activity: for each accident, the steps at which it was seen to hit.</summary>
     public IReadOnlyDictionary<string, int> Accidents { get; init; } = new Dictionary<string, int>();
 

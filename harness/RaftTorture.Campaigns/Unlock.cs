@@ -26,10 +26,10 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     /// </summary>
     public const string EnvironmentName = "lacks";
 
-    private const int MaxUnresolved = 3;
+    private const int MaxUnresolved = 3, MaxReasons = 3, MaxNames = 4;
 
     public static readonly Unlock
-        Leader = new("leader", "Describe 'leader' in the target file")
+        Leader = new("leader", "Describe 'leader' in the target file", "faults that aim at the leader")
         {
             Rules = rule => (rule.Needs & (RuleNeeds.Leader | RuleNeeds.Terms | RuleNeeds.Applied)) != 0,
             Activities = _ => true,
@@ -46,8 +46,12 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
             Rules = rule => rule.Needs.HasFlag(RuleNeeds.Terms),
             Activities = activity => activity.NeedsTerms,
         },
-        Members = Command("members", "'remove' and 'add'", Commands.Remove, kind: null),
-        Snapshot = Command(Commands.Snapshot, "'snapshot'", Commands.Snapshot, FaultKind.Snapshot),
+        Applied = new("applied", "Describe 'applied' under 'leader' in the target file", "whether each node applies all entries")
+        {
+            Rules = rule => rule.Needs.HasFlag(RuleNeeds.Applied),
+        },
+        Members = Command("members", "'voters' under 'leader', then 'remove' and 'add'", Commands.Remove, kind: null),
+        Snapshot = Command(Commands.Snapshot, "'snapshot' under 'leader', then 'snapshot'", Commands.Snapshot, FaultKind.Snapshot),
         Transfer = Command(Commands.Transfer, "'transfer'", Commands.Transfer, FaultKind.Transfer),
         Threshold = new("threshold", "Let the nodes take snapshots sooner, and keep fewer entries")
         {
@@ -56,8 +60,9 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         },
         Cas = new("cas", "Describe 'cas' in the target file", "most entries that a node skips or applies twice");
 
-    /// <summary>The largest gain first.</summary>
-    private static readonly Unlock[] All = [Leader, Root, Data, WorkingDigest, Digest, Term, Members, Threshold, Snapshot, Transfer, Cas];
+    /// <summary>Each after those that it needs, and otherwise the largest gain first.</summary>
+    private static readonly Unlock[] All =
+        [Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas];
 
     private Func<Rule, bool> Rules { get; init; } = _ => false;
 
@@ -72,34 +77,65 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         var missing = All.Where(unlock => lacks.Contains(unlock.Id)).ToList();
         var blocked = answer.Blocked.ToList();
         var untested = Untested(answer).Where(item => !blocked.Exists(each => each.Name == item.Name)).ToList();
-        Item[] late = [.. untested.Where(item => item.LackedTime && !missing.Exists(item.Needs))];
-        var items = untested.Except(late).ToLookup(item => missing.Find(item.Needs));
-        var pairs = answer.Activities.Where(item => item.LackedTime).Sum(item => Math.Max(0, item.Pairs - item.Tried.Count));
-        var time = Create(
-            answer.HasStopped ? $"Leave out {Validation.StopFlag}" : "The time was up; a larger budget tests more", late,
-            answer.HasStopped ? "everything after the first finding" : pairs > 0 ? ValidationAnswer.Count(pairs, "single accident") : null);
+        var items = untested.Where(item => item.Obstacle is null).ToLookup(item => missing.Find(item.Needs));
+        var reasons = items[null].Where(item => !item.LackedTime)
+            .GroupBy(item => item.Why).OrderByDescending(same => same.Count()).ToList();
+        var decisive = reasons.Where(same => same.Any(item => item.KeepsUnknown)).Take(MaxReasons).ToList();
         var undecided = answer.ResultsOf(Method.Run).Where(result => result.Validity == Validity.Unknown).ToList();
         return answer.FailedCheck is not null ? [] :
         [
-            .. time.Gain == "" ? Array.Empty<Gap>() : [time with { IsMajor = true }],
+            .. untested.Where(item => item.Obstacle is not null).GroupBy(item => item.Obstacle!).Concat(decisive).Select(Because),
             .. answer.LeftOut.Select(each => new Gap(each.Why, $"all of {each.Method.Word()}", []) { IsMajor = true }),
             .. from each in blocked
                group each.Name by string.Join(", ", each.Findings) into same
                select new Gap($"Fix {same.Key}", $"what its failures cut short: {string.Join(", ", same)}", [.. same]) { IsMajor = true },
             .. answer.UnresolvedTrials.Where(each => each.IsOpen).Take(MaxUnresolved)
-                .Select(each => new Gap("A trial stayed unresolved", each.Why, []) { IsMajor = true }),
+                .Select(each => new Gap("A test had no clear result", each.Why, []) { IsMajor = true }),
             .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
                 .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
+            .. ForLackOfTime(answer, [.. items[null].Where(item => item.LackedTime)]),
             .. from each in answer.SkippedChecks
-               let trials = ValidationAnswer.Count(each.Count, "trial or episode", "trials and episodes")
-               select new Gap($"Not checked {each.Check.Check}", $"in {trials}, because {each.Check.Why}", []) { IsMajor = true },
-            .. answer.HasPoints ? Array.Empty<Gap>()
+               let tests = ValidationAnswer.Count(each.Count, "test")
+               select new Gap($"Not checked {each.Check.Check}", $"in {tests}, because {each.Check.Why}", []) { IsMajor = true },
+            .. answer.HasPoints || !answer.MayTestMore ? Array.Empty<Gap>()
                 : [new($"Give a budget of {Validation.MinutesForPoints} minutes", "a crash at each flush (points)", []) { IsMajor = true }],
             .. undecided.Count == 0 ? Array.Empty<Gap>() : [new(undecided[0].Sentence, ValidationAnswer.Count(undecided.Count, "run"), [])],
             .. answer.UnresolvedTrials.Where(each => !each.IsOpen).Select(each => new Gap(each.Why, "resolved by a repeat", [])),
-            .. items[null].GroupBy(item => item.Why).OrderByDescending(same => same.Count())
-                .Select(same => Create(same.Key, [.. same], null)),
+            .. reasons.Except(decisive).Select(same => Create(same.Key, [.. same], null)),
         ];
+    }
+
+    private static Gap Because(IGrouping<string, Item> same)
+    {
+        var gap = Create("", [.. same], null);
+        var names = gap.Names.Count <= MaxNames ? string.Join(", ", gap.Names) : gap.Gain;
+        var doubt = same.Any(item => item is { Obstacle: not null, KeepsUnknown: true }) ? "most likely " : "";
+        return gap with { Title = $"Not tested, {doubt}because {same.Key}", Gain = names, IsMajor = true };
+    }
+
+    /// <summary>A larger budget is advised only if tests of this system were seen to work.</summary>
+    private static IEnumerable<Gap> ForLackOfTime(ValidationAnswer answer, Item[] late)
+    {
+        if (answer.HasStopped)
+        {
+            yield return Create($"Leave out {Validation.StopFlag}", late, "everything after the first finding") with { IsMajor = true };
+            yield break;
+        }
+
+        if (late.Length > 0)
+        {
+            var advice = answer.MayTestMore ? $"; {answer.BudgetAdvice}" : "";
+            yield return Create($"The time was up{advice}", late, null) with { IsMajor = answer.MayTestMore };
+        }
+
+        var faults = answer.Activities.Where(item => item.LackedTime).Sum(item => Math.Max(0, item.Pairs - item.Tried.Count));
+        if (faults > 0 && answer.Pairs.Tried > 0)
+        {
+            var minutes = Math.Ceiling(answer.ResultsOf(Method.Fuzz).Sum(result => result.Seconds) / 60 * faults / answer.Pairs.Tried);
+            var time = minutes < 120 ? ValidationAnswer.Count((long)Math.Max(1, minutes), "minute") : $"{minutes / 60:0} hours";
+            var gain = ValidationAnswer.Count(faults, "single fault");
+            yield return new($"Let fuzz search for about {time} more", gain, []) { IsMajor = true };
+        }
     }
 
     private static Unlock Disks(string id, string advice) => new(id, advice, "power cuts, which show a missing fsync")
@@ -134,9 +170,14 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
            let activity = Activity.All.FirstOrDefault(each => each.Id == item.Name)
            select new Item(
                item.Name, item.Why,
-               rule is not null ? ("rule", null) : activity is not null ? ("activity", "activities") : ("strike", null),
+               rule is not null ? ("rule", null) : activity is not null ? ("activity", "activities")
+                   : ("crash at a disk call", "crashes at disk calls"),
                unlock => rule is not null ? unlock.Rules(rule) : activity is not null && unlock.Activities(activity),
-               item.LackedTime),
+               item.LackedTime)
+           {
+               Obstacle = item.Obstacle,
+               KeepsUnknown = !item.IsSkipped && (rule is not null || activity is not null),
+           },
         .. from same in answer.Situations.GroupBy(each => each.Name)
            where same.All(each => each.WhyNot is not null)
            let situation = Scenarios.Faults.Paced.Situations.All.FirstOrDefault(each => each.Name == same.Key)
@@ -145,5 +186,11 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
                same.Any(each => each.WhyNot == Coverage.NoTurn)),
     ];
 
-    private sealed record Item(string Name, string Why, (string One, string? Many) Kind, Predicate<Unlock> Needs, bool LackedTime);
+    private sealed record Item(string Name, string Why, (string One, string? Many) Kind, Predicate<Unlock> Needs, bool LackedTime)
+    {
+        public string? Obstacle { get; init; }
+
+        /// <summary>Whether the verdict cannot be valid without it.</summary>
+        public bool KeepsUnknown { get; init; }
+    }
 }

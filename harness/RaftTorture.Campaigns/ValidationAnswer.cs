@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -54,7 +55,7 @@ public sealed class ValidationAnswer
     /// <inheritdoc cref="Rules"/>
     public IReadOnlyList<TestedItem> Strikes { get; }
 
-    /// <summary>What was not tested, the largest gain first.</summary>
+    /// <summary>What was not tested: first what is in the way, then advice in an order in which each step is possible.</summary>
     public IReadOnlyList<Gap> Gaps { get; }
 
     /// <summary>The check of the description, if the cluster could not be started or spoken to. Nothing else has run then.</summary>
@@ -137,8 +138,8 @@ public sealed class ValidationAnswer
                : $"{id} did not show, but it was not tried often enough by itself",
         .. from gap in _expected.Gaps
            select IsOpen(gap.Key)
-               ? $"{gap.Key} was not decided: {gap.Value}"
-               : $"{gap.Key} was decided: remove it from the expected gaps",
+               ? $"{gap.Key} was not tested: {gap.Value}"
+               : $"{gap.Key} was tested: remove it from the expected gaps",
     ];
 
     /// <summary>
@@ -180,7 +181,7 @@ public sealed class ValidationAnswer
         from entry in ledger.Entries.Where(each => each.Outcome is TrialOutcome.Unresolved).DistinctBy(each => (each.Subject, each.Trial))
         select (((TrialOutcome.Unresolved)entry.Outcome).Why, ledger.UnresolvedOf(entry.Subject).Any(open => open.Trial == entry.Trial));
 
-    /// <summary>Such as "1 finding; 17 rules held, 210 of 349 pairs tried, 6 runs valid".</summary>
+    /// <summary>Such as "1 finding; 17 rules held, 210 of 349 single faults tried, 6 runs valid".</summary>
     public string Summary
     {
         get
@@ -192,12 +193,36 @@ public sealed class ValidationAnswer
             string[] tested =
             [
                 $"{Count(Rules.Count(IsValid), "rule")} held",
-                Pairs.All == 0 ? "no accident tried"
-                    : $"{Pairs.Tried:N0} of {Count(Pairs.All, "single accident")} and {Count(Combined, "combination")} tried",
+                Pairs.All == 0 ? "no fault tried"
+                    : $"{Pairs.Tried:N0} of {Count(Pairs.All, "single fault")} and {Count(Combined, "combination")} tried",
                 $"{Count(ResultsOf(Method.Run).Count(result => result.Validity == Validity.Valid), "run")} valid",
             ];
             var leftOut = LeftOut.Any() ? $"; left out: {string.Join(", ", LeftOut.Select(each => each.Method.Word()))}" : "";
             return $"{findings}{(expected > 0 ? $" besides {expected} expected" : "")}; {string.Join(", ", tested)}{leftOut}";
+        }
+    }
+
+    /// <summary>False if no rule and no activity has had a result, and something other than time was in the way of one.</summary>
+    internal bool MayTestMore => Rules.Concat(Activities).Where(item => !item.IsSkipped).ToList() is var items
+        && (items.Exists(item => item.Validity != Validity.Unknown) || items.TrueForAll(IsLate));
+
+    /// <summary>The budget in which all that lacked time would get its turn, at the pace of the slowest method so far.</summary>
+    internal string BudgetAdvice
+    {
+        get
+        {
+            var situations = Situations.GroupBy(each => each.Name).Select(same => same.Select(each => each.WhyNot).ToList()).ToList();
+            (int Done, int Late)[] counts =
+            [
+                .. new[] { Rules, Activities }
+                    .Select(items => (items.Count(item => !item.IsSkipped && !IsLate(item)), items.Count(IsLate))),
+                (situations.Count(each => each.Contains(null)),
+                    situations.Count(each => !each.Contains(null) && each.Contains(Coverage.NoTurn))),
+            ];
+            var paced = Array.FindAll(counts, each => each is { Done: > 0, Late: > 0 });
+            var factor = paced.Select(each => 1 + ((double)each.Late / each.Done)).DefaultIfEmpty(2).Max();
+            var isOpenEnded = paced is [] || counts.Any(each => each is { Done: 0, Late: > 0 });
+            return $"give a budget of {(isOpenEnded ? "at least" : "about")} {Math.Ceiling(_plan.BudgetMinutes * factor):0} minutes";
         }
     }
 
@@ -230,6 +255,8 @@ public sealed class ValidationAnswer
     private static bool IsLeftOut(CaseResult result) => result.Details is { IsLeftOut: true };
 
     private static bool IsValid(TestedItem item) => item.Validity == Validity.Valid;
+
+    private static bool IsLate(TestedItem item) => item is { Validity: Validity.Unknown, LackedTime: true, Obstacle: null };
 
     private static bool IsComplete(CaseResult check) =>
         check is { Validity: not Validity.Unknown, Details: null or { IsUnusable: false, IsInterrupted: false, FailedStep: null } }
@@ -267,7 +294,7 @@ public sealed class ValidationAnswer
             var hits = same.SelectMany(item => item.Accidents).AggregateBy(each => each.Key, 0, (sum, each) => sum + each.Value);
             var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
             var combined = same.Sum(item => item.Combined);
-            var counts = $"{tried.Count} of {Math.Max(pairs, tried.Count)} pairs"
+            var counts = $"{tried.Count} of {Math.Max(pairs, tried.Count)} single faults"
                 + (combined > 0 ? $" and {Count(combined, "combination")}" : "");
             return best with
             {
@@ -287,20 +314,20 @@ public sealed class ValidationAnswer
     {
         var (ledger, name, subjects) = (_ledger[method], method.Word(), open.ToList());
         if (subjects.SelectMany(ledger.UnresolvedOf).FirstOrDefault() is { Outcome: TrialOutcome.Unresolved doubt } entry)
-            return method == Method.Check ? doubt.Why : $"{name} has an unresolved trial{Of(entry.Subject)}: {doubt.Why}";
+            return method == Method.Check ? doubt.Why : $"{name} has a test{Of(entry.Subject)} with no clear result: {doubt.Why}";
         if (subjects.Count > 0)
         {
             var (names, items) = (string.Join(", ", subjects), method == Method.Rules ? Rules : Activities);
-            var first = items.Where(item => subjects.Contains(item.Name)).MinBy(item => item.LackedTime);
-            return first is null or { LackedTime: true }
-                ? $"the time was up before {name} had decided {names}: give a larger budget"
-                : $"{name} did not decide {names}. {first.Name}: {first.Why}";
+            var first = items.Where(item => subjects.Contains(item.Name)).MinBy(item => (item.Obstacle is null, item.LackedTime));
+            return first is null or { LackedTime: true, Obstacle: null }
+                ? $"{name} has not tested {names}, because the time was up{(MayTestMore ? $": {BudgetAdvice}" : "")}"
+                : $"{name} has not tested {names}{(subjects is [_] ? "," : $"; {first.Name}")} because {first.Why}";
         }
 
         if (method == Method.Check || ledger.HasDecidedSubject || ledger.NeedsAll)
             return null;
         if (_results[method].ToList() is not [var result, ..] results)
-            return _shard == Shard.Whole && _plan.Methods!.Contains(method) ? $"{name} has not run: the time was up" : null;
+            return _shard == Shard.Whole && _plan.Methods!.Contains(method) ? $"{name} has not run, because the time was up" : null;
         return IsLeftOut(result) ? $"{name} could not run: {result.Sentence}"
             : $"{name} has passed nothing in {Count(results.Count, "attempt")}: {result.Sentence}";
 

@@ -114,6 +114,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         var environment = EnvironmentOf(node, journal.Clock);
         if (cluster.Voters is { } voters)
             environment = [.. environment, new(RunRecord.Voters, $"{voters}")];
+        if (!cluster.ReportsFollowerTerms)
+            environment = [.. environment, RunRecord.OnlyLeaders];
         var workload = Workload ?? WorkloadOf(Plan, cluster);
         RunEvidence evidence;
         ClusterException? startFailure = null;

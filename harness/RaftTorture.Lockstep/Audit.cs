@@ -47,9 +47,9 @@ internal static class Audit
     /// <param name="isWhole">Whether the cluster was seen to need exactly a majority.</param>
     public static IEnumerable<TrialOutcome.Skipped> SkippedByHabits(Conductor c, bool isWhole)
     {
-        const string noTerms = "the nodes do not report their current term, or 'one-leader' is off";
         var habits = c.Habits;
-        if (!habits.HasTerms)
+        var noTerms = !c.Abilities.ChecksOneLeader ? "'one-leader' is off" : habits.TermProblem ?? "the nodes report no term";
+        if (!habits.HasTerms && !c.StatusLag.WasAwaited)
             yield return new("whether a term has two leaders", noTerms);
         if (!habits.HasTerms && c.Quorums.IsOn)
             yield return new(QuorumCheck.NameForLeaders, noTerms);
@@ -62,7 +62,7 @@ internal static class Audit
         if (habits.DigestProblem is { } problem)
             yield return new("whether the digests of the nodes agree", problem);
         if (!habits.AreMembersComparable)
-            yield return new("whether the nodes list the same members", "at most one lists them, or they differ without any accident");
+            yield return new("whether the nodes list the same members", "at most one lists them, or they differ without any fault");
         if (!isWhole)
             yield return new(EachMajority, "the cluster was not seen to commit with exactly a majority");
         if (c.RunsEpisodes && !c.Abilities.ChecksMajority)

@@ -7,9 +7,6 @@ namespace RaftTorture.Lockstep;
 /// <summary>What comes before a scenario: measuring the <see cref="Habits"/> of a system, and waiting until its cluster is whole.</summary>
 internal static class Calibration
 {
-    /// <summary>Nodes draw their timeouts, and a vote may be split. So one election says little.</summary>
-    private const int Elections = 3;
-
     /// <summary>A leader that has not stepped down within so many election times is taken never to do so.</summary>
     private const int MaxStepDownElections = 30;
 
@@ -20,14 +17,14 @@ internal static class Calibration
     public static void Measure(Conductor c)
     {
         var hasHeartbeats = MeasureSteps(c);
-        var isWhole = AwaitWhole(c);
-        c.Habits = c.Habits with { IsNeverWhole = !isWhole };
+        var whyNotWhole = AwaitWhole(c);
+        c.Habits = c.Habits with { MajorityProblem = whyNotWhole };
         if (!hasHeartbeats)
             MeasureSteps(c); // A follower that has not joined yet gets none.
 
         var heartbeatNs = c.Habits.HeartbeatNs;
-        (long Ns, bool HasTerms)[] elections = [.. Enumerable.Range(0, Elections).Select(_ => MeasureElection(c))];
-        var electionNs = Math.Max(elections.Select(each => each.Ns).Order().ElementAt(Elections / 2), 2 * heartbeatNs);
+        var elections = ElectionMeasurement.MeasureSome(c);
+        var electionNs = Math.Max(elections.Select(each => each.Ns).Order().ElementAt(elections.Length / 2), 2 * heartbeatNs);
 
         // Without roles the measured election may include the clients' own delays, and says less about the timeout.
         var maxTickNs = Math.Max((c.Abilities.ReportsLeader ? 4 : 1) * heartbeatNs, electionNs / 50);
@@ -36,33 +33,38 @@ internal static class Calibration
             IsMeasured = true,
             ElectionNs = electionNs,
             TickNs = Math.Min(Math.Clamp(electionNs / 12, heartbeatNs, maxTickNs), electionNs / 5),
-            HasTerms = c.Abilities.ChecksOneLeader && elections.All(each => each.HasTerms),
         };
         if (c.Abilities.ReportsLeader)
+        {
+            ElectionMeasurement.MeasureTerms(c, elections);
             MeasureRoles(c);
+        }
+
         MeasureReconnect(c);
         MeasureDigests(c);
         c.Stabilize();
         Voters.AwaitReturn(c); // Nodes were silent during the measurements.
         var listsMembers = c.All.Count(node => c.Cluster.AskMembers(node.Name) is not null) > 1;
         c.Habits = c.Habits with { AreMembersComparable = listsMembers && Audit.FindDifferentMembers(c, c.All) is null };
+        if (c.Abilities is { ReportsLeader: true, OwnsClocks: true })
+            ElectionMeasurement.MeasureStability(c);
     }
 
     /// <summary>
     /// Waits until the leader commits with any majority, and not with less. Until then some nodes may still be joining, or have no vote.
     /// </summary>
-    /// <returns>False if that does not happen, as with a bug in the counting, or with a node that only stands by.</returns>
-    public static bool AwaitWhole(Conductor c)
+    /// <returns>Null, or what was seen instead, as with a bug in the counting, or with a node that only stands by.</returns>
+    public static string? AwaitWhole(Conductor c)
     {
         for (var (waitedNs, pauseNs) = (0L, c.Habits.ElectionNs); ; waitedNs += pauseNs, pauseNs *= 2)
         {
             var leader = c.Stabilize();
             Voters.NoteFirstList(c, leader);
-            if (IsWhole(c, leader))
-                return true;
-            if (waitedNs > Math.Max(MaxPromotionNs, 15 * c.Habits.ElectionNs) || c.Abilities.Voters < c.All.Length)
-                return false;
-            c.Awaited = "all nodes to become voters";
+            var (problem, doAllCount) = TryMajorities(c, leader);
+            var isOver = waitedNs > Math.Max(MaxPromotionNs, 15 * c.Habits.ElectionNs) || c.Abilities.Voters < c.All.Length;
+            if (problem is null || doAllCount || isOver)
+                return problem;
+            c.Awaited = $"a write to need exactly a majority ({problem})";
             var tickNs = Math.Max(c.Habits.TickNs, c.Habits.ElectionNs / 10);
             for (var ns = 0L; ns < pauseNs; ns += tickNs)
             {
@@ -85,11 +87,21 @@ internal static class Calibration
         return measuredNs is not null;
     }
 
-    private static bool IsWhole(Conductor c, Member leader)
+    /// <returns>Also whether any few followers are enough, and fewer are not. All of them vote then, so waiting changes nothing.</returns>
+    private static (string? Problem, bool DoAllCount) TryMajorities(Conductor c, Member leader)
     {
         var (followers, needed) = (c.Others(leader), c.All.Length / 2);
-        return !Groups(needed - 1).Take(needed > 1 ? followers.Length : 1).Any(CommitsAtOnce)
-            && Groups(needed).All(CommitsWith);
+        if (Groups(needed - 1).Take(needed > 1 ? followers.Length : 1).FirstOrDefault(CommitsAtOnce) is { } few)
+        {
+            var doAllCount = needed == 2 && Groups(1).All(CommitsAtOnce) && !CommitsAtOnce([]);
+            return ($"the majority is too small: {leader} acknowledged a write that had reached {Share(few)}", doAllCount);
+        }
+
+        return Groups(needed).FirstOrDefault(group => !CommitsWith(group)) is { } group
+            ? ($"{leader} did not commit a write with {Names(group)}, which makes {Share(group)}", false)
+            : (null, true);
+
+        string Share(Member[] reached) => $"{reached.Length + 1} of {c.All.Length} nodes";
 
         IEnumerable<Member[]> Groups(int size) =>
             followers.Select((_, first) => followers.Concat(followers).Skip(first).Take(size).ToArray());
@@ -176,53 +188,6 @@ internal static class Calibration
         c.Habits = c.Habits with { ApplyNs = longestNs };
     }
 
-    /// <returns>
-    /// The time until the others begin a new term, or else until they have a leader; and whether a majority reported its term when it won.
-    /// </returns>
-    private static (long Ns, bool HasTerms) MeasureElection(Conductor c)
-    {
-        var leader = c.Stabilize();
-        var (term, rest) = (leader.Term, c.Others(leader));
-        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
-        var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
-        c.Awaited = $"{Names(rest)} to elect a leader";
-        var newTermNs = c.Abilities.ReportsLeader ? null : AwaitHeartbeats(c, rest, deadline);
-        while (!(c.Abilities.ReportsLeader ? c.Flow(rest, IsElected) : write.IsOkAt(rest)))
-            deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off", IsElected);
-        var hasTerms = Successor()?.Term is { } next && next > term && rest.Count(node => node.Term == next) > c.All.Length / 2;
-        return (newTermNs ?? deadline.TickedNs, hasTerms);
-
-        bool IsElected()
-        {
-            newTermNs ??= rest.Any(node => node.Term > term) ? deadline.TickedNs : null;
-            return Successor() is not null;
-        }
-
-        Member? Successor() => rest.Except(claims).FirstOrDefault(node => node.Leads);
-    }
-
-    /// <summary>Without roles, a new leader shows by its heartbeats. A write may succeed much later, with a client's retry.</summary>
-    /// <returns>When they began; null if they did not, or if these nodes talk that often anyway.</returns>
-    private static long? AwaitHeartbeats(Conductor c, Member[] nodes, Deadline deadline)
-    {
-        const int beats = 4, maxHeartbeats = 60;
-        var (heartbeatNs, talks) = (c.Habits.HeartbeatNs, new List<long>());
-        while (talks.Count < beats && deadline.TickedNs < maxHeartbeats * heartbeatNs)
-        {
-            var before = Received();
-            deadline.Tick(nodes, () => $"{Names(nodes)} elected no leader");
-            c.Flow(nodes);
-            if (talks is [.., var last] && deadline.TickedNs - last > 2 * heartbeatNs + c.Habits.TickAfter(last))
-                talks.Clear();
-            if (Received() > before && (talks is [] || deadline.TickedNs - talks[^1] >= heartbeatNs / 2))
-                talks.Add(deadline.TickedNs);
-        }
-
-        return talks.Count == beats && talks[0] > 2 * heartbeatNs ? talks[0] : null;
-
-        long Received() => nodes.Sum(node => nodes.Sum(node.ReceivedFrom));
-    }
-
     /// <summary>The first connection after a long time may be made at once, so the second one counts.</summary>
     private static void MeasureReconnect(Conductor c)
     {
@@ -302,9 +267,14 @@ internal static class Calibration
         while (leader.Leads && leader.TickedNs - startNs < MaxStepDownElections * c.Habits.ElectionNs)
             c.Tick(leader, Math.Max(c.Habits.TickNs, (leader.TickedNs - startNs) / 10));
         c.Habits = c.Habits with { StepDownNs = leader.Leads ? null : leader.TickedNs - startNs };
+        c.StatusLag.During(c.Habits.StatusLagNs, () => MeasureCandidacy(c, leader, follower, term));
+    }
+
+    private static void MeasureCandidacy(Conductor c, Member leader, Member follower, long term)
+    {
         c.TimeOut(follower);
-        c.Habits = c.Habits with { HasPreVotes = c.Habits.HasTerms && follower.Term == term };
-        if (!c.Habits.HasTerms || !leader.Leads || follower.Term <= term)
+        c.Habits = c.Habits with { HasPreVotes = c.HasTerms && follower.Term == term };
+        if (!c.HasTerms || !leader.Leads || follower.Term <= term)
             return;
 
         // The leader's heartbeats stay held, because an answer to one would depose it. So it gets time only to act on the request.

@@ -26,6 +26,9 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>The last command of the operator; null before the first.</summary>
     public Request? LastCommand { get; private set; }
 
+    /// <summary>A clause that quotes the last answer of a node, if that was an error; otherwise empty.</summary>
+    public string LastError { get; private set; } = "";
+
     /// <summary>The keys that the audit reads.</summary>
     public List<string> Keys { get; } = [];
 
@@ -129,6 +132,8 @@ internal sealed class Clients(Conductor conductor, long seed)
         foreach (var request in _open.FindAll(request => !request.IsOpen))
         {
             _open.Remove(request);
+            LastError = request is { IsOk: true } or { Completion: Completion.Fail { Error: HistoryEvent.CasMiss } } ? ""
+                : $"; the last answer was an error of {request.Node} to a {request.Operation.F}{ErrorOf(request)}";
             var text = $"{Describe(request.Operation)}: {AnswerOf(request)}";
             Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node) { Text = text });
             conductor.Quorums.CheckAnswer(request);

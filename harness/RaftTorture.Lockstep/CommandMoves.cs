@@ -39,12 +39,12 @@ internal static class CommandMoves
     /// <exception cref="FindingException">It never does.</exception>
     public static void Require(Conductor c, string command, Member node)
     {
-        var excuse = c.Habits.CommandNs.GetValueOrDefault(command) is null ? "it has not worked twice at one node without any accident"
+        var excuse = c.Habits.CommandNs.GetValueOrDefault(command) is null ? "it has not worked twice at one node without any fault"
             : c.All.Any(each => each.Membership != Membership.Voter) ? Audit.VoterDropped
             : null;
         if (excuse is not null)
         {
-            c.Skip($"whether '{command}' works again after an accident", excuse);
+            c.Skip($"whether '{command}' works again after a fault", excuse);
             return;
         }
 
@@ -88,6 +88,10 @@ internal static class CommandMoves
         node.IsReportOld |= command is { IsOk: true } && node.LastReport.Snapshot <= before;
         return command is { IsOk: true } && !(node.Snapshot <= before);
     }
+
+    /// <summary>Whether the command for a snapshot has had no effect undisturbed, and all nodes report that they have none.</summary>
+    public static bool HasNoSnapshots(Conductor c) =>
+        c.Habits.CommandNs.GetValueOrDefault(Commands.Snapshot, 0) is null && c.Others().All(node => node.LastReport.Snapshot == 0);
 
     /// <param name="tick">Lets a tick pass for all nodes, and ends early if its argument says so.</param>
     private static bool TryOnce(Conductor c, string command, Member leader, Member node, long limitNs, Action<Func<bool>> tick)

@@ -30,7 +30,7 @@ internal sealed class Conductor
         (Cluster, Habits, LivenessNs) = (cluster, habits, (long)(plan.LivenessSeconds * 1e9));
         All = [.. plan.Nodes.Select(name => new Member(name, AskRole))];
         Clients = new Clients(this, plan.Seed);
-        Chains = new Chains(this);
+        (Chains, StatusLag) = (new Chains(this), new StatusLag(this));
         (Links, Quorums, Transfers) = (new LinkFaults(this), new QuorumCheck(this), new TransferCheck(this));
     }
 
@@ -48,7 +48,15 @@ internal sealed class Conductor
 
     public TransferCheck Transfers { get; }
 
+    public StatusLag StatusLag { get; }
+
     public Habits Habits { get; set; }
+
+    /// <summary>Whether the terms that nodes report now are current.</summary>
+    public bool HasTerms => Habits.HasTerms || (StatusLag.IsAwaited && Habits.StatusLagNs > 0);
+
+    /// <summary>Whether the next sentence of the story tells the fault, or the test of the rule.</summary>
+    public bool IsAtDecisiveStep { get; set; }
 
     /// <summary>Null unless the steps of an activity are counted.</summary>
     public IStepWatcher? Watcher { get; set; }
@@ -110,7 +118,11 @@ internal sealed class Conductor
     public Member Named(string name) => All.First(node => node.Name == name);
 
     /// <summary>Adds a sentence about the moves since the last one to the story.</summary>
-    public void Say(string sentence) => Cluster.Record(new LockstepMove(MoveKind.Sentence) { Text = sentence });
+    public void Say(string sentence)
+    {
+        Cluster.Record(new LockstepMove(MoveKind.Sentence) { Text = sentence, IsDecisive = IsAtDecisiveStep });
+        IsAtDecisiveStep = false;
+    }
 
     /// <summary>Notes that a check was given up. The result names it as not tested.</summary>
     public void Skip(string check, string why) => SkippedChecks.Add(new(check, why));
@@ -147,8 +159,10 @@ internal sealed class Conductor
             Release(burst, 1);
         PassTime(node, ns ?? Habits.TickNs, MoveKind.Tick);
         var sent = Step(() => Cluster.Nodes.Tick(node.Name, ns ?? Habits.TickNs));
-        node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0;
+        node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0 || Habits.StatusLagNs > 0;
         node.IsReportOld |= All.All(peer => peer == node || peer.WasReplaced); // The only voter elects itself without a message.
+        if (!node.LastReport.Leads && sent.Any(burst => burst.From == node.Name && burst.Bytes > 0))
+            StatusLag.NoteEvent(node);
         return [.. sent.Where(burst => burst.From == node.Name && burst.Bytes > 0)];
     }
 
@@ -207,6 +221,8 @@ internal sealed class Conductor
         Step(() => hasArrived = Cluster.Nodes.Release(burst, bytes));
         var arrived = hasArrived ? before - (Held.Contains(burst) ? burst.Bytes : 0) : 0;
         receiver.CountReceived(burst.From, arrived);
+        if (arrived > 0)
+            StatusLag.NoteEvent(receiver);
         return arrived;
     }
 
@@ -564,15 +580,15 @@ internal sealed class Conductor
         var isDown = node.HasDiskFailed && Cluster.Nodes.HasEnded(node.Name);
         if (isDown)
             node.LastReport = node.LastReport with { Leads = false };
-        if (!Abilities.ReportsLeader || node.IsWiped || isDown || IsFounding || Cluster.AskRole(node.Name) is not { } report)
+        if (!Abilities.ReportsLeader || node.IsWiped || isDown || IsFounding || StatusLag.Ask(node) is not { } report)
             return;
         var last = node.LastReport;
         if ((report.Leads, report.Term) != (last.Leads, last.Term))
             Cluster.Record(new LockstepMove(MoveKind.Role, node.Name) { Amount = report.Term, Text = report.Leads ? "leader" : null });
-        node.IsClaimDoubtful = report.Leads && last.Leads && (node.IsClaimDoubtful || (Habits.HasTerms && report.Term != last.Term));
+        node.IsClaimDoubtful = report.Leads && last.Leads && (node.IsClaimDoubtful || (HasTerms && report.Term != last.Term));
         node.LastReport = report;
         node.HasSentSnapshot |= report.SendsSnapshot;
-        var counts = report.Leads && !node.IsClaimDoubtful && Habits.HasTerms;
+        var counts = report.Leads && !node.IsClaimDoubtful && HasTerms;
         var isNewLeader = counts && _leaders.TryAdd(report.Term, node);
         if (counts && _leaders[report.Term] != node)
             throw new TwoLeadersException(_leaders[report.Term], node, report.Term);

@@ -64,7 +64,7 @@ internal static class ElectionMoves
         // A rival of a known term waits until the node has a later one. Otherwise its requests are lost, which ends its connections.
         void Outdo(Member peer, bool hasNewTerm, bool isReconnecting)
         {
-            var isTermKnown = c.Habits is { HasTerms: true, HasPreVotes: false };
+            var isTermKnown = c.HasTerms && !c.Habits.HasPreVotes;
             if (isTermKnown ? !hasNewTerm : isReconnecting)
                 return;
             timedOut.Add(peer);
@@ -242,7 +242,7 @@ internal static class ElectionMoves
     }
 
     /// <summary><c> for term 4</c>, or nothing if terms are not known.</summary>
-    public static string ForTerm(this Conductor c, Member node) => c.Habits.HasTerms ? $" for term {node.Term}" : "";
+    public static string ForTerm(this Conductor c, Member node) => c.HasTerms ? $" for term {node.Term}" : "";
 
     /// <summary>Also true if only leaders report their terms, so that a follower's is that in which it last led.</summary>
     public static bool IsInTermOf(this Conductor c, Member node, Member leader) =>

@@ -40,6 +40,15 @@ internal sealed record Habits
     /// <summary>Whether a node reports a new term at once. That of its last applied entry, or a gauge that lags, proves nothing.</summary>
     public bool HasTerms { get; init; }
 
+    /// <summary>Within this time a status that lags shows a new role or term; 0 if it does not lag, or if waiting does not help.</summary>
+    public long StatusLagNs { get; init; }
+
+    /// <summary>Why the terms that nodes report are not current; null if they are, or if none is reported.</summary>
+    public string? TermProblem { get; init; }
+
+    /// <summary>What shows that leaders lose their role without any fault; null if they keep it.</summary>
+    public string? LeaderProblem { get; init; }
+
     /// <summary>Whether a node that times out keeps its term until others agree (thesis, section 9.6).</summary>
     public bool HasPreVotes { get; init; }
 
@@ -61,8 +70,15 @@ internal sealed record Habits
     /// <summary>Whether followers reach an applied index of the leader, at least with further writes.</summary>
     public bool IsAppliedComparable { get; init; }
 
+    /// <summary>What shows that a write does not need exactly a majority; null if it does.</summary>
+    public string? MajorityProblem { get; init; }
+
     /// <summary>Whether the cluster was never seen to need exactly a majority for a write, so that nobody waits for that.</summary>
-    public bool IsNeverWhole { get; init; }
+    public bool IsNeverWhole => MajorityProblem is not null;
+
+    /// <summary>Why a test that needs terms cannot run, if there are none.</summary>
+    public string NeedOfTerms =>
+        TermProblem is { } why ? $"needs the current term of each node, but {why}" : "needs 'term' under 'leader' in the target file";
 
     /// <summary>The largest burst without a large value that follows a lost connection, such as the greeting of TLS.</summary>
     public int GreetingBytes { get; init; }
@@ -124,6 +140,7 @@ internal sealed record Habits
         ApplyNs > 0 ? $"{ApplyNs / 1e6:0} ms to answer a write" : null,
         StepDownNs is { } ns ? $"a leader without a majority steps down after {ns / 1e6:0} ms" : null,
         ReconnectNs > ElectionNs ? $"{ReconnectNs / 1e6:0} ms to connect again (if that were less, more rules could be tested)" : null,
+        StatusLagNs > 0 ? $"a status that is up to {StatusLagNs / 1e6:0} ms old" : null,
         HasPreVotes ? "pre-votes" : null,
     }.OfType<string>());
 
@@ -139,6 +156,8 @@ internal sealed record Habits
     public Habits Merge(Habits before, Habits after) => !after.IsMeasured ? this : !IsMeasured ? after : this with
     {
         HasTerms = HasTerms && after.HasTerms,
+        StatusLagNs = Math.Min(StatusLagNs, after.StatusLagNs),
+        TermProblem = after.TermProblem == before.TermProblem ? TermProblem : after.TermProblem,
         VotersNeedTime = VotersNeedTime || after.VotersNeedTime,
         VoterWaitNs = after.VoterWaitNs == before.VoterWaitNs ? VoterWaitNs : after.VoterWaitNs,
         SnapshotEntries = SnapshotEntries > after.SnapshotEntries ? SnapshotEntries : after.SnapshotEntries ?? SnapshotEntries,

@@ -234,8 +234,7 @@ public sealed record Rule(string Name, string Statement, string Source)
 
     /// <summary>What earlier trials have found missing; null for nothing.</summary>
     internal string? WhyUntestable(Habits habits) =>
-        Needs.HasFlag(Terms) && habits is { IsMeasured: true, HasTerms: false }
-            ? "needs 'term' under 'leader' in the target file, with the node's current term"
+        Needs.HasFlag(Terms) && habits is { IsMeasured: true, HasTerms: false, StatusLagNs: 0 } ? habits.NeedOfTerms
         : Needs.HasFlag(Applied) && habits.LacksApplied ? "needs 'applied' under 'leader' in the target file"
         : NeedsSnapshots && habits.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
         : null;

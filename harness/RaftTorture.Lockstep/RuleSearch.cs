@@ -42,8 +42,12 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
     /// <summary>The trial that failed, or the last one that was not built; null if there is none.</summary>
     public string? ExplainingTrial(Rule rule) => _explaining.GetValueOrDefault(rule);
 
-    /// <summary>Whether a rule was cut short, or has not had its first attempts.</summary>
-    public bool LacksTime(RuleTally tally) => _cutShort.Contains(tally.Rule) || tally.Next(elapsedShare: 1) is not null;
+    /// <summary>Whether a rule was cut short or has attempts left, and nothing else was seen to be in its way.</summary>
+    public bool LacksTime(RuleTally tally) => !tally.IsStuck && tally.Outcome?.Obstacle is null
+        && (_cutShort.Contains(tally.Rule) || tally.Next(elapsedShare: 1) is not null);
+
+    /// <summary>Whether the id of a failure is final. A baseline that is still to come may take the blame from its rule.</summary>
+    public bool IsSettled(RuleFailure failure) => !failure.IsBroken || Tallies.First(tally => tally.Rule == failure.Rule).HasFinding;
 
     public override SweepTrial? Next(double elapsedShare)
     {
@@ -85,7 +89,8 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         else if (isCutShort)
         {
             _cutShort.Add(rule);
-            outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}" };
+            var obstacle = trial?.Conductor.Habits.IsMeasured is true ? null : outcome.Obstacle;
+            outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Obstacle = obstacle };
         }
 
         var own = new LedgerEntry(rule.Name, new TrialOutcome.Passed()) { Trial = rule.Cases[choice.Number % rule.Variants] ?? "optional" };

@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
@@ -44,6 +45,10 @@ internal sealed class RuleTally(Rule rule)
     public int PassedTrials => _variants.Sum(variant => variant.Built);
 
     public int BuiltVariants => _variants.Count(variant => variant.Built > 0);
+
+    /// <summary>Whether a case was not built in any of the ways that attempts take in turn. More time would hardly help then.</summary>
+    public bool IsStuck => _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case)
+        .Any(same => same.All(variant => variant.Built == 0) && same.Sum(variant => variant.Attempts - variant.Running) >= MaxAttempts - 1);
 
     /// <summary>Whether a failure is known, and no baseline of it is still to come.</summary>
     public bool HasFinding => _suspicion is null ? _failure is not null : _suspicion.IsDecided;
@@ -243,6 +248,9 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>The fact of a situation that says why nobody knows whether the cluster is right.</summary>
     internal const string UnresolvedFact = "unresolved";
 
+    /// <summary>The facts of a situation that name a habit or an answer of the system which may keep a test from being built.</summary>
+    internal const string ObstacleFact = "obstacle";
+
     /// <summary>The fact of a rule that needs something that the system, its description or the machine lacks.</summary>
     public static readonly KeyValuePair<string, string> Untestable = new("untestable", "yes");
 
@@ -255,6 +263,9 @@ public sealed record RuleOutcome(RuleState State, string Why)
 
     /// <inheritdoc cref="TrialOutcome.Unresolved"/>
     internal bool IsUnresolved { get; init; }
+
+    /// <summary>Of a rule that was not tested: what was seen to be in the way; null for nothing.</summary>
+    internal string? Obstacle { get; init; }
 
     /// <summary>Whether its trial has passed without the failed flush that its case is about. That is named as a skipped check.</summary>
     internal bool IsCaseSkipped { get; init; }
@@ -270,7 +281,10 @@ public sealed record RuleOutcome(RuleState State, string Why)
             Validity.Invalid => new(RuleState.FailedEarlier, wrong.Summary),
             Validity.Valid when situation is not null => new(RuleState.Held, situation.Summary),
             _ when situation?.Facts.Contains(Untestable) is true => new(RuleState.Untestable, situation.Summary),
-            _ => new(RuleState.NotTested, situation is { Validity: Validity.Unknown } ? situation.Summary : trial.Summary),
+            _ => new(RuleState.NotTested, situation is { Validity: Validity.Unknown } ? situation.Summary : trial.Summary)
+            {
+                Obstacle = ObstacleOf(trial),
+            },
         };
 
         string WhyCrashed() =>
@@ -293,6 +307,21 @@ public sealed record RuleOutcome(RuleState State, string Why)
         {
             Validity: Validity.Unknown, WhyUntested: null, Checker: LivenessVerdict.Name or ProcessesVerdict.Name or "linearizable",
         })?.Summary;
+
+    /// <summary>What may keep tests from being built, or from passing; null if a trial has seen nothing of the kind.</summary>
+    public static string? ObstacleOf(Verdict trial)
+    {
+        var facts = SituationOf(trial)?.Facts ?? [];
+        var silence = trial.Parts
+            .Where(part => part is { Checker: LogsVerdict.Name, Validity: Validity.Unknown } && facts.Contains(Reached));
+        var obstacles = facts.Where(fact => fact.Key == ObstacleFact).Select(fact => fact.Value)
+            .Concat(silence.Select(part => part.Summary));
+        return obstacles.Any() ? string.Join("; ", obstacles) : null;
+    }
+
+    /// <summary>Why something was not tested, and the obstacle unless that says the same.</summary>
+    public static string WithObstacle(string why, string? obstacle) =>
+        obstacle is null || why.Contains(obstacle, StringComparison.Ordinal) ? why : $"{why}. Likely obstacle: {obstacle}";
 
     /// <summary>Null if the cluster did not start.</summary>
     public static Verdict? SituationOf(Verdict trial) => trial.Parts.FirstOrDefault(part => part.Checker == Situation);

@@ -29,7 +29,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     public T Variant<T>(params T[] choices) => choices[_number % rule.Variants];
 
     /// <summary>Marks the moment from which the rule is put to the test. A failure before it is not one of this rule.</summary>
-    public void BeginTest() => HasBegun = true;
+    public void BeginTest() => (HasBegun, Conductor.IsAtDecisiveStep) = (true, true);
 
     /// <summary>Takes that back, because the situation is not the rule's, or because the rule was seen to hold.</summary>
     public void CancelTest() => HasBegun = false;
@@ -38,14 +38,14 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     public void Observe(bool isSeen, string sentence)
     {
         _observations.Add(sentence);
-        _missing ??= isSeen ? null : $"not seen: {sentence}";
+        _missing ??= isSeen ? null : $"not seen: {sentence}{Conductor.Clients.LastError}";
     }
 
     /// <summary>States that the system does what the rule allows. Otherwise it may have refused the rest for any other reason.</summary>
     public void Control(bool succeeds, string sentence)
     {
         _controls.Add(sentence);
-        _missing ??= succeeds ? null : $"the control failed, which is that {sentence}";
+        _missing ??= succeeds ? null : $"the control failed, which is that {sentence}{Conductor.Clients.LastError}";
     }
 
     /// <summary>Ends the trial with a finding if an election has gone wrong, unless the target file distrusts reported roles.</summary>
@@ -82,7 +82,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     {
         try
         {
-            rule.Scenario(this);
+            Conductor.StatusLag.During(rule.Needs.HasFlag(RuleNeeds.Terms) ? Conductor.Habits.StatusLagNs : 0, () => rule.Scenario(this));
             if (isBaseline)
                 return new Verdict(RuleOutcome.Situation, Validity.Valid, $"built without {rule.DecisiveMove}");
             NotBuiltException.Require(_missing is null, _missing ?? "");
@@ -94,9 +94,10 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         }
         catch (NotBuiltException failed)
         {
-            if (failed.Message != _missing)
-                Conductor.Say($"The scenario ends here: {failed.Message}.");
-            return failed.IsNeed ? Untestable(failed.Message) : NotBuilt(failed.Message);
+            if (failed.Message == _missing)
+                return NotBuilt(_missing);
+            Conductor.Say($"The scenario ends here: {failed.Message}.");
+            return failed.IsNeed ? Untestable(failed.Message) : NotBuilt(failed.Message + Conductor.Clients.LastError);
         }
     }
 }

@@ -12,6 +12,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 {
     private readonly bool _mustMeasure = !known.IsMeasured, _wereOthersWhole = known is { IsMeasured: true, IsNeverWhole: false };
     private Verdict? _finding;
+    private string? _whyNotWhole;
     private bool _isCalibrated, _isWhole, _isFirstStartDisturbed;
 
     public Conductor Conductor { get; } = new(cluster, plan, known);
@@ -52,7 +53,8 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         : Conductor.HasBegunScenario ? RuleOutcome.WhyUnresolved(end.Verdict, isCutShort: end.WhyStopped is not null) : null;
 
     /// <summary>What is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
-    public IEnumerable<Verdict> Verdicts(string clockMethod)
+    /// <param name="unread">A sentence for each answer or field that could not be read.</param>
+    public IEnumerable<Verdict> Verdicts(string clockMethod, params string[] unread)
     {
         var situation = Situation ?? NotBuilt($"the trial ended while it waited for {Conductor.Awaited}");
         if (!_isCalibrated && cluster.Nodes.UsesIoUring)
@@ -65,7 +67,12 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             .. SkippedChecks.Select(each => KeyValuePair.Create(RuleOutcome.NotChecked, $"{each.Check}, because {each.Why}")),
             .. Conductor.WhyUnresolved is { } why ? [new(RuleOutcome.UnresolvedFact, why)] : Array.Empty<KeyValuePair<string, string>>(),
         ];
-        return new[] { situation with { Facts = [.. situation.Facts, .. _isCalibrated ? facts : []] }, _finding }.OfType<Verdict>();
+        var habits = Conductor.Habits;
+        var majority = cluster.Abilities.Voters < Conductor.All.Length ? null : _whyNotWhole ?? habits.MajorityProblem;
+        var obstacles = unread.Concat([habits.LeaderProblem, majority]).OfType<string>()
+            .Select(obstacle => KeyValuePair.Create(RuleOutcome.ObstacleFact, obstacle));
+        situation = situation with { Facts = [.. situation.Facts, .. _isCalibrated ? facts : [], .. obstacles] };
+        return new[] { situation, _finding }.OfType<Verdict>();
     }
 
     /// <param name="measured">Called as soon as the habits are known, so that other trials can begin.</param>
@@ -76,8 +83,8 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             StartAll();
             if (_mustMeasure)
                 Calibration.Measure(Conductor);
-            _isWhole = !Conductor.Habits.IsNeverWhole && (_mustMeasure || Calibration.AwaitWhole(Conductor));
-            _isCalibrated = true;
+            _whyNotWhole = Conductor.Habits.MajorityProblem ?? (_mustMeasure ? null : Calibration.AwaitWhole(Conductor));
+            (_isWhole, _isCalibrated) = (_whyNotWhole is null, true);
             if (_isFirstStartDisturbed && !_isWhole && (_mustMeasure || _wereOthersWhole))
                 Conductor.WhyUnresolved = "after the accident at the first start, the cluster did not commit with exactly a majority";
             measured?.Invoke(Conductor.Habits);
@@ -89,7 +96,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             if (IsLasting(claim))
                 Note(new FindingException(RuleOutcome.Elections, claim.Message));
             else
-                Situation = NotBuilt($"the role or the term in the status of {claim.Later} lags, so it cannot show who leads a term");
+                Situation = NotBuilt(Conductor.Habits.TermProblem!);
         }
         catch (AppliedFellException fall)
         {
@@ -172,8 +179,9 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         var (heartbeatNs, ledNs) = (Math.Min(habits.HeartbeatNs, habits.ElectionNs / 8), 0L);
         for (; ledNs < Habits.LongestTimeout * habits.ElectionNs && node.ClaimsToLead && node.Term == claim.Term; ledNs += heartbeatNs)
             c.Tick(node, heartbeatNs);
-        var isLasting = ledNs > 2 * heartbeatNs && node.Term == claim.Term;
-        c.Habits = habits with { HasTerms = isLasting };
+        var isLasting = ledNs > (2 * heartbeatNs) + habits.StatusLagNs && node.Term == claim.Term;
+        var problem = $"the role or the term in the status of {node} lags, so it cannot show who leads a term";
+        c.Habits = isLasting ? habits : habits with { HasTerms = false, StatusLagNs = 0, TermProblem = problem };
         return isLasting;
     }
 

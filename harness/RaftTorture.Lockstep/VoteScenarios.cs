@@ -30,6 +30,7 @@ internal static class VoteScenarios
         if (spared is not null && trial.MakesDecisiveMove && RefusesAfterFailedFlush(trial, first, voter, spared.Value))
             return;
         Win(trial, first, voter);
+        c.IsAtDecisiveStep = true;
         if (trial.MakesDecisiveMove)
             c.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
         if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
@@ -332,8 +333,13 @@ internal static class VoteScenarios
         trial.BeginTest();
         c.Say($"{candidate} runs for term {term} too, and asks {voter}.");
         var (asked, answered) = (voter.CountFrom(candidate), candidate.CountFrom(voter));
+
+        // Each look at a status that lags costs the candidate time, and it may time out before a vote arrives.
+        if (c.StatusLag.IsAwaited)
+            c.Exchange(candidate, [voter], rounds: DrainRounds);
+        var isInTime = !c.StatusLag.IsAwaited || (answered() > 0 && candidate.Term == term);
         c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // It ends before a later request.
-        var (isAsked, isAnswered) = (asked() > 0 && voter.Term <= term, answered() > 0);
+        var (isAsked, isAnswered) = (asked() > 0 && voter.Term <= term && (isInTime || candidate.Term == term), answered() > 0);
         if (WinsItsTerm(c, candidate, term))
             return true;
         if (!hasControl)

@@ -179,6 +179,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         return step with
         {
             Meaning = step.IsRead && IsWrongValue(step) ? StepMeaning.WrongLargeValue : StepMeaning.Doubt,
+            MayBeMisread = false,
             Remedy = $"a run writes such values: if the system limits their size, add 'max-value-bytes: {limit}'",
         };
 
@@ -313,7 +314,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
                 break;
             await Task.Delay(RetryInterval, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-        while ((isOpen || SmokeTestComparison.MayRepeat(operation, actual))
+        while ((isOpen || SmokeTestComparison.MayRepeat(operation, actual) || MayBePassingRefusal())
             && !timeout.IsCancellationRequested && cluster.UnexpectedExits.Count == 0);
         cancellation.ThrowIfCancellationRequested();
         var words = $"{SmokeTestComparison.Words(answer)}; it must be {SmokeTestComparison.Words(expected)}";
@@ -330,6 +331,10 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             IsRead = operation.F == Functions.Read,
             MayBeMisread = operation.F != Functions.Cas && (!_hasReadBack || remedy is not null),
         };
+
+        // An error without a rule is a mistake of the description only if the node keeps giving it.
+        bool MayBePassingRefusal() =>
+            client.LastAnswer is { RuleLine: null, Status: >= 300 } && Stopwatch.GetElapsedTime(start) < timeLimit / 10;
 
         string Route() => client.Node == node ? node
             : $"{client.Node}, because {node} {(wasOpen || first != node ? "leaves the outcome open" : "refuses")}";

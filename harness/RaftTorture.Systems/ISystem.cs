@@ -153,6 +153,9 @@ public interface ISystem
     /// <inheritdoc cref="ICluster.UnreadableFields"/>
     internal IReadOnlyList<string> UnreadableFields => [];
 
+    /// <inheritdoc cref="ICluster.UnreadAnswers"/>
+    internal IReadOnlyList<string> UnreadAnswers => [];
+
     /// <inheritdoc cref="ICluster.ProposeDescriptionAsync"/>
     internal Task<DescriptionProposal> ProposeDescriptionAsync(
         ICluster cluster, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) => throw new NotSupportedException();

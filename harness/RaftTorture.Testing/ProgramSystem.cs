@@ -113,6 +113,8 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
 
     IReadOnlyList<string> ISystem.UnreadableFields => Nodes.UnreadableFields;
 
+    IReadOnlyList<string> ISystem.UnreadAnswers => Nodes.UnreadAnswers;
+
     IReadOnlyList<string> ISystem.Notices => Nodes.Notices;
 
     IClient ISystem.OpenClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all) => Nodes.OpenClient(process, node, all);

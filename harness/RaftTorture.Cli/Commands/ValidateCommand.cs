@@ -159,13 +159,14 @@ public sealed class ValidateCommand
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
         var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
+        string[] ids = []; // They are kept here, because a sweep that has just ended is not yet in the answer.
         while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)
         {
             if (run.Schedule is not { Elapsed: var elapsed } schedule)
                 continue;
             var sweep = run.Running.Select(cases.ProgressOf).FirstOrDefault(progress => progress is not null);
-            var found = string.Join(", ", schedule.Answer.Findings.Select(finding => finding.Id)
-                .Union(sweep?.Findings.Where(id => !schedule.Answer.WasSeen(id)) ?? []));
+            ids = [.. ids.Union(schedule.Answer.Findings.Select(finding => finding.Id)).Union(sweep?.Findings ?? [])];
+            var found = string.Join(", ", ids);
             var doing = run.Running.OrderByDescending(each => each.Method).Select(each =>
                 each.Known is not null ? "a known finding"
                 : each.Method == Method.Run ? $"run of seed {each.Seed}"

@@ -31,10 +31,10 @@ public sealed class ValidationCases(
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
     public ICaseRunner? Shrinker { get; init; }
 
-    /// <summary>The counts of a sweep that is running, and the ids of its findings so far; null for any other case.</summary>
+    /// <summary>The counts of a sweep that is running, and the ids of its settled findings; null for any other case.</summary>
     public (string Counts, IEnumerable<string> Findings)? ProgressOf(CampaignCase each) =>
         _running.TryGetValue(each.Number, out var files) && MethodRun.ReadReport(files) is { Progress: { } counts } report
-            ? (counts, report.Result.Details!.Sightings.Select(seen => seen.Id))
+            ? (counts, report.SettledIds)
             : null;
 
     public async Task<(CaseResult? Result, Overload Overload)> PlayAsync(CampaignCase each, CancellationToken interrupt)

@@ -88,9 +88,10 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     /// <summary>Experiments on a new cluster, and prints the sections of the target file that are missing or wrong.</summary>
     private async Task ProposeAsync(SystemFactory system, CancellationToken interrupt)
     {
-        print("       Writing, reading and changing the leader, to find out what the answers mean.");
+        print("       Writing, reading, deposing the leader and restarting a node, to find out what the answers mean.");
         var run = template with
         {
+            Plan = template.Plan with { Nemesis = [.. template.Plan.Nemesis.Union(["partition"])] },
             System = system with { IsForExperiments = true },
             CreateDirectory = () => system.WhyIncomplete is not null
                 ? _directory.Value
@@ -105,6 +106,8 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
                 string[] proposal = HasProposal ? ["", "# Put these sections into the target file, in place of its own:", .. yaml, ""] : [];
                 foreach (var line in problems.Select(problem => $"WRONG  {problem}").Concat(proposal))
                     print(VisibleText.Of(line));
+                if (!HasProposal && problems.Count == 0)
+                    print("       The file reads all these answers rightly.");
             },
             interrupt);
     }

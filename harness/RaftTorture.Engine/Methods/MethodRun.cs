@@ -129,7 +129,8 @@ public sealed class MethodRun
     {
         var sweep = Sweep.For(template, isInValidation: true);
         (sweep.Jobs, sweep.Earlier, sweep.Habits) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
-        sweep.Changed = (counts, soFar) => Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts });
+        sweep.Changed = (counts, soFar) =>
+            Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts, SettledIds = [.. sweep.SettledIds] });
         var (record, _, startFailure) = await sweep.RunAsync(interrupt);
         var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
         var result = startFailure is null
@@ -245,4 +246,7 @@ internal sealed record MethodReport(CaseResult Result)
 
     /// <summary>The counts of a sweep that is still running; null at its end.</summary>
     public string? Progress { get; init; }
+
+    /// <inheritdoc cref="Sweep.SettledIds"/>
+    public IReadOnlyList<string> SettledIds { get; init; } = [];
 }

@@ -31,11 +31,13 @@ internal sealed class FuzzSweep : Sweep
 
     private protected override bool AreNamed => Plan.Activities?.Contains(Activity.Any) is false;
 
-    private protected override string Tally =>
+    /// <remarks>It has no count of findings, because shrinking may show two of them to be one.</remarks>
+    private protected override string Tally => $"{Counts}, {Episodes.Tallies.Sum(each => each.Failures)} failed";
+
+    private string Counts =>
         $"{Episodes.Episodes} {(Episodes.Episodes == 1 ? "episode" : "episodes")}, "
         + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
-        + $"{Episodes.Tallies.Sum(each => each.Combinations)} combined, "
-        + $"{Episodes.Findings.Count} {(Episodes.Findings.Count == 1 ? "finding" : "findings")}";
+        + $"{Episodes.Tallies.Sum(each => each.Combinations)} combined";
 
     private protected override IEnumerable<Sighting> Failures =>
         from failed in Search.FailedTrials
@@ -58,7 +60,9 @@ internal sealed class FuzzSweep : Sweep
                 (Unlock.Data, restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
                 (Unlock.WorkingDigest, isDescribed && Habits.DigestProblem is not null),
                 (Unlock.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
-                (Unlock.Term, has.ReportsLeader && Habits is { IsMeasured: true, HasTerms: false }),
+                (Unlock.Term, has.ReportsLeader && has.ChecksOneLeader
+                    && Habits is { IsMeasured: true, HasTerms: false, TermProblem: null }),
+                (Unlock.Applied, isDescribed && Habits.LacksApplied),
                 (Unlock.Members, !has.CanChangeMembers && system?.ComposeNodes is null),
                 (Unlock.Threshold, Habits.SnapshotEntries == 0),
                 (Unlock.Snapshot, !has.CanSnapshot),
@@ -80,6 +84,9 @@ internal sealed class FuzzSweep : Sweep
         {
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && (row.IsPartial || tally.MayBeCounted),
+            Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Habits.TermProblem
+                : row.State == FuzzState.NotTested && tally.WhyNot is not null ? Obstacle
+                : null,
             Accidents = row.Accidents,
             Pairs = tally.Accidents.Sum(each => each.Pairs),
             Combined = tally.Combinations,
@@ -91,7 +98,8 @@ internal sealed class FuzzSweep : Sweep
         var rows = Episodes.Findings.Select(RowOf).ToList();
         FuzzRow[] findings =
             [.. rows.Select((row, n) => rows.FindIndex(e => e.Id == row.Id) < n ? row with { Id = $"{row.Id}-{n + 1}" } : row)];
-        var verdict = FuzzRow.Compose(findings, [.. Episodes.Tallies.Select(tally => RowOf(tally, ledger))], Tally);
+        var counts = $"{Counts}, {ValidationAnswer.Count(findings.Length, "finding")}";
+        var verdict = FuzzRow.Compose(findings, [.. Episodes.Tallies.Select(tally => RowOf(tally, ledger))], counts);
         return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
     }
 
@@ -135,7 +143,7 @@ internal sealed class FuzzSweep : Sweep
                 ? (FuzzState.NotTested, $"unresolved in {open.Why}")
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
             : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
-            : (FuzzState.NotTested, tally.WhyNot ?? WhyNotRun);
+            : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithObstacle(whyNot, Obstacle) : WhyNotRun);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,

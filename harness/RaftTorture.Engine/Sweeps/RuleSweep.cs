@@ -26,7 +26,10 @@ internal sealed class RuleSweep : Sweep
     private protected override bool AreNamed => Plan.Rules is not null;
 
     private protected override string Tally =>
-        $"{Count(RuleState.Held)} of {_search.Tallies.Length} rules held, {Count(RuleState.Broken)} broken";
+        $"{Count(RuleState.Held)} of {_search.Tallies.Length} rules held, "
+        + $"{Count(RuleState.Broken) + Count(RuleState.FailedEarlier)} failed";
+
+    internal override IEnumerable<string> SettledIds => _search.Failures.Where(_search.IsSettled).Select(each => each.Failure.Id);
 
     private protected override IEnumerable<Sighting> Failures => _search.Failures.Select(SightingOf);
 
@@ -37,6 +40,7 @@ internal sealed class RuleSweep : Sweep
         {
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && _search.LacksTime(tally),
+            Obstacle = row.IsSkipped && tally.Rule.WhyUntestable(Habits) == Habits.NeedOfTerms ? Habits.TermProblem : row.Outcome.Obstacle,
         };
 
     private protected override Verdict Conclude(Ledger ledger)
@@ -64,7 +68,8 @@ internal sealed class RuleSweep : Sweep
         !(tally.Outcome?.State > RuleState.Held)
         && ledger.UnresolvedOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
             ? new(RuleState.NotTested, $"unresolved: {open.Why}")
-            : tally.Outcome ?? new(RuleState.NotTested, WhyNotRun);
+        : tally.Outcome is { } outcome ? outcome with { Why = RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle) }
+        : new(RuleState.NotTested, WhyNotRun);
 
     private Sighting SightingOf(RuleFailure each)
     {

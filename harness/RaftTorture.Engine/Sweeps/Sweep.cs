@@ -29,6 +29,7 @@ public abstract class Sweep
     private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<string, TestRunResult> _kept = [];
     private TestRunResult? _first;
+    private string? _whyUnmeasured;
     private int _trials, _failedMeasurements;
 
     private protected Sweep(TestRun template)
@@ -62,6 +63,12 @@ public abstract class Sweep
             return new() { Ledger = ledger.Entries, Sightings = [.. Failures], Items = [.. Items(ledger)], Lacks = lacks };
         }
     }
+
+    /// <summary>The ids of the findings that no further trial can rename.</summary>
+    internal virtual IEnumerable<string> SettledIds => Search.Ledger.Failures.Select(failure => failure.Id).Distinct();
+
+    /// <summary>The last obstacle of a trial that did not pass; null if none had one.</summary>
+    private protected string? Obstacle { get; private set; }
 
     /// <summary>What each trial is a copy of. Its directory is that of the sweep.</summary>
     private protected TestRun Template { get; }
@@ -119,7 +126,9 @@ public abstract class Sweep
         await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
         if (!Habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
-        (IsCutShort, WhyNotRun) = stop.IsCancellationRequested ? (true, WhyStopped()) : (false, "no trial got as far as its scenario");
+        (IsCutShort, WhyNotRun) = stop.IsCancellationRequested
+            ? (true, WhyStopped())
+            : (false, $"no test got as far as its scenario{(_whyUnmeasured is { } why ? $": {why}" : "")}");
         return Finish(Decide());
 
         string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
@@ -163,7 +172,8 @@ public abstract class Sweep
     {
         var ledger = Search.Ledger;
         var verdict = Conclude(ledger);
-        var skipped = ledger.SkippedChecks().Select(each => $"{each.Check.Check}, {each.Count:N0} times, because {each.Check.Why}");
+        var skipped = ledger.SkippedChecks()
+            .Select(each => $"{each.Check.Check}, {ValidationAnswer.Count(each.Count, "time")}, because {each.Check.Why}");
         KeyValuePair<string, string>[] facts = skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : [];
         return verdict with { Validity = ledger.Decide(countsNeeds: AreNamed), Facts = [.. verdict.Facts, .. facts] };
     }
@@ -216,6 +226,9 @@ public abstract class Sweep
             }
 
             var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9);
+            var outcome = RuleOutcome.From(end.Verdict, rule: null);
+            Obstacle = outcome.Obstacle ?? Obstacle;
+            _whyUnmeasured = Habits.IsMeasured ? null : RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
             _kept[trial.Name] = result;
             foreach (var name in _kept.Keys.Except(Search.KeptTrials).ToList())

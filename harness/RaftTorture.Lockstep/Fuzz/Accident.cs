@@ -284,7 +284,7 @@ public sealed record Accident(string Name, StepKind Steps)
         // Most nodes need nobody for it, so that the activity stays where it is.
         if (command.IsOpen && !c.Drive(node, [], () => !command.IsOpen, elections: 0.3))
             c.Elapse(run.Reachable, elections: 1, () => !command.IsOpen);
-        if (!command.IsOk || node.IsLeaving)
+        if (!command.IsOk || node.IsLeaving || CommandMoves.HasNoSnapshots(c))
             return Seen(false);
         c.Say($"{node} takes a snapshot.");
         return Restart(run, node);
@@ -294,7 +294,7 @@ public sealed record Accident(string Name, StepKind Steps)
     {
         var command = run.Conductor.Clients.Operate(run.Node, Commands.Snapshot, run.Node);
         run.Conductor.Say($"Meanwhile {run.Node} is asked to take a snapshot.");
-        return () => command.IsOk;
+        return () => command.IsOk && !CommandMoves.HasNoSnapshots(run.Conductor);
     }
 
     private static Func<bool> StartTransfer(EpisodeRun run)

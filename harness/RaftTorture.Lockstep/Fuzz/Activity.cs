@@ -182,7 +182,6 @@ public sealed record Activity(string Name, string Start, string Description)
         : IsRecovery && !abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
         : Name == "install-snapshot" && habits.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
         : HasOneVoter && habits.ShrinksToOne is false ? $"needs {MemberActivities.OneVoter}"
-        : NeedsTerms && habits is { IsMeasured: true, HasTerms: false }
-            ? "needs 'term' under 'leader' in the target file, with the node's current term"
+        : NeedsTerms && habits is { IsMeasured: true, HasTerms: false } ? habits.NeedOfTerms
         : null;
 }

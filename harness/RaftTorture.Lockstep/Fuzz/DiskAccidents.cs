@@ -26,7 +26,7 @@ internal static class DiskAccidents
         if (run.CurrentLeader is { } leader)
         {
             c.Drive(leader, run.FollowersWithNode(leader), () => false, elections: 0.5);
-            c.Say($"{leader} talks to {node} for half an election timeout.");
+            c.Say($"{leader} talks to {(leader == node ? "its followers" : node)} for half an election timeout.");
         }
 
         run.Restart(node, PowerTail.Lost);

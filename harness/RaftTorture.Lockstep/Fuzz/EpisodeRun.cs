@@ -134,7 +134,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (isComplete)
             Reach(StepId.End, 0, "That is complete");
         var error = c.Clients.LastCommand == earlierCommand ? "" : Clients.ErrorOf(c.Clients.LastCommand);
-        NotBuiltException.Require(isComplete || IsDisturbed, $"{beginning}, but that is not seen to end{error}");
+        NotBuiltException.Require(isComplete || IsDisturbed, $"This was not seen to happen: {beginning}{error}");
         if (_beginning is not null)
             c.Say($"{_beginning}.");
         if (HasDelayed)
@@ -306,7 +306,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private void Strike(AccidentAt accident)
     {
         Members.Observe();
-        c.WasDisturbed = true;
+        (c.WasDisturbed, c.IsAtDecisiveStep) = (true, true);
         _struck.Add((accident, accident.Accident.Strike(this)));
     }
 

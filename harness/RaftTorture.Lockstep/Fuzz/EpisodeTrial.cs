@@ -70,9 +70,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var startNs = c.Cluster.ElapsedNs;
         run.Members.DemandsChanges = AskForNext is null || !episode.Accidents.IsEmpty;
         var failed = run == _firstStart ? null : Attempt(() => Build(run));
+        var whyFailed = failed is { IsNeed: false } ? failed.Message + c.Clients.LastError : failed?.Message;
         (c.Chains.HasLargeValues, c.Chains.LastBytes) = (false, 0);
         if (failed is null && episode is { Accidents: [], Activity.IsWalk: false } && !run.Steps.Exists(each => each.Call is not null))
-            c.Skip($"accidents at the disk calls of {episode.Activity.Name}", "no flush, rename or unlink was seen in it");
+            c.Skip($"faults at the disk calls of {episode.Activity.Name}", "no flush, rename or unlink was seen in it");
         string? gap = null;
         var isHopeless = failed is not null && run.Members.IsOpen && !(c.WasDisturbed && run.Members.DemandsChanges);
         if ((isHopeless ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
@@ -81,7 +82,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             return (new EpisodeOutcome(episode, (failed ?? stuck).Message) { SkippedChecks = [.. SkippedChecks] }, false);
         }
 
-        var whyNot = failed?.Message ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"))
+        var whyNot = whyFailed ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"))
             ?? c.WhyUnresolved;
         return (new EpisodeOutcome(episode, whyNot)
         {

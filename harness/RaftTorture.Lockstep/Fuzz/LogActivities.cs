@@ -117,8 +117,9 @@ internal static class LogActivities
         c.Elapse(
             [node, .. peers], c.Habits.ElectionsFor(Commands.Snapshot),
             () => command is { IsOpen: false, IsOk: false } || CommandMoves.HasSnapshot(node, command, before));
-        c.Say(command is { IsOk: true } ? $"{node} takes a snapshot." : $"{node} gets the time to take a snapshot.");
-        return command is not { IsOk: false };
+        var isTaken = command is { IsOk: true } && !CommandMoves.HasNoSnapshots(c);
+        c.Say(isTaken ? $"{node} takes a snapshot." : $"{node} gets the time to take a snapshot.");
+        return command is null || isTaken;
     }
 
     /// <summary>Chooses the node that falls behind. If the activity wants a conflict, that is the leader, and it is deposed.</summary>

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
+using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Campaigns;
@@ -32,7 +33,7 @@ internal static class ValidationPage
             {ValidationText.Remarks(answer, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {(ValidationText.ToExpect(answer) is { } yaml ? ToExpect(yaml) : Html.Empty)}
             {Section("Tested", [.. ValidationText.Tested(answer).Select(each => Tested(outcome, each.Method, each.Text))])}
-            {Section("Not tested, the largest gain first", Gaps(answer))}
+            {Section(ValidationText.GapsHeading, Gaps(answer))}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
             </div>
             """));
@@ -44,8 +45,8 @@ internal static class ValidationPage
     private static Html Fold(Html summary, Html content) =>
         Html.Of($"<details class=\"more\"><summary>{summary}</summary><div>{content}</div></details>\n");
 
-    private static Html Link(string directory, string text, string file = CampaignPage.FileName) =>
-        Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}">{text}</a>""");
+    private static Html Link(string directory, string text, string file = CampaignPage.FileName, string anchor = "") =>
+        Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}{anchor}">{text}</a>""");
 
     private static Html Line(string text) => Html.Of($"<p class=\"line\">{text}</p>\n");
 
@@ -67,7 +68,8 @@ internal static class ValidationPage
             from each in all.DistinctBy(each => (each.Result.Sighting!.Where, each.Result.Signature))
             let place = each.Result.Sighting!
             let other = place.Cause.Id == seen.Cause.Id ? "" : $" {place.Cause.Sentence}"
-            select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report)}{other}</li>");
+            let anchor = each.Case.Method is Method.Rules or Method.Fuzz ? StorySection.DecisiveAnchor : ""
+            select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report, anchor)}{other}</li>");
         var about = Html.Of($"<small>{finding.Id}, seen by {methods}</small>");
         return Fold(Html.Of($"{status} <b class=\"invalid\">{ValidationText.Title(finding)}</b> {about}"), Html.Of(
             $"""
@@ -111,11 +113,11 @@ internal static class ValidationPage
         var accidents = Accident.All.Select(each => each.Name).Intersect(tried.SelectMany(item => item.Accidents.Keys)).ToList();
         return Html.Of(
             $"""
-            <div class="scroll" tabindex="0" role="region" aria-label="Activities by accidents"><table class="hits">
+            <div class="scroll" tabindex="0" role="region" aria-label="Activities by faults"><table class="hits">
               <thead><tr><td></td><td></td>{accidents.Select(name => Html.Of($"<th scope=\"col\"><span>{name}</span></th>"))}</tr></thead>
               <tbody>{tried.Select(Hits)}</tbody>
             </table></div>
-            <p class="hint">How often each accident was seen to hit a step of each activity. Empty: it cannot happen there.</p>
+            <p class="hint">How often each fault was seen to hit a step of each activity. Empty: it cannot happen there.</p>
             """);
 
         Html Hits(TestedItem item) =>
@@ -123,7 +125,7 @@ internal static class ValidationPage
 
         // A mark would read as passed, also after a few of the pairs.
         static Html Share(TestedItem item) => item is { Validity: Validity.Valid, Pairs: > 0 } && item.Tried.Count < item.Pairs
-            ? Html.Of($"<td class=\"muted\">{100 * item.Tried.Count / item.Pairs}&nbsp;%</td>")
+            ? Html.Of($"<td class=\"muted\">{ValidationText.Percent(item.Tried.Count, item.Pairs)}&nbsp;%</td>")
             : Result(item);
 
         static Html Cell(TestedItem item, string accident) =>
@@ -138,7 +140,7 @@ internal static class ValidationPage
         var table = Html.Of(
             $"""
             <table class="situations"><tbody>{rows}</tbody></table>
-            <p class="hint">These flags are those of the command run. A larger budget brings more runs.</p>
+            <p class="hint">These flags are those of the command run.</p>
             """);
         return
         [

@@ -23,6 +23,10 @@ public static class ValidationText
 
     internal const string ExpectHeading = "To accept these findings while they are open, put this into the target file";
 
+    internal const string GapsHeading = "Not tested, and what to do in this order";
+
+    private const string UnknownHeading = "Why the verdict is unknown";
+
     private const int MaxPlaces = 3, MaxTitleLength = 160;
 
     /// <summary>A string of JSON is one of YAML too.</summary>
@@ -37,8 +41,8 @@ public static class ValidationText
         {
             var ((tried, all), combined) = (answer.Pairs, Count(answer.Combined, "combination"));
             var reached = answer.Activities.Count(item => item.Validity != Validity.Unknown);
-            var share = all == 0 ? "no accident tried"
-                : $"{tried:N0} of {Count(all, "single accident")} ({100 * tried / all} %) and {combined} tried";
+            var share = all == 0 ? "no fault tried"
+                : $"{tried:N0} of {Count(all, "single fault")} ({Percent(tried, all)} %) and {combined} tried";
             var activities = $"{reached} of {answer.Activities.Count} activities reached{Failed(answer.Activities, "failed")}";
             yield return (Method.Fuzz, $"{share}; {activities}");
         }
@@ -92,9 +96,9 @@ public static class ValidationText
         }
 
         WriteSection(console, "Tested", Tested(answer).Select(each => (each.Method.Word(), each.Text)));
-        WriteSection(console, "Not tested, the largest gain first", GapLines(answer).Select(line => ("-", line)));
+        WriteSection(console, GapsHeading, GapLines(answer).Select(line => ("-", line)));
         var validity = CampaignPage.ValidityOf(outcome, isComplete);
-        WriteSection(console, "Undecided", Undecided(outcome, isComplete).Select(line => ("-", line)));
+        WriteSection(console, UnknownHeading, Undecided(outcome, isComplete).Select(line => ("-", line)));
         console.WriteLine();
         WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));
         console.Write(new Paragraph()
@@ -121,8 +125,8 @@ public static class ValidationText
         if (ToExpect(answer) is { } yaml)
             text.Append($"\n**{ExpectHeading}**\n\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}");
         Section("Tested", Tested(answer).Select(each => $"{each.Method.Word()}: {each.Text}"));
-        Section("Not tested, the largest gain first", GapLines(answer));
-        Section("Undecided", isComplete ? Undecided(outcome, isComplete) : [Interruption]);
+        Section(GapsHeading, GapLines(answer));
+        Section(UnknownHeading, isComplete ? Undecided(outcome, isComplete) : [Interruption]);
         return text.ToString();
 
         void Section(string heading, IEnumerable<string> items) =>
@@ -174,6 +178,9 @@ public static class ValidationText
                 ? text
                 : JsonSerializer.Serialize(text, QuotedYaml);
     }
+
+    /// <summary>Rounded down, so that a part never reads as all; and never to 0, so that it does not read as nothing.</summary>
+    internal static string Percent(int part, int all) => part > 0 && 100 * part < all ? "under 1" : $"{100 * part / all}";
 
     internal static string Title(FoundBug finding) => VisibleText.Of(finding.Cause!.Sentence, MaxTitleLength);
 

@@ -63,6 +63,11 @@ internal sealed class ClusterTimeline
     public LeaderPeriod? PeriodOf(string? node, long startNs, long endNs) =>
         Leaders.FindLast(period => period.Node == node && period.EarliestNs <= endNs && period.EndNs >= startNs);
 
+    /// <summary>Whether a node has led since its last crash, and the system would not have reported that it stepped down.</summary>
+    public bool MayStillLead(string node, long atNs) => _run.KnowsOnlyLeaders
+        && Leaders.FindLast(period => period.Node == node && period.StartNs <= atNs) is { } led
+        && !Crashes.Exists(crash => crash.Nodes.Contains(node) && crash.InForceNs > led.StartNs && crash.InForceNs <= atNs);
+
     /// <summary>The first other node that was seen to lead after a leader, and by the given time.</summary>
     public LeaderPeriod? SuccessorOf(LeaderPeriod old, long byNs) =>
         Leaders.Find(next => next.StartNs > old.StartNs && next.StartNs <= byNs && next.Node != old.Node && next.Term >= old.Term);
@@ -118,7 +123,7 @@ internal sealed class ClusterTimeline
         other => other == node || !Between(node, other).Any(fault => fault.StartNs <= atNs && atNs <= fault.HealNs));
 
     /// <summary>An open link proves no contact. A node that reported only earlier terms under a leader has not followed it.</summary>
-    private bool MayHaveFollowed(string node, LeaderPeriod leader) => _terms.Contains((node, leader.Term))
+    private bool MayHaveFollowed(string node, LeaderPeriod leader) => _run.KnowsOnlyLeaders || _terms.Contains((node, leader.Term))
         || !_run.Statuses.Any(span => span.Node == node && span.Term < leader.Term && span.LastNs >= leader.StartNs);
 
     private IEnumerable<FaultPeriod> Between(string one, string other) =>

@@ -50,7 +50,7 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
     }
 
     /// <summary>The moments that matter: when all was still right, when the cause acted, and when the failure showed.</summary>
-    private long[] Moments() => [decisiveNs ?? First.SeenNs, First.SinceNs, First.SeenNs];
+    private long[] Moments() => [Math.Min(decisiveNs ?? First.SeenNs, First.SeenNs), First.SinceNs, First.SeenNs];
 
     private IEnumerable<(long, string)> Faults()
     {
@@ -58,12 +58,18 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         var inForce = Moments().SelectMany(atNs => run.Faults.Where(fault => fault.StartNs <= atNs && fault.EndNs >= atNs).Reverse());
         var recent = run.Faults.Where(fault => fault.StartNs <= Moments()[0] && fault.EndNs + RecentNs >= Moments()[0]).Reverse();
         var last = run.Faults.Where(fault => fault.StartNs <= First.SeenNs).TakeLast(1).Where(_ => !inForce.Concat(recent).Any());
-        foreach (var fault in inForce.Concat(recent).Concat(last).Distinct().Take(MaxFaults))
+
+        // Of the crashes between a write and the read that missed it, the widest one has most likely taken it.
+        var between = cluster.Crashes.Where(crash => First.Known is not null && crash.InForceNs >= First.SinceNs && IsBefore(crash))
+            .OrderByDescending(crash => (crash.Nodes.Count, crash.Kind == FaultKind.Power)).Take(1);
+        foreach (var fault in between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults))
         {
             yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - Since(fault))}");
             if (fault.HealNs < First.SeenNs && FaultWords.Heal(fault, nodes) is { } heal)
                 yield return (fault.HealNs, heal);
         }
+
+        bool IsBefore(FaultPeriod fault) => fault.StartNs <= First.SeenNs;
 
         // Nodes crash one after the other, and the last still answers meanwhile.
         static long Since(FaultPeriod fault) => fault.Kind is FaultKind.Kill or FaultKind.Power ? fault.InForceNs : fault.StartNs;
@@ -105,12 +111,16 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
     private string Role(OperationSpan wrong)
     {
         if (cluster.PeriodOf(First.Node, wrong.Invoke.TimeNs, First.SeenNs) is not { } period)
-            return First.Node is null || cluster.LeaderAt(First.SeenNs) is null ? "" : ", a follower,";
+        {
+            var follows = First.Node is { } node && cluster.LeaderAt(First.SeenNs) is not null && !cluster.MayStillLead(node, First.SeenNs);
+            return follows ? ", a follower," : "";
+        }
+
         var still = cluster.SuccessorOf(period, First.SeenNs) is null ? "" : "still ";
         return $", {still}the leader{(period.Term > 0 ? $" of term {period.Term}" : "")},";
     }
 
-    private static string Answered(OperationSpan span)
+    internal static string Answered(OperationSpan span)
     {
         const int maxValueLength = 30;
         var (key, value) = (span.Invoke.Key is { } name ? $" of key {name}" : "", span.Completion!.Value.Shown());

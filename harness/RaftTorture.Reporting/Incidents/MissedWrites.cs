@@ -46,6 +46,8 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
             return new(Mistake.DeposedRead, End(read), evidence);
         }
 
+        if (own is null && cluster.MayStillLead(read.Completion!.Node ?? "", End(read)))
+            return null;
         if ((own ?? cluster.LeaderAt(End(read))) is not { } leader)
             return null;
         if (own is null && FollowerRead(known, read, leader) is { } stale)
@@ -167,6 +169,7 @@ internal sealed class MissedWrites(RunSummary run, ClusterTimeline cluster)
     }
 
     private bool Missed(LeaderPeriod winner, OperationSpan write) => winner.Node != write.Completion!.Node
+        && cluster.ContactNs(winner.Node, End(write), End(write) + 1) == 0
         && cluster.ContactNs(winner.Node, Start(write), winner.StartNs) <= NoContactNs;
 
     /// <summary>The first crash of a follower after a write. Without one, a majority has the write, whatever it has flushed.</summary>

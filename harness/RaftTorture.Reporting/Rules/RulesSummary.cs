@@ -65,7 +65,10 @@ internal static class RulesSummary
 
         WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
         WriteFact(console, "repeat", RepeatCommand.For(record));
-        var why = validity == Validity.Invalid ? Headline.WithErrorLine(record.Verdict) : RuleOutcome.From(record.Verdict, rule: null).Why;
+        var obstacle = validity == Validity.Unknown ? RuleOutcome.ObstacleOf(record.Verdict) : null;
+        var why = validity == Validity.Invalid
+            ? Headline.WithErrorLine(record.Verdict)
+            : RuleOutcome.WithObstacle(RuleOutcome.From(record.Verdict, rule: null).Why, obstacle);
         var trial = record.Plan.Episodes is null ? $"trial {record.Plan.Trial} of {record.Plan.Rules?[0]}: " : "";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
@@ -125,7 +128,8 @@ internal static class RulesPage
           <h3>{row.Title} <span class="muted">{row.Source}</span></h3>
           <ol>{row.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
           {row.Notes.Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
-          <p><a href="{PageTemplate.Address($"{row.Directory}/report.html")}">The sequence diagram, the history and the logs</a></p>
+          <p><a href="{PageTemplate.Address($"{row.Directory}/report.html")}{StorySection.DecisiveAnchor}">The sequence diagram,
+            the history and the logs</a></p>
           <pre class="command">{row.Repeat}</pre>
         </article>
         """);

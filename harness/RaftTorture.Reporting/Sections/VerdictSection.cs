@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
 
@@ -48,8 +49,14 @@ public static class VerdictSection
     private static Html LogLine(string line, Headline headline) =>
         line == headline.ErrorLine ? Html.Of($"<b>{line}</b>\n") : Html.Of($"{line}\n");
 
+    /// <summary>A trial has its story instead: its faults have no receipts, and real time says nothing about it.</summary>
     private static Html Moment(RunSummary summary, Headline headline) => Html.Concat(
-        [Example(headline), ViolationContext.Of(summary) is { } moment ? Html.Of($"<p class=\"moment\">{moment}</p>") : Html.Empty]);
+    [
+        Example(headline),
+        summary.Record is { Moves.IsEmpty: false, Verdict.Validity: Validity.Invalid }
+            ? Html.Of($"""<p class="moment-links"><a href="{StorySection.DecisiveAnchor}">Go to the decisive step</a></p>""")
+            : ViolationContext.Of(summary) is { } moment ? Html.Of($"<p class=\"moment\">{moment}</p>") : Html.Empty,
+    ]);
 
     private static Html Tested(RunSummary summary) => TestedSituations.Create(summary.Record) is { IsEmpty: false } tested
         ? Html.Of(

@@ -23,6 +23,10 @@ public sealed record LockstepMove(MoveKind Kind, string? Node = null)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Text { get; init; }
 
+    /// <summary>Of a sentence: whether it tells a fault, or the step that tests a rule.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDecisive { get; init; }
+
     /// <summary>The first lines that nodes logged because of this move, each after the name of its node. Only in a scenario.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Log { get; init; }

@@ -37,6 +37,12 @@ public sealed record RunRecord(
     /// <summary>The environment entry with the number of nodes that vote, if the system states it.</summary>
     public const string Voters = "voters";
 
+    /// <summary>The entry of the environment of a system whose followers report no term.</summary>
+    public static KeyValuePair<string, string> OnlyLeaders { get; } = new("status", "only the log lines of new leaders");
+
+    /// <summary>Whether the term of a node that does not lead is only that in which it last led.</summary>
+    public bool KnowsOnlyLeaders => Environment.Contains(OnlyLeaders);
+
     /// <summary>The value of <see cref="Voters"/>; the number of nodes if there is none, or if that is lower.</summary>
     public int VoterCount => int.TryParse(Environment.FirstOrDefault(entry => entry.Key == Voters).Value, out var count)
         ? Math.Min(count, Plan.Nodes.Length)

@@ -7,7 +7,7 @@ namespace RaftTorture.Systems.Described;
 /// <summary>Finds the rules of a read or a write from answers whose effects are known.</summary>
 /// <remarks>
 /// Answers that differ only in keys, values and numbers are one kind. Each kind gets the first condition, in the order of preference, that
-/// no answer with another meaning meets. A kind whose meaning is in doubt gets no rule, and so stays unknown.
+/// no answer with another meaning meets. A kind whose meaning is in doubt stays unknown.
 /// </remarks>
 internal static partial class AnswerInference
 {
@@ -20,9 +20,13 @@ internal static partial class AnswerInference
     public static bool Contains(HttpOutcome.Answered answer, string value) =>
         answer.Body.Contains(value, StringComparison.Ordinal) || answer.Body.Contains(Base64(value), StringComparison.Ordinal);
 
+    public static (int Status, string Shape) KindOf(Exchange each) => (each.Answer.Status, ShapeOf(each));
+
     /// <summary>The meaning of each answer. <see cref="Meaning.Info"/> if the experiment does not show it.</summary>
     /// <param name="exchanges">Only reads, or only writes.</param>
-    public static List<(Exchange Exchange, Meaning Meaning)> Classify(IReadOnlyList<Exchange> exchanges, IReadOnlyList<NodeEndpoint> all)
+    /// <param name="wasDeposed">Whether a leader was deposed with a write open. Otherwise any refusal may be its answer to that.</param>
+    public static List<(Exchange Exchange, Meaning Meaning)> Classify(
+        IReadOnlyList<Exchange> exchanges, IReadOnlyList<NodeEndpoint> all, bool wasDeposed)
     {
         var servers = exchanges.Where(IsServed).Select(each => each.Node).ToHashSet();
         var forwards = exchanges.Where(each => each.Moment == Moment.Calm && each.IsWrite).All(each => each.HadEffect);
@@ -48,18 +52,24 @@ internal static partial class AnswerInference
         // A follower that forwards writes may give the same error after it has sent one.
         Meaning MeaningOfWrites(Exchange[] kind) =>
             kind.Any(each => each is { HadEffect: true, Moment: Moment.Calm, Answer.Status: < 300 }) ? Meaning.Ok
-            : kind.Any(each => each.HadEffect) ? Meaning.Info
+            : kind.Any(each => each.HadEffect) || !wasDeposed || IsAnswerToOpenWrite(kind[0], exchanges) ? Meaning.Info
             : FindRedirect(kind, all) is not null ? Meaning.Redirect
             : kind.Any(each => each.Moment == Moment.Calm) && !kind.Any(each => each.Moment == Moment.NoMajority) ? Meaning.Fail
             : !forwards && kind.All(each => each.Moment == Moment.Leaderless) && LeaderWord().IsMatch(kind[0].Answer.Body) ? Meaning.Fail
             : Meaning.Info;
     }
 
+    /// <summary>Whether a deposed leader gave such an answer, with or without naming its successor. That may commit the write.</summary>
+    private static bool IsAnswerToOpenWrite(Exchange write, IEnumerable<Exchange> exchanges) =>
+        exchanges.Any(open => open.Moment == Moment.Deposed && open.Answer.Status == write.Answer.Status
+            && (TextOf(open) == TextOf(write) || write.Answer.Status is >= 300 and < 400));
+
     /// <returns>In the order in which they must stand. A meaning that cannot be told from the others has none.</returns>
     public static List<ProposedRule> FindRules(List<(Exchange Exchange, Meaning Meaning)> answers, IReadOnlyList<NodeEndpoint> all)
     {
-        var kinds = answers.Where(each => each.Meaning != Meaning.Info).OrderBy(each => each.Meaning == Meaning.Fail)
-            .ThenBy(each => each.Meaning)
+        // What followers answer to each write gets a rule even if it stays unknown, so that the author sees why.
+        var kinds = answers.Where(each => each.Meaning != Meaning.Info || each.Exchange is { IsWrite: true, Moment: Moment.Calm })
+            .OrderBy(each => each.Meaning == Meaning.Info).ThenBy(each => each.Meaning == Meaning.Fail).ThenBy(each => each.Meaning)
             .GroupBy(each => (each.Meaning, each.Exchange.Answer.Status, ShapeOf(each.Exchange)), each => each.Exchange).ToList();
         var (rules, open) = (new List<ProposedRule>(), answers.ToList());
         for (var count = -1; count < rules.Count;)
@@ -112,7 +122,7 @@ internal static partial class AnswerInference
                 return specific.Prepend(first).Where(when => when != plain.When || when.Status is >= 300 and < 400)
                     .Select(when => named with { When = when });
             default:
-                var isTelling = meaning == Meaning.Absent && plain.When.Status is 204 or 404;
+                var isTelling = meaning == Meaning.Info || (meaning == Meaning.Absent && plain.When.Status is 204 or 404);
                 return (isTelling ? specific.Prepend(plain.When) : specific).Select(when => plain with { When = when });
         }
 

@@ -31,7 +31,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     public IReadOnlyDictionary<string, OperationSyntax> Syntaxes { get; init; } = ImmutableDictionary<string, OperationSyntax>.Empty;
 
     /// <summary>The nodes that an answer may name as its source.</summary>
-    public IReadOnlyList<NodeEndpoint> Nodes { get; init; } = [];
+    public IReadOnlyList<NodeEndpoint> Nodes { get; set; } = [];
 
     public string? AnsweredBy { get; private set; }
 
@@ -64,18 +64,16 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
         var syntax = Syntaxes.GetValueOrDefault(operation.F);
         var request = syntax is null ? ClientProgramProtocol.Request(operation) : ClientProgramProtocol.Request(operation, syntax);
         var (answer, why, isSent) = await AskAsync(request, deadline);
-        AnsweredBy = null;
-        if (answer?.Split(' ', 2) is [['@', .. var source], var rest])
-            (AnsweredBy, answer) = (RedirectResolver.NodeOf(source, Nodes)?.Node, rest);
         return answer is not null ? ClientProgramProtocol.Completion(operation, answer, syntax)
             : isSent ? OperationSyntax.Unclear(operation, why)
             : new Completion.Fail(why);
     }
 
-    /// <summary>Sends a line and waits for the answer.</summary>
+    /// <summary>Sends a line and waits for the answer. A leading <c>@node</c> goes to <see cref="AnsweredBy"/>.</summary>
     /// <returns>The answer, or null, the reason, and whether the program received the line.</returns>
     public async Task<(string? Answer, string Why, bool IsSent)> AskAsync(string line, CancellationToken deadline)
     {
+        AnsweredBy = null;
         if (TryStart(out var whyNot) is not { } program)
             return (null, whyNot, false);
         try
@@ -85,6 +83,8 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
             if (await program.StandardOutput.ReadLineAsync(deadline) is not { } answer)
                 return (null, $"the client program ended without an answer{LastWords(await EndAsync())}", true);
             HasAnswered = true;
+            if (answer.TrimStart().Split(' ', 2) is [['@', .. var source], var rest])
+                (AnsweredBy, answer) = (RedirectResolver.NodeOf(source, Nodes)?.Node, rest);
             return (answer, "", true);
         }
         catch (Exception silent) when (silent is IOException or OperationCanceledException)
@@ -153,6 +153,9 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
     /// </summary>
     public TimeSpan ProgramTimeout { get; init; } = ReadyForm.UsualPatience;
 
+    /// <inheritdoc cref="ClientProgram.Nodes"/>
+    public IReadOnlyList<NodeEndpoint> Nodes { get => _client.Nodes; init => _client.Nodes = value; }
+
     public DescriptionMonitor? Monitor { get; init; }
 
     /// <summary>Whether the voters in a leader's answer are as the target file needs them; null if it needs none.</summary>
@@ -174,6 +177,10 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
             return null;
         var status = ClientProgramProtocol.Status(node, answer, Monitor);
         WhyNone = status is null ? $"the client program answered '{answer}' to {ClientProgramProtocol.Role}" : null;
+        if (status is not null)
+            Monitor?.RecordSnapshotField($"'snapshot=' of {ClientProgramProtocol.Role}", status, () => answer);
+        else if (!ClientProgramProtocol.IsError(answer))
+            Monitor?.RecordUnreadAnswer($"the answer of {node} to {ClientProgramProtocol.Role} has no known role: '{answer}'");
         if (status is { IsLeader: true } && HasVoters is not null)
             Monitor?.RecordUntilRead($"'voters=' of {ClientProgramProtocol.Role}", node, HasVoters(status.VotersText), () => answer);
         return status;
@@ -214,6 +221,12 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
     {
         using var limit = new CancellationTokenSource(ProgramTimeout);
         var (answer, why, _) = await _client.AskAsync(request, limit.Token);
+        if (_client.AnsweredBy is { } other && other != node)
+        {
+            (answer, why) = (null, $"{other} answered {request}, which is about {node}");
+            Monitor?.RecordUnreadAnswer(why);
+        }
+
         if (answer is null)
             WhyNone = why;
         return answer;
@@ -253,7 +266,7 @@ internal sealed class ClientErrorOutput
 /// <c>W key value</c> by <c>OK</c>, and <c>C key expected value</c> by <c>OK</c> or <c>MISS value</c>. <c>NIL</c> stands for an absent value.
 /// <c>T</c> has a transaction as <see cref="TransactionJson"/>, which <c>OK</c> repeats with what was read. Every request can also be answered by
 /// <c>FAIL why</c> if it certainly did not happen, or <c>INFO why</c> if the outcome is unknown. <c>L</c> asks for the role of the node, and is answered by
-/// <c>LEADER</c> or <c>FOLLOWER</c>, with the term and the applied index if they are known, and then any of <c>snapshot=</c>,
+/// <c>LEADER</c> or another role, with the term and the applied index if they are known, and then any of <c>snapshot=</c>,
 /// <c>voters=</c> and <c>learners=</c>. <c>DIGEST</c> is answered by <c>OK applied hash</c>, and <c>CLOCK</c> by <c>OK time</c>.
 /// <see cref="OperationSyntax"/> has the requests of the other workloads. An answer may begin with <c>@node</c>, the node that gave it.
 /// </summary>
@@ -262,6 +275,10 @@ internal static class ClientProgramProtocol
     public const string Role = "L", Digest = "DIGEST", Clock = "CLOCK";
 
     private const string Nothing = "NIL";
+
+    /// <summary>The roles that do not lead. Any other word may be an error, whose number must not pass for a term.</summary>
+    private static readonly string[] OtherRoles =
+        ["FOLLOWER", "CANDIDATE", "PRECANDIDATE", "LEARNER", "NONVOTER", "OBSERVER", "STANDBY", "WITNESS"];
 
     /// <exception cref="ArgumentException">The protocol has no such operation, so the workload does not fit.</exception>
     public static string Request(Operation operation) => operation switch
@@ -283,9 +300,10 @@ internal static class ClientProgramProtocol
     public static NodeStatus? Status(string node, string line, DescriptionMonitor? monitor = null)
     {
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        if (words is not ["LEADER" or "FOLLOWER", ..])
+        var role = words.FirstOrDefault("").Replace("-", "").Replace("_", "").ToUpperInvariant();
+        var isLeader = role == "LEADER";
+        if (!isLeader && !OtherRoles.Contains(role))
             return null;
-        var isLeader = words[0] == "LEADER";
         var named = words.Select(word => word.Split('=', 2)).Where(pair => pair.Length == 2).ToLookup(pair => pair[0], pair => pair[1]);
         words = [.. words.TakeWhile(word => word.Split('=') is not ["snapshot" or "voters" or "learners", _, ..])];
         var (term, _) = Number(1, $"the term of {Role}");
@@ -304,6 +322,8 @@ internal static class ClientProgramProtocol
             return (number, monitor?.Record(field, node, number is not null, isLeader && index < words.Length, () => line));
         }
     }
+
+    public static bool IsError(string line) => WordsOf(line) is ["FAIL" or "INFO", ..];
 
     /// <summary>What follows <c>OK</c> in an answer; null for any other answer.</summary>
     public static string? ResultOf(string? line) => WordsOf(line ?? "") is ["OK", .. var rest] ? string.Concat(rest).Trim() : null;

@@ -59,7 +59,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             NeedsImages = needsImages,
             Expected = target.Expected,
             WhyIncomplete = target.WhyIncomplete,
-            CanBeLearned = target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write),
+            CanBeLearned = DescriptionExperiment.IsPossible(target),
             Files = plan => FilesOf(TargetOf(plan)).Prepend(source.File),
             Installation = plan => (plan.Traits().IsStepped ? needsImages : target.Image is not null && plan.Traits().HasContainers)
                 ? null
@@ -157,7 +157,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public IReadOnlyList<string> UnreadableFields => _monitor.UnreadableFields;
 
-    public IReadOnlyList<string> Notices => _monitor.RedirectNotice is { } notice ? [notice] : [];
+    public IReadOnlyList<string> UnreadAnswers => _monitor.UnreadAnswers;
+
+    public IReadOnlyList<string> Notices => _monitor.RedirectNotice is { } notice ? [notice, .. UnreadAnswers] : UnreadAnswers;
 
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false)
     {
@@ -266,6 +268,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         var status = target.ClientTellsLeader ? await QueryOf(endpoint).AskAsync(cancellation)
             : target.Leader is { } leader ? await AskPageAsync(endpoint, leader, isAtRest, cancellation)
             : null;
+
+        // Without its index there is no snapshot: the reply to the command proves nothing.
+        if (status is { SnapshotIndex: null } && Takes(FaultKind.Snapshot))
+            status = status with { SnapshotIndex = 0 };
         return status is null ? null : (status, _memberLists.Read(
             endpoint.Node, status.IsLeader, status.Term, status.VotersText, status.LearnersText, _all ?? [endpoint]));
     }
@@ -312,11 +318,14 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public INodeApi ApiOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) => new DescribedNodeApi(this, endpoint);
 
     public IAdminApi AdminOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all) =>
-        new CommandAdminApi(target, endpoint, all, _clientErrorOutput);
+        new CommandAdminApi(target, endpoint, all, _clientErrorOutput) { Monitor = _monitor };
 
-    public Task<DescriptionProposal> ProposeDescriptionAsync(
-        ICluster cluster, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) =>
-        new DescriptionExperiment(target, cluster, all).RunAsync(cancellation);
+    public async Task<DescriptionProposal> ProposeDescriptionAsync(
+        ICluster cluster, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation)
+    {
+        await using var experiments = new ExperimentCluster(target, cluster, all, cancellation);
+        return await new DescriptionExperiment(experiments).RunAsync();
+    }
 
     public async Task<CommittedLog?> ReadLogAsync(NodeEndpoint endpoint, CancellationToken cancellation) => target.Log is { } log
         ? log.Read(endpoint.Node, await _longQuestions.GetAsync(endpoint, log.Port, log.Path.Fill(WordsOf(endpoint)), cancellation))
@@ -374,7 +383,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         if (await asking is not { } answer)
             return null;
         _statusAnswers[endpoint.Node] = answer;
-        return ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words));
+        var status = ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words));
+        _monitor.RecordSnapshotField("'snapshot' of 'leader'", status, answer.Quote);
+        return status;
     }
 
     /// <param name="parse">Gets what follows <c>OK</c>, and returns null if that is not valid.</param>
@@ -493,6 +504,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             endpoint.Node, _clientErrorOutput)
         {
             ProgramTimeout = ReadyPatience,
+            Nodes = _all ?? [endpoint],
             Monitor = _monitor,
             HasVoters = Takes(FaultKind.Membership) ? text => MemberListReader.NamesNodes(text ?? "", _all ?? [], needsAll: true) : null,
         };

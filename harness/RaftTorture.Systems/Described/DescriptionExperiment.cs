@@ -3,92 +3,91 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
+using static RaftTorture.Systems.Described.ExperimentCluster;
 
 namespace RaftTorture.Systems.Described;
 
-/// <summary>
-/// Writes, reads and asks for the status of a running cluster, with and without a leader, and records the answers as they come. It uses
-/// only the requests of the target file, and none of its rules.
-/// </summary>
+/// <summary>Writes and reads at a running cluster, with and without a leader, and records the answers with their effects.</summary>
 /// <remarks><see cref="AnswerInference"/> and <see cref="StatusInference"/> say what the answers mean.</remarks>
-internal sealed class DescriptionExperiment(TargetFile target, ICluster cluster, IReadOnlyList<NodeEndpoint> all)
+internal sealed class DescriptionExperiment(ExperimentCluster cluster)
 {
     private const string ContentType = "Content-Type", AbsentKey = "probe-0";
 
+    private const int MaxOpenWrites = 100;
+
     private static readonly string[] ContentTypes = ["application/json", "application/x-www-form-urlencoded", "text/plain"];
 
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2), Interval = TimeSpan.FromMilliseconds(200);
+    /// <summary>Long enough for most followers to miss their leader; and for a deposed leader to answer what is open.</summary>
+    private static readonly TimeSpan LeaderlessTime = TimeSpan.FromSeconds(3), OpenWriteTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Long enough for followers to hear of the last commit; and for most of them to miss their leader.</summary>
-    private static readonly TimeSpan RestTime = TimeSpan.FromMilliseconds(600), LeaderlessTime = TimeSpan.FromSeconds(3);
+    /// <summary>A write that has no answer within this time was not refused outright.</summary>
+    private static readonly TimeSpan RefusalTime = TimeSpan.FromMilliseconds(120);
 
     private readonly List<Exchange> _exchanges = [];
-    private readonly List<StatusSample> _samples = [];
-    private readonly HashSet<NodeEndpoint> _stopped = [];
 
     /// <summary>The file as it is.</summary>
-    private readonly TargetFile _written = target;
+    private readonly TargetFile _written = cluster.Target;
 
-    /// <summary>The same with the headers that its requests need.</summary>
-    private TargetFile _working = target;
-    private (string Key, string Value) _known = ("", "");
-    private int _values;
+    private readonly StatusExperiment? _status = cluster.Target.Leader is null ? null : new(cluster);
 
-    private NodeEndpoint[] Running => [.. all.Except(_stopped)];
+    /// <summary>The answers of a client program need no rules, so it leaves only a status page to be found out.</summary>
+    public static bool IsPossible(TargetFile target) => target.Client.IsEmpty
+        ? target.Operations.ContainsKey(Functions.Read) && target.Operations.ContainsKey(Functions.Write)
+        : target is { ClientHasRegisters: true, Leader: not null };
 
-    private bool CanPause => cluster.WhyUnsupported(FaultKind.Pause) is null;
-
-    public async Task<DescriptionProposal> RunAsync(CancellationToken cancellation)
+    public async Task<DescriptionProposal> RunAsync()
     {
-        if (await FindServiceAsync(cancellation) is [_, ..] problems)
+        if (await FindServiceAsync() is [_, ..] problems)
             return new([], problems);
 
         // Nodes may still be joining.
-        await Task.Delay(2 * RestTime, cancellation);
-        await AskEachAsync(cancellation);
-        for (var sample = 0; sample < StatusInference.CalmSamples; sample++)
-            await SampleAsync(Moment.Calm, cancellation);
-        if (CanPause)
-            await ChangeLeaderAsync(cancellation);
-        foreach (var write in _exchanges.Where(each => each is { IsWrite: true, HadEffect: false }).ToList())
-            write.HadEffect = await IsStoredAsync(write.Key, write.Value!, cancellation);
-        return DescriptionWriter.Propose(_written, _working, all, _exchanges, _samples);
+        await cluster.WaitAsync(2 * RestTime);
+        await AskEachAsync();
+        await (_status?.SampleCalmAsync() ?? Task.CompletedTask);
+        if (cluster.Supports(FaultKind.Pause))
+            await ChangeLeaderAsync();
+
+        // A leader may lose its role just before it is cut off.
+        var wasDeposed = _written.Client.IsEmpty && cluster.Supports(FaultKind.Partition)
+            && await cluster.RepeatAsync(OpenWriteTimeout, DeposeAsync);
+        await FindEffectsAsync(from: 0);
+        await (_status?.RestartBehindAsync() ?? Task.CompletedTask);
+        return DescriptionWriter.Propose(_written, cluster.Target, cluster.All, _exchanges, _status?.Samples ?? [], wasDeposed);
     }
 
     /// <summary>Writes until a value is read back, and tries content types if the file names none.</summary>
     /// <returns>Empty after a success, or else what the nodes have answered.</returns>
-    private async Task<string[]> FindServiceAsync(CancellationToken cancellation)
+    private async Task<string[]> FindServiceAsync()
     {
         TargetFile[] variants = [_written, .. ContentTypes.Select(WithContentType).Where(variant => variant != _written)];
-        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < _written.Ready.Within;)
+        var attempts = 0;
+        if (await cluster.RepeatAsync(_written.Ready.Within, () => IsServedAsync(variants[attempts++ % variants.Length])))
         {
-            foreach (var variant in variants)
-            {
-                if (!await IsServedAsync(variant))
-                    continue;
-
-                // The leader may have been elected just now.
-                _working = variant == _written || await IsServedAsync(_written) ? _written : variant;
-                return [];
-            }
+            // Without the header, a write may only have met an election.
+            var served = cluster.Target;
+            if (served != _written && !await cluster.RepeatAsync(LeaderlessTime, () => IsServedAsync(_written)))
+                cluster.Target = served;
+            return [];
         }
 
-        var (key, value) = NewPair();
-        var writes = await Task.WhenAll(all.Select(node => SendAsync(Functions.Write, node, key, value, cancellation)));
-        var reads = await Task.WhenAll(all.Select(node => SendAsync(Functions.Read, node, key, null, cancellation)));
+        var ((key, value), all) = (cluster.NewPair(), cluster.All);
+        var writes = await Task.WhenAll(all.Select(node => cluster.WriteAsync(node, key, value)));
+        var reads = await Task.WhenAll(all.Select(node => cluster.ReadAsync(node, key)));
+        var suspect = _written.Client.IsEmpty ? "'request' and 'body' of both" : "the client program";
         return
         [
-            $"no value that was written could be read within {_written.Ready.Within.TotalSeconds} s: check 'request' and 'body' of both",
+            $"no value that was written could be read within {_written.Ready.Within.TotalSeconds} s: check {suspect}",
             .. all.Select((node, n) => $"{node.Node} answers a write with {Quote(writes[n])}, and a read with {Quote(reads[n])}"),
         ];
 
-        async Task<bool> IsServedAsync(TargetFile variant)
+        Task<bool> IsServedAsync(TargetFile variant)
         {
-            _working = variant;
-            return await TryWriteAsync(cancellation);
+            cluster.Target = variant;
+            return cluster.TryWriteAsync();
         }
 
-        static string Quote(HttpOutcome.Answered? answer) => answer is null ? "nothing" : $"'{answer.Quote()}'";
+        string Quote(HttpOutcome.Answered? answer) =>
+            answer is null ? "nothing" : $"'{(_written.Client.IsEmpty ? answer.Quote() : answer.Body)}'";
     }
 
     /// <returns>The file itself if no request with a body lacks that header.</returns>
@@ -102,168 +101,148 @@ internal sealed class DescriptionExperiment(TargetFile target, ICluster cluster,
         });
     }
 
-    /// <summary>Sends one write to all nodes, and reads it back. Nothing is recorded, because it is not known who has served it.</summary>
-    private async Task<bool> TryWriteAsync(CancellationToken cancellation)
+    /// <summary>Each node gets a write, a read of an old key, and one of an absent key. That is repeated if it met an election.</summary>
+    /// <returns>The only node whose write was stored; null if there is no such node.</returns>
+    private async Task<NodeEndpoint?> AskEachAsync()
     {
-        var (key, value) = NewPair();
-        await Task.WhenAll(Running.Select(node => SendAsync(Functions.Write, node, key, value, cancellation)));
-        await Task.Delay(Interval, cancellation);
-        var isStored = await IsStoredAsync(key, value, cancellation);
-        _known = isStored ? (key, value) : _known;
-        return isStored;
-    }
-
-    private async Task<bool> AwaitServiceAsync(CancellationToken cancellation)
-    {
-        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < _written.Ready.Within;)
+        var servers = new List<NodeEndpoint>();
+        await cluster.RepeatAsync(LeaderlessTime, async () =>
         {
-            if (await TryWriteAsync(cancellation))
-                return true;
-        }
-
-        return false;
-    }
-
-    /// <summary>Each node of a cluster that serves gets a write, a read of an old key, and one of an absent key.</summary>
-    private async Task AskEachAsync(CancellationToken cancellation)
-    {
-        foreach (var node in Running)
-        {
-            await RecordAsync(Moment.Calm, node, cancellation);
-            await RecordReadAsync(Moment.Calm, node, AbsentKey, null, cancellation);
-        }
-
-        await Task.Delay(Interval, cancellation);
-        foreach (var write in _exchanges.Where(each => each is { IsWrite: true, HadEffect: false, Moment: Moment.Calm }).ToList())
-            write.HadEffect = await IsStoredAsync(write.Key, write.Value!, cancellation);
-    }
-
-    /// <summary>Stops the leader and one more node, then only the leader, and at last all but its successor.</summary>
-    private async Task ChangeLeaderAsync(CancellationToken cancellation)
-    {
-        var guess = StatusInference.GuessLeader(_working, all, _samples) ?? SoleServer(from: 0);
-        foreach (var old in all.OrderBy(node => node != guess))
-        {
-            var (lone, from) = (all.First(node => node != old), _exchanges.Count);
-            await StopAllButAsync([lone], cancellation);
-            for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < LeaderlessTime && old == guess;)
+            var from = _exchanges.Count;
+            foreach (var node in cluster.Running)
             {
-                await RecordAsync(Moment.Leaderless, lone, cancellation);
-                await Task.Delay(2 * Interval, cancellation);
+                await RecordAsync(Moment.Calm, node);
+                await RecordAbsentAsync(node);
             }
 
-            await StopAllButAsync([.. all.Where(node => node != old)], cancellation);
-            if (!await AwaitServiceAsync(cancellation))
+            await cluster.WaitAsync(Interval);
+            await FindEffectsAsync(from);
+            servers = [.. _exchanges.Skip(from).Where(each => each.HadEffect).Select(each => each.Node)];
+            return servers.Count > 0;
+        });
+        return servers is [var only] ? only : null;
+    }
+
+    private async Task FindEffectsAsync(int from)
+    {
+        foreach (var write in _exchanges.Skip(from).Where(each => each is { IsWrite: true, HadEffect: false }))
+            write.HadEffect = await cluster.MayBeStoredAsync(write.Key, write.Value!);
+    }
+
+    private async Task<NodeEndpoint?> FindLeaderAsync() =>
+        (_status is null ? null : await _status.FindLeaderAsync()) ?? await AskEachAsync();
+
+    /// <summary>Stops the leader and one more node, then only the leader, and at last all but its successor.</summary>
+    private async Task ChangeLeaderAsync()
+    {
+        var (guess, all) = (await FindLeaderAsync(), cluster.All);
+        foreach (var old in all.OrderBy(node => node != guess))
+        {
+            if (old == guess)
+                await AskAloneAsync(all.First(node => node != old));
+            await cluster.PauseAllButAsync([.. all.Where(node => node != old)]);
+            if (!await cluster.AwaitServiceAsync())
                 break;
-            await Task.Delay(RestTime, cancellation);
-            await AskEachAsync(cancellation);
-            await SampleAsync(Moment.OneStopped, cancellation);
-            if ((StatusInference.GuessLeader(_working, all, _samples) ?? SoleServer(from)) is { } next && next != old)
-                await StallAsync(next, cancellation);
-            if (_working.Leader is null || StatusInference.Find(_working, all, _samples) is not null)
+            await cluster.WaitAsync(RestTime);
+            await AskEachAsync();
+            await (_status?.SampleAsync(Moment.OneStopped) ?? Task.CompletedTask);
+            if (await FindLeaderAsync() is { } next)
+                await StallAsync(next);
+            if (_status is null || _status.Inference.Find() is not null)
                 break;
         }
 
-        await StopAllButAsync(all, cancellation);
-        await AwaitServiceAsync(cancellation);
+        await cluster.PauseAllButAsync(all);
+        await cluster.AwaitServiceAsync();
+    }
+
+    private async Task AskAloneAsync(NodeEndpoint follower)
+    {
+        await cluster.PauseAllButAsync([follower]);
+        for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < LeaderlessTime; await cluster.WaitAsync(2 * Interval))
+            await RecordAsync(Moment.Leaderless, follower);
+        await (_status?.LookAsync(Moment.Leaderless) ?? Task.CompletedTask);
     }
 
     /// <summary>A leader without a majority gets a write. What it answers leaves the outcome open, and what rises is not applied.</summary>
-    private async Task StallAsync(NodeEndpoint leader, CancellationToken cancellation)
+    private async Task StallAsync(NodeEndpoint leader)
     {
-        await StopAllButAsync([leader], cancellation);
-        var asking = RecordAsync(Moment.NoMajority, leader, cancellation);
-        await Task.Delay(Interval, cancellation);
-        _samples.Add(new(Moment.NoMajority, await AskStatusAsync(cancellation)));
+        await cluster.PauseAllButAsync([leader]);
+        await (_status?.LookAsync(Moment.NoMajority) ?? Task.CompletedTask);
+        var asking = RecordAsync(Moment.NoMajority, leader);
+        await cluster.WaitAsync(Interval);
+        await (_status?.LookAsync(Moment.NoMajority) ?? Task.CompletedTask);
         await asking;
     }
 
-    /// <summary>The only node whose writes were stored, since an exchange; null if there is no such node.</summary>
-    private NodeEndpoint? SoleServer(int from) => _exchanges.Skip(from).Where(each => each is { HadEffect: true, Moment: Moment.Calm })
-        .Select(each => each.Node).Distinct().ToArray() is [var only] ? only : null;
-
-    private async Task StopAllButAsync(IReadOnlyList<NodeEndpoint> running, CancellationToken cancellation)
+    /// <summary>Cuts the leader off until it has a successor, and records what it answers to the writes that are open meanwhile.</summary>
+    /// <returns>Whether all of that was seen to happen.</returns>
+    private async Task<bool> DeposeAsync()
     {
-        if (Running.Except(running).ToList() is [_, ..] paused)
-            await cluster.ApplyAsync(new Fault.Pause([.. paused.Select(node => node.Node)]), cancellation);
-        if (_stopped.Intersect(running).ToList() is [_, ..] resumed)
-            await cluster.ApplyAsync(new Fault.Resume([.. resumed.Select(node => node.Node)]), cancellation);
-        _stopped.Clear();
-        _stopped.UnionWith(all.Except(running));
+        if (await FindLeaderAsync() is not { } leader)
+            return false;
+        var links = cluster.All.Where(node => node != leader)
+            .SelectMany(node => (Link[])[new(leader.Node, node.Node), new(node.Node, leader.Node)]);
+        using var stop = new CancellationTokenSource();
+        var cutting = cluster.ApplyAsync(new Fault.Partition("leader", [.. links]), leader);
+        var writing = KeepWriteOpenAsync(leader, cutting, stop.Token);
+        var hasSuccessor = await cutting && await cluster.AwaitServiceAsync();
+        await cluster.ApplyAsync(new Fault.HealPartition(), leader);
+        stop.CancelAfter(LeaderlessTime);
+        var open = await writing;
+        _exchanges.AddRange(open.OfType<Exchange>().GroupBy(AnswerInference.KindOf).SelectMany(same => same.Take(3)));
+        return await cluster.AwaitServiceAsync() && hasSuccessor && open.Count > 0;
     }
 
-    /// <summary>Overwrites one key, so that a count of the keys is not taken for an index, and asks each node for its status.</summary>
-    private async Task SampleAsync(Moment moment, CancellationToken cancellation)
+    /// <summary>
+    /// Sends write after write until the node refuses one outright. So a young one is open when it steps down, whatever its own timeout.
+    /// </summary>
+    /// <returns>Those that it has held, or has taken while it was cut off. Null stands for one without an answer.</returns>
+    private async Task<List<Exchange?>> KeepWriteOpenAsync(NodeEndpoint leader, Task cutting, CancellationToken stop)
     {
-        if (_working.Leader is null)
-            return;
-        for (var write = 0; write < StatusInference.WritesOfSample; write++)
+        var open = new List<Task<Exchange?>>();
+        while (!stop.IsCancellationRequested && open.Count < MaxOpenWrites)
         {
-            var value = NewPair().Value;
-            await Task.WhenAll(Running.Select(node => SendAsync(Functions.Write, node, "probe-status", value, cancellation)));
+            var (isCutOff, write) = (cutting.IsCompleted, SendAsync());
+            await cluster.WaitAsync(RefusalTime);
+            if (!write.IsCompleted || (isCutOff && await write is { } taken && _exchanges.Exists(each => IsSameSuccess(each, taken))))
+                open.Add(write);
+            else if (isCutOff)
+                break;
         }
 
-        await Task.Delay(RestTime, cancellation);
-        _samples.Add(new(moment, await AskStatusAsync(cancellation)));
-    }
+        return [.. await Task.WhenAll(open)];
 
-    private async Task<Dictionary<NodeEndpoint, HttpOutcome.Answered>> AskStatusAsync(CancellationToken cancellation)
-    {
-        var answers = new Dictionary<NodeEndpoint, HttpOutcome.Answered>();
-        foreach (var node in _working.Leader is null ? [] : Running)
+        async Task<Exchange?> SendAsync()
         {
-            if (await SendAsync(_working.Leader!.Request, node, NodeWords.Of(_working, node, all), cancellation) is { } answer)
-                answers[node] = answer;
+            var (key, value) = cluster.NewPair();
+            var answer = await cluster.WriteAsync(leader, key, value, OpenWriteTimeout);
+            return answer is null ? null : new Exchange(IsWrite: true, Moment.Deposed, leader, key, value, answer);
         }
 
-        return answers;
+        static bool IsSameSuccess(Exchange earlier, Exchange write) =>
+            earlier is { HadEffect: true, Moment: Moment.Calm } && AnswerInference.KindOf(earlier) == AnswerInference.KindOf(write);
     }
 
     /// <summary>Records what a node answers to a write of a new key, and to a read of an old one.</summary>
-    private async Task RecordAsync(Moment moment, NodeEndpoint node, CancellationToken cancellation)
+    private async Task RecordAsync(Moment moment, NodeEndpoint node)
     {
-        var (key, value) = NewPair();
-        var writing = SendAsync(Functions.Write, node, key, value, cancellation);
-        await RecordReadAsync(moment, node, _known.Key, _known.Value, cancellation);
+        var ((key, value), known) = (cluster.NewPair(), cluster.Known);
+        var writing = cluster.WriteAsync(node, key, value);
+        if (await cluster.ReadAsync(node, known.Key) is { } read)
+            _exchanges.Add(new Exchange(IsWrite: false, moment, node, known.Key, known.Value, read));
         if (await writing is { } answer)
             _exchanges.Add(new Exchange(IsWrite: true, moment, node, key, value, answer));
     }
 
-    private async Task RecordReadAsync(Moment moment, NodeEndpoint node, string key, string? value, CancellationToken cancellation)
+    /// <summary>The answer counts only if the node still serves afterwards. Otherwise it may be a refusal.</summary>
+    private async Task RecordAbsentAsync(NodeEndpoint node)
     {
-        if (await SendAsync(Functions.Read, node, key, null, cancellation) is { } answer)
-            _exchanges.Add(new Exchange(IsWrite: false, moment, node, key, value, answer));
-    }
-
-    private async Task<bool> IsStoredAsync(string key, string value, CancellationToken cancellation) =>
-        (await Task.WhenAll(Running.Select(node => SendAsync(Functions.Read, node, key, null, cancellation))))
-        .Any(answer => answer is not null && AnswerInference.Contains(answer, value));
-
-    /// <summary>All values have one length, so that none is a part of another.</summary>
-    private (string Key, string Value) NewPair() => ($"probe-{++_values}", $"{1000 + _values}-amber");
-
-    private Task<HttpOutcome.Answered?> SendAsync(string f, NodeEndpoint node, string key, string? value, CancellationToken cancellation)
-    {
-        var words = new Dictionary<string, string>(NodeWords.Of(_working, node, all))
+        if (await cluster.ReadAsync(node, AbsentKey) is { } answer
+            && await cluster.ReadAsync(node, cluster.Known.Key) is { } next && AnswerInference.Contains(next, cluster.Known.Value))
         {
-            ["key"] = key,
-            ["value"] = value ?? "",
-            ["process"] = $"{_written.Run.Requests.AddOrUpdate(default, 1, (_, last) => last + 1)}",
-            ["request"] = "1",
-        };
-        return SendAsync(_working.Operations[f], node, words, cancellation);
-    }
-
-    /// <returns>Null if there is no answer in time.</returns>
-    private static async Task<HttpOutcome.Answered?> SendAsync(
-        OperationForm form, NodeEndpoint node, IReadOnlyDictionary<string, string> words, CancellationToken cancellation)
-    {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        deadline.CancelAfter(AnswerTimeout);
-        using var http = new SingleSendHttp();
-        var outcome = await http.SendAsync(form.RequestTo(node.ReachOf(form.Port), words), deadline.Token);
-        cancellation.ThrowIfCancellationRequested();
-        return outcome as HttpOutcome.Answered;
+            _exchanges.Add(new Exchange(IsWrite: false, Moment.Calm, node, AbsentKey, null, answer));
+        }
     }
 }
 
@@ -281,15 +260,21 @@ internal enum Moment
 
     /// <summary>Only the leader runs.</summary>
     NoMajority,
+
+    /// <summary>The leader is cut off and deposed while the write is open.</summary>
+    Deposed,
+
+    /// <summary>The cluster takes many writes while a follower is down. Only for a status.</summary>
+    Loaded,
+
+    /// <summary>That follower has started again, and has had the time to catch up. Only for a status.</summary>
+    Restarted,
 }
 
 /// <summary>A read or a write, and the answer to it.</summary>
 /// <param name="Value">What was written, or what the key of a read has; null for an absent key.</param>
 internal sealed record Exchange(bool IsWrite, Moment Moment, NodeEndpoint Node, string Key, string? Value, HttpOutcome.Answered Answer)
 {
-    /// <summary>Whether the value of a write was read later.</summary>
+    /// <summary>False only if the value of a write was later seen to be absent.</summary>
     public bool HadEffect { get; set; }
 }
-
-/// <summary>The status of each node that has answered at one time.</summary>
-internal sealed record StatusSample(Moment Moment, IReadOnlyDictionary<NodeEndpoint, HttpOutcome.Answered> Answers);

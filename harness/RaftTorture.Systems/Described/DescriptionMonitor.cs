@@ -1,3 +1,5 @@
+using RaftTorture.Running.Clusters;
+
 namespace RaftTorture.Systems.Described;
 
 /// <summary>Records which parts of a target file the answers of a run bear out, so that one which never works is named.</summary>
@@ -13,8 +15,8 @@ internal sealed class DescriptionMonitor
     private readonly Lock _gate = new();
     private readonly HashSet<string> _readWhereRequired = [], _readElsewhere = [];
     private readonly Dictionary<(string Field, string Node), (int Count, string Why)> _misses = [];
-    private bool _hasServed, _hasFollowedRedirect;
-    private string? _lostRedirect;
+    private bool _hasServed, _hasFollowedRedirect, _hasAskedForSnapshot, _hasReadSnapshot;
+    private string? _lostRedirect, _unreadAnswer, _missingSnapshot;
 
     /// <summary>A sentence for each field that cannot be read, with an answer that should have it.</summary>
     public IReadOnlyList<string> UnreadableFields
@@ -31,6 +33,16 @@ internal sealed class DescriptionMonitor
                         .Order(StringComparer.Ordinal),
                 ];
             }
+        }
+    }
+
+    /// <inheritdoc cref="ICluster.UnreadAnswers"/>
+    public IReadOnlyList<string> UnreadAnswers
+    {
+        get
+        {
+            lock (_gate)
+                return [.. new[] { _unreadAnswer, _missingSnapshot }.OfType<string>()];
         }
     }
 
@@ -85,6 +97,30 @@ internal sealed class DescriptionMonitor
             Record(field, node, isRead, isRequired: true, quote);
             foreach (var key in isRead ? _misses.Keys.Where(key => key.Field == field).ToArray() : [])
                 _misses.Remove(key);
+        }
+    }
+
+    /// <summary>Keeps the first answer that says nothing about the node that was asked.</summary>
+    public void RecordUnreadAnswer(string why)
+    {
+        lock (_gate)
+            _unreadAnswer ??= why;
+    }
+
+    /// <summary>Records that a node has accepted the command for a snapshot. Before the first, a status may leave out the index.</summary>
+    public void RecordSnapshotCommand()
+    {
+        lock (_gate)
+            _hasAskedForSnapshot = true;
+    }
+
+    /// <inheritdoc cref="Record" path="/param"/>
+    public void RecordSnapshotField(string field, NodeStatus status, Func<string> quote)
+    {
+        lock (_gate)
+        {
+            _hasReadSnapshot |= status.SnapshotIndex is not null;
+            _missingSnapshot = _hasReadSnapshot || !_hasAskedForSnapshot ? null : _missingSnapshot ?? Describe(field, status.Node, quote());
         }
     }
 

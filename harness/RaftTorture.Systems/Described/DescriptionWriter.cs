@@ -9,27 +9,30 @@ namespace RaftTorture.Systems.Described;
 /// <summary>Writes the sections of a target file that an experiment has shown to be missing or wrong, as YAML.</summary>
 internal static partial class DescriptionWriter
 {
-    private const string ConfirmFail =
-        "Such a write had no effect here. Confirm that the node always answers so before it writes anything, or delete the rule.";
+    private const string NoSnapshot = "no snapshot was seen to move it";
 
     /// <param name="written">The file as it is.</param>
     /// <param name="working">The same with the headers that its requests need.</param>
+    /// <param name="wasDeposed">Whether a leader was deposed with a write open.</param>
     public static DescriptionProposal Propose(
         TargetFile written, TargetFile working, IReadOnlyList<NodeEndpoint> all, IReadOnlyList<Exchange> exchanges,
-        IReadOnlyList<StatusSample> samples)
+        IReadOnlyList<StatusSample> samples, bool wasDeposed)
     {
-        var (yaml, problems) = (new List<string>(), new List<string>());
-        if (written.Leader is not null && StatusInference.Find(written, all, samples) is var status)
+        var (yaml, problems, inference) = (new List<string>(), new List<string>(), new StatusInference(written, all, samples));
+        if (written.Leader is not null && inference.Find() is var status)
         {
             if (status is null)
                 problems.AddRange(NoRole(samples));
-            else if (!StatusInference.IsReadBy(status, written, all, samples) || IsDigestUnread(written, status, samples))
+            else if (!inference.IsReadByFile(status) || IsDigestUnread(written, status, samples))
                 yaml.AddRange(LeaderSection(written, status));
+            if (status is { NeedlessElections: > 1 and var count })
+                problems.Add($"the leader keeps changing: {count} elections were seen while it had its majority. Check the election timer");
         }
 
-        foreach (var f in (string[])[Functions.Read, Functions.Write])
+        foreach (var f in written.Client.IsEmpty ? (string[])[Functions.Read, Functions.Write] : [])
         {
-            var answers = AnswerInference.Classify([.. exchanges.Where(each => each.IsWrite == (f == Functions.Write))], all);
+            Exchange[] own = [.. exchanges.Where(each => each.IsWrite == (f == Functions.Write))];
+            var answers = AnswerInference.Classify(own, all, wasDeposed);
             var (form, rules) = (working.Operations[f], AnswerInference.FindRules(answers, all));
             if (form == written.Operations[f] && !form.Answers.IsEmpty && answers.TrueForAll(each => IsReadBy(form, each)))
                 continue;
@@ -37,7 +40,7 @@ internal static partial class DescriptionWriter
             problems.AddRange(needed.Where(meaning => !rules.Exists(rule => rule.Then == meaning)).Select(meaning =>
                 $"no rule of '{f}' with 'then: {Word(meaning)}' was found. The answers were: "
                 + string.Join("; ", answers.Select(each => each.Exchange.Answer.Quote()).Distinct().Take(6))));
-            yaml.AddRange(OperationSection(written, f, form, rules));
+            yaml.AddRange(OperationSection(written, f, form, rules, rule => CommentOn(rule, [.. own.Where(rule.Fits)], wasDeposed)));
         }
 
         return new(yaml, problems);
@@ -48,19 +51,20 @@ internal static partial class DescriptionWriter
     {
         var (exchange, value) = (seen.Exchange, seen.Exchange.Value is { } text ? Value.Of(text) : Value.Absent);
         var operation = new Operation(exchange.IsWrite ? Functions.Write : Functions.Read, exchange.Key, value);
-        var completion = InterpretedAnswer.Of(form, operation, exchange.Answer).Completion;
+        var meant = InterpretedAnswer.Of(form, operation, exchange.Answer);
+        var completion = meant.Completion;
         return seen.Meaning switch
         {
             Meaning.Ok => completion is Completion.Ok ok && ok.Value.Equals(value),
             Meaning.Absent => completion is Completion.Ok { Value: Value.Nil },
-            _ when exchange.IsWrite && exchange.HadEffect => completion is not (null or Completion.Fail),
-            _ when exchange.IsWrite && exchange.Moment == Moment.Calm => completion is null or Completion.Fail,
+            _ when exchange is { IsWrite: true, HadEffect: true } => completion is not (null or Completion.Fail),
+            _ when exchange is { IsWrite: true, Moment: Moment.Calm } => meant.Rule is not null && completion is not Completion.Ok,
             _ => completion is not Completion.Ok,
         };
     }
 
     private static bool IsDigestUnread(TargetFile target, ProposedStatus status, IReadOnlyList<StatusSample> samples) =>
-        target.Digest is { } digest && digest.Path == target.Leader!.Request.Path && status.Digest is not null
+        target.Digest is { } digest && digest.Path == target.Leader!.Request.Path && status.Digest is [_, ..]
         && samples[0].Answers[status.Leaders[0]] is var answer
         && (digest.Value.From(answer) is null || digest.Applied.From(answer) is null);
 
@@ -78,23 +82,65 @@ internal static partial class DescriptionWriter
         foreach (var line in RequestLines(target, request, asPath: isPlain))
             yield return line;
         yield return $"  when: {Mapping(Fields(status.When))}";
-        (string Name, string? Location)[] fields =
-            [("term", status.Term), ("applied", status.Applied), ("snapshot", status.Snapshot), ("voters", status.Voters)];
-        foreach (var (name, location) in fields.Where(field => field.Location is not null))
-            yield return $"  {name}: {Scalar(location!)}{(name == "snapshot" ? "    # by its name: no snapshot was seen to move it" : "")}";
-        if (isPlain && request.Headers.IsEmpty && status.Digest is not null)
-        {
-            yield return "digest: " + Mapping(
-                [("port", PortName(target, request)), ("path", request.Path.Text), ("value", status.Digest), ("applied", status.Applied)]);
-        }
+        foreach (var line in FieldLines(status))
+            yield return $"  {line}";
+        if (!isPlain || !request.Headers.IsEmpty || status.Digest is [])
+            yield break;
+        yield return status is { Digest: [var digest], Applied: [var applied] } && WhyAppliedIsUnproved(status) is null
+            ? "digest: " + Mapping(
+                [("port", PortName(target, request)), ("path", request.Path.Text), ("value", digest), ("applied", applied)])
+            : $"# 'digest' needs 'applied' and one hash of the state. That can be {Choices(status.Digest)}.";
     }
 
-    private static IEnumerable<string> OperationSection(TargetFile target, string f, OperationForm form, List<ProposedRule> rules) =>
+    private static IEnumerable<string> FieldLines(ProposedStatus status) => new[]
+    {
+        Field("term", status.Term, "the current term"),
+        Field("applied", status.Applied, "the last applied index", WhyAppliedIsUnproved(status)),
+        Field("snapshot", status.Snapshot, "the last index in a snapshot", status.IsSnapshotSeen ? null : NoSnapshot),
+        Field("voters", status.Voters, "the list of the present voters"),
+    }.OfType<string>();
+
+    /// <summary>Without a snapshot, a count of the applied entries equals their index. So a status that names one must show one.</summary>
+    private static string? WhyAppliedIsUnproved(ProposedStatus status) => !status.IsRestartSeen ? "no restarted node was seen to catch up"
+        : status is { IsSnapshotSeen: false, Snapshot: [_, ..] } ? NoSnapshot
+        : null;
+
+    /// <summary>A field is proposed if one location has passed its experiments. Otherwise a comment names the candidates.</summary>
+    /// <param name="whyUnproved">Null if its experiment took place.</param>
+    private static string? Field(string name, List<string> locations, string meaning, string? whyUnproved = null) => locations switch
+    {
+        [] => name is "term" or "applied" ? $"# No field behaved like {meaning}. If the page had it, '{name}' would test more." : null,
+        [var only] when whyUnproved is null => $"{name}: {Scalar(only)}",
+        _ => $"# Add '{name}' with {Choices(locations)}, {(locations is [_] ? "if that" : "whichever")} is {meaning}: "
+            + $"{whyUnproved ?? "they behaved alike"}.",
+    };
+
+    private static string Choices(List<string> locations) => string.Join(" or ", locations.Select(Scalar));
+
+    /// <summary>What the author must know about a rule for writes; null for nothing.</summary>
+    /// <param name="seen">The answers that meet its condition.</param>
+    private static string? CommentOn(ProposedRule rule, Exchange[] seen, bool wasDeposed) => rule.Then switch
+    {
+        _ when !seen[0].IsWrite => null,
+        Meaning.Ok when !wasDeposed => "Not proved, because no leader could be deposed. Confirm that this answer follows the commit.",
+        Meaning.Ok when seen.Any(each => each is { Moment: Moment.Deposed, HadEffect: false }) =>
+            "A leader that was cut off answered so too, and that write was lost. If this answer means success, that is a bug.",
+        Meaning.Fail =>
+            "No open write got this answer here. Confirm that it always comes before the node writes anything, or delete the rule.",
+        Meaning.Info when seen.Any(each => each.HadEffect) => "A write with this answer may have been stored all the same.",
+        Meaning.Info when wasDeposed =>
+            "A leader also answered so to a write that was open when it lost its majority. Such a write may still be committed.",
+        Meaning.Info => "Unknown, because no leader could be deposed with a write open. Write 'fail' if it never answers so to that.",
+        _ => null,
+    };
+
+    private static IEnumerable<string> OperationSection(
+        TargetFile target, string f, OperationForm form, List<ProposedRule> rules, Func<ProposedRule, string?> commentOn) =>
     [
         $"{f}:",
         .. RequestLines(target, form, asPath: false),
         "  answers:",
-        .. rules.SelectMany(rule => rule.Then == Meaning.Fail ? [$"    # {ConfirmFail}", Line(rule)] : (string[])[Line(rule)]),
+        .. rules.SelectMany(rule => commentOn(rule) is { } comment ? [$"    # {comment}", Line(rule)] : (string[])[Line(rule)]),
     ];
 
     private static string Line(ProposedRule rule) => "    - " + Mapping(

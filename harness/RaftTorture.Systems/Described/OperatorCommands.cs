@@ -96,6 +96,8 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    public DescriptionMonitor? Monitor { get; init; }
+
     public bool NeedsSuccessor => true;
 
     public Task<AdminReply> TransferAsync(string? to, CancellationToken cancellation) => to is null
@@ -117,6 +119,8 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
         var why = target.ClientCommands.Contains(name)
             ? await WhyRefusedAsync(command[0], cancellation)
             : (await ExternalProgram.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
+        if (why is null && name == OperatorCommands.Snapshot)
+            Monitor?.RecordSnapshotCommand();
         return why is null ? new AdminReply.Ok() : new AdminReply.Unknown($"'{name}' of 'operator': {why}");
     }
 

@@ -98,8 +98,8 @@ internal static class TargetYaml
             Trace = TraceOf(fields),
             DataFiles = [.. fields.Texts("data-files").Select(glob => InDataDirectory(fields, glob))],
             Checks = ChecksOf(fields),
-            Expected = fields.Fields("expected")?.Only("findings", "gaps") is { } expected
-                ? new(ReasonsOf(expected.Fields("findings")), ReasonsOf(expected.Fields("gaps")))
+            Expected = fields.FieldsUnlessEmpty("expected")?.Only("findings", "gaps") is { } expected
+                ? new(ReasonsOf(expected.FieldsUnlessEmpty("findings")), ReasonsOf(expected.FieldsUnlessEmpty("gaps")))
                 : null,
             Operations = forms.All(fields),
             WorkloadOperations = [.. forms.Workloads(fields)],
@@ -109,7 +109,7 @@ internal static class TargetYaml
             Demand(fields, target);
         ValidateReferences(fields, target, path, root);
         words.DemandFilled(path, root);
-        if (forms.Missing is [var missing, ..] && !(fields.Has(Functions.Read) && fields.Has(Functions.Write)))
+        if (forms.Missing is [var missing, ..] && !DescriptionExperiment.IsPossible(target))
             throw new PlanException(missing);
         return target with
         {

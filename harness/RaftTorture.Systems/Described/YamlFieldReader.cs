@@ -69,6 +69,10 @@ internal sealed class YamlFieldReader(string file, string what, YamlNode node)
     /// <exception cref="PlanException">The value is not a mapping.</exception>
     public YamlFieldReader? Fields(string name) => Find(name) is { } value ? new YamlFieldReader(file, name, value) : null;
 
+    /// <summary>Also null for a name without a value, which is what remains of a mapping when its last entry is removed.</summary>
+    public YamlFieldReader? FieldsUnlessEmpty(string name) =>
+        Find(name) is YamlScalarNode { Value: "" or "~" or "null" } ? null : Fields(name);
+
     /// <summary>The fields of a list item.</summary>
     public YamlFieldReader FieldsOf(YamlNode item, string what) => new(file, what, item);
 

@@ -86,6 +86,7 @@ public sealed class TargetCommandTests
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output);
         Assert.That(output, Does.Contain("term: /term").And.Contain("applied: /applied").And.Contain("{status: 307, then: redirect}"));
+        Assert.That(output, Does.Contain("no leader could be deposed"), "this world has no partitions");
         var proposal = output.Split('\n').SkipWhile(line => !line.StartsWith('#')).TakeWhile(line => line.Length > 0);
         File.WriteAllLines(file, [.. start, .. proposal]);
         Assert.That((await CheckAsync(file)).Output, Does.Contain("The description is right"));

@@ -17,7 +17,8 @@ internal sealed class TortureRun : IDisposable
     private TortureRun(string? mutant, string[] flags, string[]? under = null, string command = "run")
     {
         // A session of its own, as in a terminal: its process group is the harness and its nodes, and not the tests.
-        string[] harness = ["dotnet", Beside("raft-torture.dll"), command, "--store", _store.FullName, .. flags];
+        string[] words = command == "target" ? [command, "check", "--logs"] : [command, "--store"];
+        string[] harness = ["dotnet", Beside("raft-torture.dll"), .. words, _store.FullName, .. flags];
         var start = new ProcessStartInfo("setsid", [.. DefaultSignals.Prefix, .. under ?? [], .. harness])
         {
             RedirectStandardOutput = true,
@@ -60,6 +61,8 @@ internal sealed class TortureRun : IDisposable
     public static TortureRun StartUnder(string[] program, params string[] flags) => new(null, flags, program);
 
     public static TortureRun StartRules(string[] under, params string[] flags) => new(null, flags, under, "rules");
+
+    public static TortureRun StartCheck(string system) => new(null, [system], null, "target");
 
     public static TortureRun StartValidate(params string[] flags) => new(null, flags, null, "validate");
 

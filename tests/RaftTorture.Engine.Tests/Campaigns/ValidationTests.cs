@@ -20,7 +20,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(
-            @"^no finding; 1 rule held, \d of 40 single accidents and 0 combinations tried, \d runs? valid$"));
+            @"^no finding; 1 rule held, \d of 40 single faults and 0 combinations tried, \d runs? valid$"));
     }
 
     [Test]
@@ -295,8 +295,8 @@ public class ValidationTests : ValidationFixture
         Assert.That(failures.Count(), Is.EqualTo(validity == Validity.Valid ? 0 : 1));
     }
 
-    [TestCase(Validity.Unknown, "figure-8 was not decided: pre-votes")]
-    [TestCase(Validity.Valid, "figure-8 was decided: remove it from the expected gaps")]
+    [TestCase(Validity.Unknown, "figure-8 was not tested: pre-votes")]
+    [TestCase(Validity.Valid, "figure-8 was tested: remove it from the expected gaps")]
     public async Task An_expected_gap_keeps_the_verdict_valid_and_the_answer_says_what_is_no_longer_needed(Validity rule, string note)
     {
         Campaign = Campaign with

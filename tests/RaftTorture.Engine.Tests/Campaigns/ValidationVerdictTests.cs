@@ -133,7 +133,7 @@ public class ValidationVerdictTests : ValidationFixture
             each => each.Method == Method.Fuzz ? With(each, [], new LedgerEntry(Hit.Name, new Missed("no time"))) : null);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(outcome.Answer!.ExpectationNotes, Is.EqualTo(["fuzz was not decided: no time"]));
+        Assert.That(outcome.Answer!.ExpectationNotes, Is.EqualTo(["fuzz was not tested: no time"]));
     }
 
     [TestCase("valid", Validity.Valid)]
@@ -180,7 +180,7 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(
             FileOf(outcome, "summary.md"),
-            Does.Contain("Not checked whether each majority serves: in 9 trials and episodes, because the voters changed"));
+            Does.Contain("Not checked whether each majority serves: in 9 tests, because the voters changed"));
     }
 
     [TestCase(Validity.Valid, "install")]

@@ -198,7 +198,7 @@ internal sealed class LastingAccidentTests
     public void Majorities_are_not_checked_if_no_cluster_was_seen_to_need_one()
     {
         var (verdict, trial, _) =
-            Play(Operated.With("C03"), Operated.Measure() with { IsNeverWhole = true }, [Episode.Parse("walk/three")], 2);
+            Play(Operated.With("C03"), Operated.Measure() with { MajorityProblem = "any" }, [Episode.Parse("walk/three")], 2);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(trial.SkippedChecks.Select(each => each.Check), Does.Contain(QuorumCheck.Name));

@@ -49,7 +49,11 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public bool Leads => Replica.Role == Role.Leader;
 
-    public RoleReport Report => new(
+    public RoleReport Report => system.StatusGaugeMs > 0 ? Gauges : CurrentReport;
+
+    private RoleReport Gauges { get; set; } = new(Leads: false, Term: 0, Applied: 0);
+
+    private RoleReport CurrentReport => new(
         system.ReportsLastKnownLeader ? _lastKnownLeader == id
         : Leads || (system.ElectsItselfAfterPowerCut && HasLostPower && Replica.Role == Role.Candidate),
         system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
@@ -289,6 +293,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             : [];
         Apply(new Batch([], []));
         (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
+        Gauges = CurrentReport;
     }
 
     private void FireTimers(long beforeMs)
@@ -301,6 +306,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             Poll(due.Command);
         if (IsUp && Leads && (system.DemotesAfterMs ?? system.RemovesAfterMs) is { } silenceMs)
             ManageMembers(silenceMs);
+        if (IsDue(system.StatusGaugeMs))
+            Gauges = CurrentReport;
         if (IsDue(system.TermGaugeMs))
             _term = Replica.Term.Value;
         if (IsDue(system.ApplyEveryMs))

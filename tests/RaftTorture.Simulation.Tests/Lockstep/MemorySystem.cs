@@ -109,6 +109,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The term in the status is refreshed only by a timer; 0 for at once.</summary>
     public int TermGaugeMs { get; init; }
 
+    /// <summary>The same for the whole status.</summary>
+    public int StatusGaugeMs { get; init; }
+
     public bool ReportsRoles { get; init; } = true;
 
     public bool ReportsApplied { get; init; } = true;

@@ -179,6 +179,7 @@ internal sealed class RuleTableTests
             new("last known leader") { ReportsLastKnownLeader = true },
             new("last known leader, who steps down") { ReportsLastKnownLeader = true, HasPreVotes = true, StepsDown = true },
             new("a late term") { TermGaugeMs = 70 },
+            new("a late status") { StatusGaugeMs = 100 },
         ];
 
         var outcomes = systems.SelectMany(system => Rule.All.Select(rule => (system, rule.Name, Test(rule.Name, system).State))).ToList();
@@ -290,6 +291,71 @@ internal sealed class RuleTableTests
     [TestCase("pre-votes and a late step-down", "steps down after 6")]
     public void The_times_of_a_system_are_measured(string name, string times) =>
         Assert.That(Correct.Single(system => system.Name == name).Measure().Times, Does.Contain(times));
+
+    [Test]
+    public void A_status_that_is_100_ms_old_costs_no_rule_of_votes(
+        [Values("one-vote", "durable-vote", "own-vote", "old-vote")] string rule, [Values] bool hasPreVotes)
+    {
+        var system = Plain with { StatusGaugeMs = 100, HasPreVotes = hasPreVotes, StepsDown = hasPreVotes };
+        var broken = Bugs.First(each => each.Rule == rule).Plant(system);
+
+        var outcomes = WithoutAssertions(() => (Sound: Test(rule, system), Broken: Test(rule, broken, system)));
+
+        Assert.That(system.Measure().TermProblem, Does.StartWith("the status lags"));
+        Assert.That((outcomes.Sound.State, outcomes.Broken.State), Is.EqualTo((RuleState.Held, RuleState.Broken)), $"{outcomes}");
+    }
+
+    [Test]
+    public void The_wait_for_a_status_hides_no_wrong_vote_and_blames_no_right_one(
+        [Values("one-vote", "durable-vote", "old-vote")] string name, [Values(40, 100, 150)] int gaugeMs)
+    {
+        var (rule, sound) = (Rule.Find(name)!, Plain with { StatusGaugeMs = gaugeMs });
+        var broken = Bugs.First(each => each.Rule == name).Plant(sound);
+
+        Assert.That(WithoutAssertions(() => StatesOf(broken)), Has.None.EqualTo(RuleState.Held).And.Some.EqualTo(RuleState.Broken));
+        Assert.That(StatesOf(sound).Max(), Is.EqualTo(RuleState.Held));
+
+        List<RuleState> StatesOf(MemorySystem system) =>
+        [
+            .. from seed in Enumerable.Range(0, 30)
+               let cluster = new MemoryCluster(system, 3, (ulong)seed)
+               let plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1, Trial = seed * rule.Variants }
+               select RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, sound.Measure())), rule).State,
+        ];
+    }
+
+    [Test]
+    public void A_term_that_is_not_current_is_named_with_what_the_nodes_reported() => Assert.That(
+        Test("one-vote", Plain with { TermGaugeMs = 700 }).Why, Does.Match(@"is not the current term: when n\d .* n\d reported \d"));
+
+    [Test]
+    public void No_obstacle_is_seen_in_a_correct_system() => Assert.That(
+        Correct.Select(system => system.Measure()).SelectMany(each => new[] { each.TermProblem, each.LeaderProblem, each.MajorityProblem }),
+        Is.All.Null);
+
+    [Test]
+    public void A_majority_that_is_too_small_is_named_in_every_trial()
+    {
+        var verdicts = new List<Verdict>();
+
+        WithoutAssertions(() => Test(Rule.Find("one-vote")!, Plain.With("C03"), new Habits(), verdicts.Add));
+
+        Assert.That(verdicts.Select(RuleOutcome.ObstacleOf), Is.Not.Empty.And.All.Match("^the majority is too small: .* 1 of 3 nodes$"));
+    }
+
+    [Test]
+    public void A_finding_is_settled_only_when_no_baseline_can_rename_it()
+    {
+        var (search, seen) = (new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [Rule.Find("durable-vote")!]), new List<string>());
+
+        MemoryCluster.Sweep(search, _ => Plain.With("E04"), Plain.Measure(), (_, _) =>
+        {
+            seen.AddRange(search.Failures.Select(each => $"{each.Failure.Id}{(search.IsSettled(each) ? "" : "?")}"));
+            return false;
+        });
+
+        Assert.That(seen.Distinct(), Is.EqualTo(["durable-vote?", search.Failures.Single().Failure.Id]));
+    }
 
     /// <summary>With some bugs the replica would stop at an assertion of its own, before the harness can see the harm.</summary>
     private static T WithoutAssertions<T>(Func<T> run)

@@ -138,4 +138,26 @@ public sealed class ClientProgramProtocolTests
         Assert.That(await role.AskAsync(CancellationToken.None), Is.Null);
         Assert.That(role.WhyNone, Does.StartWith(reason));
     }
+
+    [TestCase("CANDIDATE 4 7", false)]
+    [TestCase("Pre-Candidate 4 7", false)]
+    [TestCase("LEARNER 4 7", false)]
+    [TestCase("@n1 LEADER 4 7", true)]
+    [TestCase("@n2 LEADER 4 7", null, "n2 answered L, which is about n1")]
+    [TestCase("ERROR 4", null, "the answer of n1 to L has no known role: 'ERROR 4'")]
+    [TestCase("INFO refused", null)]
+    [Platform("Linux", Reason = "the client program is a shell's")]
+    public async Task A_role_counts_if_it_is_known_and_of_the_node_that_was_asked(string answer, bool? leads, string? unread = null)
+    {
+        var monitor = new DescriptionMonitor();
+        using var role = new RoleQuery(["sh", "-c", $"read line; echo {answer}"], "n1", new ClientErrorOutput(), TimeSpan.FromSeconds(10))
+        {
+            Nodes = [new("n1", System.Net.IPAddress.Loopback, "/data"), new("n2", System.Net.IPAddress.Loopback, "/data")],
+            Monitor = monitor,
+        };
+
+        var status = await role.AskAsync(CancellationToken.None);
+
+        Assert.That((status?.IsLeader, monitor.UnreadAnswers.SingleOrDefault()), Is.EqualTo((leads, unread)));
+    }
 }

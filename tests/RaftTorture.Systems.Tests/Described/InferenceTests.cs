@@ -19,6 +19,9 @@ public sealed class InferenceTests
     private static readonly NodeEndpoint[] All =
         [.. Enumerable.Range(1, 3).Select(number => new NodeEndpoint($"n{number}", IPAddress.Parse($"10.0.0.{number}"), "/data"))];
 
+    private static readonly TargetFile WithStatus =
+        TargetYaml.Parse($"{Short}\nleader: {{path: /status}}", "short.yaml", mayBeIncomplete: true);
+
     private static readonly Exchange[] Served = [Write(0, 200, "", hadEffect: true), Read(200, Stored), Absent(404, "")];
 
     [TestCase(Stored, "value: body")]
@@ -49,6 +52,7 @@ public sealed class InferenceTests
 
     [TestCase(true, nameof(Moment.Leaderless))]
     [TestCase(false, nameof(Moment.NoMajority))]
+    [TestCase(false, nameof(Moment.Deposed))]
     public void An_answer_that_can_follow_a_write_in_the_log_is_no_fail(bool hadEffect, string moment)
     {
         var again = Write(0, 503, "not the leader", hadEffect) with { Moment = Enum.Parse<Moment>(moment) };
@@ -60,39 +64,86 @@ public sealed class InferenceTests
     public void What_was_not_seen_is_named_and_not_proposed()
     {
         var target = TargetYaml.Parse(Short, "short.yaml", mayBeIncomplete: true);
-        var (yaml, problems) = DescriptionWriter.Propose(target, target, All, Served[..2], []);
+        var (yaml, problems) = DescriptionWriter.Propose(target, target, All, Served[..2], [], wasDeposed: true);
 
         Assert.That(yaml, Has.None.Contains("absent"));
         Assert.That(problems, Has.One.Contains("no rule of 'read' with 'then: absent'"));
     }
 
     [Test]
-    public void Fields_are_chosen_by_how_they_behave()
+    public void A_redirect_that_a_deposed_leader_gives_without_a_name_stays_unknown()
     {
-        var status = FindStatus((node, leader, sample) => $$"""
-            {"uptime": {{1000 * sample}}, "leader_id": {{leader + 1}}, "mode": "{{(node == leader ? "Leader" : "Follower")}}",
-             "epoch": {{2 + leader}}, "last_applied": {{3 * sample}}, "keys": 4, "hash": "h{{sample}}", "build_hash": "abc",
-             "nodes": {{(leader == 0 ? "[1, 2, 3]" : "[2, 3]")}}, "members": [1, 2, 3]}
-            """)!;
+        var open = Write(0, 421, """{"error": "not the leader", "leader": ""}""", hadEffect: false) with { Moment = Moment.Deposed };
 
-        Assert.That(status.When, Is.EqualTo(new ProposedCondition(Json: "/mode", Is: "Leader")));
         Assert.That(
-            (status.Term, status.Applied, status.Voters, status.Digest, status.Snapshot),
-            Is.EqualTo(("/epoch", "/last_applied", "/members", "/hash", (string?)null)));
+            Yaml([.. Served, Write(1, 421, """{"error": "not the leader", "leader": "n1"}""", hadEffect: false), open]),
+            Does.Contain("{status: 421, then: info}").And.Not.Contain("redirect"));
     }
+
+    [Test]
+    public void Without_a_deposed_leader_no_refusal_is_proved() => Assert.That(
+        Yaml([.. Served, Write(1, 503, "not the leader", hadEffect: false)], wasDeposed: false),
+        Does.Contain("no leader could be deposed").And.Not.Contain("then: fail"));
+
+    [Test]
+    public void A_success_whose_write_was_lost_gets_a_warning() =>
+        Assert.That(Yaml([.. Served, Write(0, 200, "", hadEffect: false) with { Moment = Moment.Deposed }]), Does.Contain("was lost"));
+
+    [Test]
+    public void Each_field_is_told_from_those_that_behave_alike_in_a_young_cluster()
+    {
+        var yaml = StatusYaml(node => $$"""
+            {"uptime": {{1000 * node.Applied}}, "mode": "{{node.Role}}", "epoch": {{node.Term}}, "log_term": {{node.LogTerm}},
+             "applies": {{node.Applies}}, "log_length": {{node.Logged}}, "position": {{node.Applied}}, "keys": 4,
+             "since_snapshot": {{node.Applied - node.Snapshot}}, "snapshots": {{node.Snapshot / 50}}, "snapshot_at": {{node.Snapshot}},
+             "hash": "h{{node.Applied}}", "build_hash": "abc", "last_write_hash": "{{node.State[0]}}", "state_hash": "{{node.State}}",
+             "nodes": {{(node.Term == 2 ? "[1, 2, 3]" : "[2, 3]")}}, "members": [1, 2, 3]}
+            """);
+
+        Assert.That(yaml, Does.StartWith("""
+            leader:
+              path: /status
+              when: {json: /mode, is: leader}
+              term: /epoch
+              applied: /position
+              snapshot: /snapshot_at
+              voters: /members
+            digest: {path: /status, value: /state_hash, applied: /position}
+            """.ReplaceLineEndings("\n")));
+    }
+
+    [Test]
+    public void Fields_that_cannot_be_told_apart_are_only_named() => Assert.That(
+        StatusYaml(node => $$"""{"role": "{{node.Role}}", "commit": {{node.Applied}}, "applied": {{node.Applied}} }"""),
+        Does.Contain("# Add 'applied' with /commit or /applied, whichever").And.Not.Contain("applied:"));
+
+    [Test]
+    public void A_count_of_applied_entries_is_not_proposed_for_lack_of_anything_better() => Assert.That(
+        StatusYaml(node => $$"""{"role": "{{node.Role}}", "applied": {{node.Applies}} }"""),
+        Does.Contain("no restarted node was seen to catch up").And.Not.Contain("applied:"));
+
+    [Test]
+    public void A_snapshot_that_never_moves_proves_no_index() => Assert.That(
+        StatusYaml(node => $$"""{"role": "{{node.Role}}", "applied": {{node.Applied}}, "snapshot": 0}"""),
+        Does.Contain("# Add 'snapshot' with /snapshot").And.Not.Match("(applied|snapshot): /"));
 
     [Test]
     public void A_status_may_be_plain_text()
     {
-        var status = FindStatus((node, leader, _) => $"role: {(node == leader ? "leader" : "follower")}\nterm: {2 + leader}\n")!;
+        var status = new StatusInference(WithStatus, All, Samples(node => $"role: {node.Role}\nterm: {node.Term}\n")).Find()!;
 
         Assert.That(status.Leaders, Is.EqualTo(new[] { All[0], All[0], All[0], All[1] }));
-        Assert.That(AnswerField.Parse(status.Term!).From(Answer(200, "role: leader\nterm: 17\n")), Is.EqualTo("17"));
+        Assert.That(AnswerField.Parse(status.Term.Single()).From(Answer(200, "role: leader\nterm: 17\n")), Is.EqualTo("17"));
     }
 
     [Test]
     public void A_status_that_does_not_follow_the_leader_gets_no_condition() =>
-        Assert.That(FindStatus((node, _, _) => $$"""{"is_leader": {{(node == 2 ? "true" : "false")}}}"""), Is.Null);
+        Assert.That(StatusYaml(node => $$"""{"is_leader": {{(node.Index == 2 ? "true" : "false")}}}"""), Does.Not.Contain("when"));
+
+    [TestCase("expected:")]
+    [TestCase("expected:\n  findings:\n  gaps:")]
+    public void Expectations_may_be_empty(string yaml) =>
+        Assert.That(TargetYaml.Parse($"{Short}\n{yaml}", "short.yaml", mayBeIncomplete: true).Expected?.Findings, Is.Null.Or.Empty);
 
     private static HttpOutcome.Answered Answer(int status, string body) => new(status, body, null, null);
 
@@ -103,21 +154,37 @@ public sealed class InferenceTests
 
     private static Exchange Absent(int status, string body) => new(false, Moment.Calm, All[0], "probe-0", null, Answer(status, body));
 
-    private static string Yaml(Exchange[] exchanges)
+    private static string Yaml(Exchange[] exchanges, bool wasDeposed = true)
     {
         var target = TargetYaml.Parse(Short, "short.yaml", mayBeIncomplete: true);
-        return string.Join('\n', DescriptionWriter.Propose(target, target, All, exchanges, []).Yaml);
+        return string.Join('\n', DescriptionWriter.Propose(target, target, All, exchanges, [], wasDeposed).Yaml);
     }
 
-    /// <summary>n1 leads in three samples. In the fourth it is stopped, and n2 leads.</summary>
-    /// <param name="page">Gets the indexes of the node and of the leader, and the number of the sample.</param>
-    private static ProposedStatus? FindStatus(Func<int, int, int, string> page)
+    private static string StatusYaml(Func<NodeState, string> page) =>
+        string.Join('\n', DescriptionWriter.Propose(WithStatus, WithStatus, All, Served, Samples(page), wasDeposed: true).Yaml);
+
+    /// <summary>n1 leads, and then n2. n3 is down during a snapshot at index 50, and catches up by it.</summary>
+    private static StatusSample[] Samples(Func<NodeState, string> page)
     {
-        var target = TargetYaml.Parse($"{Short}\nleader: {{path: /status}}", "short.yaml", mayBeIncomplete: true);
-        return StatusInference.Find(target, All, [Sample(1, 0), Sample(2, 0), Sample(3, 0), Sample(4, 1)]);
+        return
+        [
+            Sample(Moment.Calm, [0, 1, 2], 3, "a"), Sample(Moment.Calm, [0, 1, 2], 6, "b"), Sample(Moment.Calm, [0, 1, 2], 9, "a"),
+            Sample(Moment.Leaderless, [1], 9, "a"), Sample(Moment.OneStopped, [1, 2], 15, "ax"),
+            Sample(Moment.NoMajority, [1], 15, "ax"), Sample(Moment.NoMajority, [1], 15, "ax", uncommitted: 1),
+            Sample(Moment.Loaded, [0, 1], 20, "bx"), Sample(Moment.Loaded, [0, 1], 40, "bx"), Sample(Moment.Loaded, [0, 1], 60, "bx"),
+            Sample(Moment.Restarted, [0, 1, 2], 61, "ax"),
+        ];
 
-        StatusSample Sample(int number, int leader) => new(
-            leader == 0 ? Moment.Calm : Moment.OneStopped,
-            All.Index().Skip(leader).ToDictionary(each => each.Item, each => Answer(200, page(each.Index, leader, number))));
+        StatusSample Sample(Moment moment, int[] nodes, int applied, string state, int uncommitted = 0)
+        {
+            var (leader, snapshot) = (applied < 10 ? 0 : 1, applied / 50 * 50);
+            return new(moment, nodes.ToDictionary(node => All[node], node => Answer(200, page(new(
+                node, node == leader ? "leader" : "follower", moment == Moment.Calm ? 2 : 3, 2 + leader, applied, applied + uncommitted,
+                node == 2 ? applied - snapshot : applied, snapshot, state)))));
+        }
     }
+
+    /// <param name="Applies">How many entries its process has applied.</param>
+    private sealed record NodeState(
+        int Index, string Role, int Term, int LogTerm, int Applied, int Logged, int Applies, int Snapshot, string State);
 }

@@ -1,0 +1,116 @@
+using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.Member;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>An election of the <see cref="Calibration"/>: how long it took, and what the nodes reported in it.</summary>
+/// <param name="Ns">The time until the others began a new term, or else until they had a leader.</param>
+/// <param name="WrongTerms">Null if a majority reported the new leader's term when it won.</param>
+/// <param name="IsTermPrompt">Whether a node reported a new term that a message had brought, before it got any time.</param>
+internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsTermPrompt)
+{
+    /// <summary>Nodes draw their timeouts, and a vote may be split. So one election says little.</summary>
+    private const int Elections = 3;
+
+    public static ElectionMeasurement[] MeasureSome(Conductor c, long statusLagNs = 0) =>
+        [.. Enumerable.Range(0, Elections).Select(_ => Measure(c, statusLagNs))];
+
+    /// <summary>Finds out whether reported terms are current, or else whether they are after a wait.</summary>
+    public static void MeasureTerms(Conductor c, ElectionMeasurement[] elections)
+    {
+        if (!c.Abilities.ChecksOneLeader || c.All.All(node => node.Term == 0))
+            return;
+        var wrong = c.Abilities.ReportsFollowerTerms
+            ? WrongTermsOf(elections)
+            : "'log-line' gives only the terms of leaders: add 'until' with the group 'term'";
+        var mayLag = c.Abilities is { ReportsFollowerTerms: true, OwnsClocks: true }
+            && (wrong is not null || (c.Habits.ReactionNs == 0 && !elections.Any(each => each.IsTermPrompt)));
+        var wrongAfterWait = mayLag ? WrongTermsOf(MeasureSome(c, c.Habits.ElectionNs / 2)) : null;
+        var lagNs = wrongAfterWait is null && c.StatusLag.LongestNs > 0 ? c.StatusLag.LongestNs + c.StatusLag.StepNs : 0;
+        var problem = lagNs > 0 ? $"the status lags: it showed a new role or term {c.StatusLag.LongestNs / 1e6:0} ms late"
+            : wrongAfterWait ?? wrong;
+        c.Habits = c.Habits with { HasTerms = problem is null, TermProblem = problem, StatusLagNs = lagNs };
+    }
+
+    /// <summary>Finds out whether leaders keep their role while nothing happens. One loss may be an effect of earlier moves.</summary>
+    public static void MeasureStability(Conductor c)
+    {
+        if (FindLossOfRole(c) is not null && FindLossOfRole(c) is { } loss)
+            c.Habits = c.Habits with { LeaderProblem = loss };
+    }
+
+    private static string? FindLossOfRole(Conductor c)
+    {
+        var leader = c.Stabilize();
+        var (term, startNs) = (leader.Term, leader.ClockNs);
+        if (!c.Elapse(c.All, LongestTimeout, () => !leader.Leads || leader.Term > term))
+            return null;
+        var when = $"after {(leader.ClockNs - startNs) / 1e6:0} ms in which all traffic was delivered";
+        return c.HasTerms && c.Others(leader).All(node => node.Term < leader.Term)
+            ? $"the leader keeps campaigning: {leader} led term {term}, and began term {leader.Term} itself, {when}"
+            : $"the leader keeps changing: {leader} lost its role {when}";
+    }
+
+    private static string? WrongTermsOf(ElectionMeasurement[] elections) =>
+        elections.Select(each => each.WrongTerms).FirstOrDefault(wrong => wrong is not null);
+
+    private static ElectionMeasurement Measure(Conductor c, long statusLagNs)
+    {
+        var (leader, election) = (c.Stabilize(), (ElectionMeasurement?)null);
+        c.StatusLag.During(statusLagNs, () => election = MeasureWithout(c, leader));
+        return election!;
+    }
+
+    private static ElectionMeasurement MeasureWithout(Conductor c, Member leader)
+    {
+        var (term, rest, isPrompt) = (leader.Term, c.Others(leader), false);
+        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+        var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
+        var seen = rest.ToDictionary(node => node, node => (node.Term, ClockNs: -1L));
+        c.Awaited = $"{Names(rest)} to elect a leader";
+        var newTermNs = c.Abilities.ReportsLeader ? null : AwaitHeartbeats(c, rest, deadline);
+        while (!(c.Abilities.ReportsLeader ? c.Flow(rest, IsElected) : write.IsOkAt(rest)))
+            deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off", IsElected);
+        var hasTerms = Successor()?.Term is { } next && next > term && rest.Count(node => node.Term == next) > c.All.Length / 2;
+        var wrong = $"'term' of 'leader' is not the current term: when {Successor()} was elected after term {term}, "
+            + string.Join(", ", rest.Select(node => $"{node} reported {node.Term}"));
+        return new(newTermNs ?? deadline.TickedNs, hasTerms ? null : wrong, isPrompt);
+
+        bool IsElected()
+        {
+            foreach (var node in rest)
+            {
+                node.IsReportOld |= node.ClockNs != seen[node].ClockNs;
+                isPrompt |= node.Term > seen[node].Term && node.ClockNs == seen[node].ClockNs;
+                seen[node] = (node.Term, node.ClockNs);
+            }
+
+            newTermNs ??= rest.Any(node => node.Term > term) ? deadline.TickedNs : null;
+            return Successor() is not null;
+        }
+
+        Member? Successor() => rest.Except(claims).FirstOrDefault(node => node.Leads);
+    }
+
+    /// <summary>Without roles, a new leader shows by its heartbeats. A write may succeed much later, with a client's retry.</summary>
+    /// <returns>When they began; null if they did not, or if these nodes talk that often anyway.</returns>
+    private static long? AwaitHeartbeats(Conductor c, Member[] nodes, Deadline deadline)
+    {
+        const int beats = 4, maxHeartbeats = 60;
+        var (heartbeatNs, talks) = (c.Habits.HeartbeatNs, new List<long>());
+        while (talks.Count < beats && deadline.TickedNs < maxHeartbeats * heartbeatNs)
+        {
+            var before = Received();
+            deadline.Tick(nodes, () => $"{Names(nodes)} elected no leader");
+            c.Flow(nodes);
+            if (talks is [.., var last] && deadline.TickedNs - last > 2 * heartbeatNs + c.Habits.TickAfter(last))
+                talks.Clear();
+            if (Received() > before && (talks is [] || deadline.TickedNs - talks[^1] >= heartbeatNs / 2))
+                talks.Add(deadline.TickedNs);
+        }
+
+        return talks.Count == beats && talks[0] > 2 * heartbeatNs ? talks[0] : null;
+
+        long Received() => nodes.Sum(node => nodes.Sum(node.ReceivedFrom));
+    }
+}

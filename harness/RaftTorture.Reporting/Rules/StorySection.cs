@@ -1,0 +1,168 @@
+using System.Text.RegularExpressions;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Rules;
+
+/// <summary>The story of a trial as a sequence diagram, with a lane for each node. Each sentence stands beside its part of it.</summary>
+internal sealed partial class StorySection
+{
+    /// <summary>Makes a link open the page at the decisive step.</summary>
+    public const string DecisiveAnchor = "#decisive";
+
+    /// <summary>So many deliveries in each direction become one row, and a line that is logged so often is taken for routine.</summary>
+    private const int MinRoundTrips = 4, MinRoutineLines = 8;
+
+    private const int Width = 540, RowHeight = 22, LineHeight = 14, MaxLogLines = 4, MaxLogChars = 88;
+
+    private readonly string[] _nodes;
+    private readonly HashSet<string> _leaders = [], _routineLines;
+
+    private StorySection(RunRecord record)
+    {
+        _nodes = [.. record.Plan.Nodes];
+        var shapes = record.Moves.SelectMany(move => move.Log ?? []).CountBy(ShapeOf);
+        _routineLines = [.. shapes.Where(shape => shape.Value >= MinRoutineLines).Select(shape => shape.Key)];
+    }
+
+    public static Html Render(RunRecord record)
+    {
+        if (record.Moves.IsEmpty)
+            return Html.Empty;
+        var diagram = new StorySection(record);
+        var heading = Rule.OfTrial(record.Plan) is { } rule
+            ? Html.Of($"The scenario of {rule.Name} <small>what must hold ({rule.Source}): {rule.Statement}</small>")
+            : Html.Of($"The story <small>{(record.Plan.Episodes is [_] or [_, _] ? string.Join("; ", record.Plan.Episodes) : "")}</small>");
+        var story = Story.Steps(record).ToList();
+        var decisive = story.FindLastIndex(step => step.IsDecisive) is >= 0 and var marked ? marked : story.Count - 1;
+        Html[] steps = [.. story.Select((step, n) => diagram.Step(n + 1, step, isDecisive: n == decisive))];
+        return Html.Of(
+            $"""
+            <section id="story">
+              <h2>{heading}</h2>
+              <p class="hint">A lane is thick while its node leads. All that nodes send is held until an arrow shows it delivered,
+                delayed or lost. Times are those of a node's own clock. Below a move stands what its nodes logged in that step.
+                Steady traffic, such as heartbeats, is folded into one dotted line, and lines that nodes keep logging are counted.</p>
+              <ol class="story {(record.Verdict.Validity == Validity.Invalid ? "" : "sound")}">{steps}</ol>
+            </section>
+            """);
+    }
+
+    /// <summary>Moves of one kind between the same nodes become one row, unless a role or a restart lies between them.</summary>
+    private static IEnumerable<LockstepMove[]> Rows(LockstepMove[] moves)
+    {
+        var part = 0;
+        var rows = moves
+            .Where(move => move.To is null || move.Amount > 0)
+            .ToLookup(move => (Part: move.Kind is MoveKind.Role or MoveKind.Restart ? part += 2 : part + 1, move.Kind, move.Node, move.To));
+        return
+            from row in rows
+            let back = row.Key with { Node = row.Key.To, To = row.Key.Node }
+            let isSteady = row.Key.Kind == MoveKind.Release && Math.Min(row.Count(), rows[back].Count()) >= MinRoundTrips
+            group row by isSteady && string.CompareOrdinal(back.Node, back.To) < 0 ? back : row.Key into both
+            select both.SelectMany(row => row).ToArray();
+    }
+
+    /// <summary>Whether a row has the traffic of both directions.</summary>
+    private static bool IsFolded(LockstepMove[] row) => row[0].Node != row[^1].Node;
+
+    private static string ShapeOf(string line) => Number().Replace(line, "");
+
+    private static string Label(LockstepMove[] row) => row[0] switch
+    {
+        _ when IsFolded(row) => $"{row.Length:#,0}×, {row.Sum(move => move.Amount):#,0} B",
+        { Kind: MoveKind.Release } => $"{row.Sum(move => move.Amount):#,0} B",
+        { Kind: MoveKind.Lose } => $"{row.Sum(move => move.Amount):#,0} B lost",
+        { Kind: MoveKind.Park } => $"{row.Sum(move => move.Amount):#,0} B delayed",
+        { Kind: MoveKind.Tick } => $"+{row.Sum(move => move.Amount) / 1e6:#,0} ms",
+        { Kind: MoveKind.Jump } => $"paused {row.Sum(move => move.Amount) / 1e6:#,0} ms",
+        { Kind: MoveKind.HoldFlushes } => "fsync hangs",
+        { Kind: MoveKind.AllowFlushes } => "fsync returns",
+        { Kind: MoveKind.DiskCall } => $"{row[^1].Text}{More(row)}",
+        { Kind: MoveKind.Role, Amount: 0 } role => role.Text ?? "no leader",
+        { Kind: MoveKind.Role } role => role.Text is null ? $"term {role.Amount}" : $"leads term {role.Amount}",
+        { Kind: MoveKind.Request } => $"→ {row[^1].Text}{More(row)}",
+        { Kind: MoveKind.Answer } => $"← {row[^1].Text?.Split(' ', 2)[^1]}{More(row)}",
+        var other => $"{other.Text}",
+    };
+
+    private static string More(LockstepMove[] row) => row.Length > 1 ? $" +{row.Length - 1}" : "";
+
+    /// <summary>A row stands for several moves, and may have many lines. <c>moves.jsonl</c> has those of each move.</summary>
+    private List<string> LogOf(LockstepMove[] row)
+    {
+        var all = row.SelectMany(move => move.Log ?? []).ToList();
+        var lines = row is [_] ? all : all.FindAll(line => !_routineLines.Contains(ShapeOf(line)));
+        if (lines.Count == all.Count && all.Count <= MaxLogLines)
+            return all;
+        lines = [.. lines.Take(MaxLogLines - 1)];
+        var rest = all.Count - lines.Count;
+        return [.. lines, $"… {(lines is [] ? $"{rest} recurring" : $"and {rest} more")} {(rest == 1 ? "line" : "lines")}"];
+    }
+
+    /// <summary>The time at the start of a line says nothing here, and takes the room. The tooltip has the whole line.</summary>
+    private static Html LogLine(string line, int bottom)
+    {
+        var shown = VisibleText.Of(Timestamp().Replace(line, " ", 1), MaxLogChars);
+        return Html.Of($"""<text class="logged" x="2" y="{bottom - 3}"><title>{line}</title>{shown}</text>""");
+    }
+
+    [GeneratedRegex(@"(?<=^\S+:) \[?(\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d\S* +", RegexOptions.CultureInvariant)]
+    private static partial Regex Timestamp();
+
+    [GeneratedRegex(@"\d+")]
+    private static partial Regex Number();
+
+    private Html Step(int number, StoryStep step, bool isDecisive)
+    {
+        var (y, parts) = (0, new List<Html>());
+        if (number == 1 || isDecisive)
+        {
+            parts.AddRange(_nodes.Select(node => Html.Of($"""<text class="name" x="{X(node)}" y="16">{node}</text>""")));
+            y += RowHeight;
+        }
+
+        foreach (var row in Rows(step.Moves))
+        {
+            if (row[0] is { Kind: MoveKind.Role or MoveKind.Restart, Node: { } node } change)
+                _ = change is { Kind: MoveKind.Role, Text: not null } ? _leaders.Add(node) : _leaders.Remove(node);
+            parts.AddRange([.. Lanes(y), Row(row, y + RowHeight)]);
+            y += RowHeight;
+            foreach (var line in LogOf(row))
+            {
+                parts.AddRange([.. Lanes(y, LineHeight), LogLine(line, y + LineHeight)]);
+                y += LineHeight;
+            }
+        }
+
+        return Html.Of(
+            $"""
+            <li{Html.Trusted(isDecisive ? " id=\"decisive\"" : "")}><p><b>{number}</b> {step.Sentence}</p>
+            <svg viewBox="0 0 {Width} {y + RowHeight}" role="img">{Lanes(y)}{parts}</svg></li>
+            """);
+    }
+
+    private Html[] Lanes(int y, int height = RowHeight) =>
+    [
+        .. _nodes.Select(node => Html.Of(
+            $"""<path class="lane {(_leaders.Contains(node) ? "leader" : "")}" d="M{X(node)} {y}v{height}"/>""")),
+    ];
+
+    private Html Row(LockstepMove[] row, int bottom)
+    {
+        var (kind, from, y) = (IsFolded(row) ? "move-steady" : $"move-{row[0].Kind}".ToLowerInvariant(), X(row[0].Node), bottom - 4);
+        if (row[0].To is not { } receiver)
+            return Html.Of($"""<g class="{kind}"><text x="{from}" y="{y - 3}">{Label(row)}</text></g>""");
+        var way = Math.Sign(X(receiver) - from);
+        var to = X(receiver) - (way * (row[0].Kind == MoveKind.Release ? 4 : 24));
+        return Html.Of(
+            $"""
+            <g class="{kind}"><line x1="{from}" x2="{to}" y1="{y}" y2="{y}"/><path d="M{to} {y}l{-7 * way} -3v6z"/>
+            <text x="{from + (way * Width / _nodes.Length / 2)}" y="{y - 4}">{Label(row)}</text></g>
+            """);
+    }
+
+    private int X(string? node) => (int)((Array.IndexOf(_nodes, node) + 0.5) * Width / _nodes.Length);
+}

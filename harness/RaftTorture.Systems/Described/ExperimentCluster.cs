@@ -1,0 +1,169 @@
+using System.Diagnostics;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Systems.Http;
+
+namespace RaftTorture.Systems.Described;
+
+/// <summary>The single requests and faults of experiments. It uses the requests of a target file, and none of its rules.</summary>
+internal sealed class ExperimentCluster(
+    TargetFile target, ICluster cluster, IReadOnlyList<NodeEndpoint> all, CancellationToken cancellation) : IAsyncDisposable
+{
+    public static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2), Interval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Long enough for followers to hear of the last commit.</summary>
+    public static readonly TimeSpan RestTime = TimeSpan.FromMilliseconds(600);
+
+    private readonly HashSet<NodeEndpoint> _away = [];
+
+    /// <summary>A client program takes one request at a time.</summary>
+    private readonly Dictionary<NodeEndpoint, (IClient Client, SemaphoreSlim Turn)> _programs = target.Client.IsEmpty ? [] : all.Index()
+        .ToDictionary(each => each.Item, each => (cluster.OpenClient(new ProcessId(each.Index), each.Item.Node), new SemaphoreSlim(1)));
+
+    private int _values;
+
+    /// <summary>The file, with the headers that its requests need.</summary>
+    public TargetFile Target { get; set; } = target;
+
+    public IReadOnlyList<NodeEndpoint> All => all;
+
+    /// <summary>Those that are not paused, killed or cut off.</summary>
+    public NodeEndpoint[] Running => [.. all.Except(_away)];
+
+    /// <summary>The last value that was written and read back.</summary>
+    public (string Key, string Value) Known { get; private set; } = ("", "");
+
+    public bool Supports(FaultKind kind) => cluster.WhyUnsupported(kind) is null;
+
+    public Task WaitAsync(TimeSpan time) => Task.Delay(time, cancellation);
+
+    /// <summary>Makes an attempt, and further ones until one succeeds or the time is up.</summary>
+    public async Task<bool> RepeatAsync(TimeSpan limit, Func<Task<bool>> tryAsync)
+    {
+        for (var start = Stopwatch.GetTimestamp(); !await tryAsync(); await WaitAsync(Interval / 2))
+        {
+            if (Stopwatch.GetElapsedTime(start) > limit)
+                return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>Sends one write to all nodes, and reads it back.</summary>
+    public async Task<bool> TryWriteAsync()
+    {
+        var (key, value) = NewPair();
+        await Task.WhenAll(Running.Select(node => WriteAsync(node, key, value)));
+        await WaitAsync(Interval);
+        var isStored = await IsReadAsync(key, value);
+        Known = isStored ? (key, value) : Known;
+        return isStored;
+    }
+
+    public Task<bool> AwaitServiceAsync() => RepeatAsync(Target.Ready.Within, TryWriteAsync);
+
+    /// <summary>A read without the value counts only between two reads that were served. If there is none, it may be stored.</summary>
+    public async Task<bool> MayBeStoredAsync(string key, string value)
+    {
+        var isStored = false;
+        var isSure = await RepeatAsync(AnswerTimeout, async () =>
+        {
+            var wasServed = await IsReadAsync(Known.Key, Known.Value);
+            isStored = await IsReadAsync(key, value);
+            return isStored || (wasServed && await IsReadAsync(Known.Key, Known.Value));
+        });
+        return isStored || !isSure;
+    }
+
+    public async Task PauseAllButAsync(IReadOnlyList<NodeEndpoint> running)
+    {
+        if (Running.Except(running).ToList() is [_, ..] paused)
+            await cluster.ApplyAsync(new Fault.Pause([.. paused.Select(node => node.Node)]), cancellation);
+        if (_away.Intersect(running).ToList() is [_, ..] resumed)
+            await cluster.ApplyAsync(new Fault.Resume([.. resumed.Select(node => node.Node)]), cancellation);
+        _away.Clear();
+        _away.UnionWith(all.Except(running));
+    }
+
+    /// <summary>Applies a fault that takes one node away, or the heal that brings it back.</summary>
+    /// <returns>Whether its effect was seen.</returns>
+    public async Task<bool> ApplyAsync(Fault fault, NodeEndpoint node)
+    {
+        var effect = await cluster.ApplyAsync(fault, cancellation);
+        _ = fault.IsHeal ? _away.Remove(node) : _away.Add(node);
+        return effect.Confirmed;
+    }
+
+    /// <summary>All values have one length, so that none is a part of another.</summary>
+    public (string Key, string Value) NewPair()
+    {
+        var number = Interlocked.Increment(ref _values);
+        return ($"probe-{number}", $"{10_000 + number}-amber");
+    }
+
+    /// <returns>Null if there is no answer in time.</returns>
+    public Task<HttpOutcome.Answered?> WriteAsync(NodeEndpoint node, string key, string value, TimeSpan? timeout = null) =>
+        SendAsync(Functions.Write, node, key, value, timeout ?? AnswerTimeout);
+
+    /// <inheritdoc cref="WriteAsync"/>
+    public Task<HttpOutcome.Answered?> ReadAsync(NodeEndpoint node, string key) => SendAsync(Functions.Read, node, key, "", AnswerTimeout);
+
+    public async Task<StatusSample> AskStatusAsync(Moment moment)
+    {
+        var answers = await Task.WhenAll(Running.Select(async node =>
+            (Node: node, Answer: await SendAsync(Target.Leader!.Request, node, NodeWords.Of(Target, node, all), AnswerTimeout))));
+        return new(moment, answers.Where(each => each.Answer is not null).ToDictionary(each => each.Node, each => each.Answer!));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var (client, _) in _programs.Values)
+            await client.DisposeAsync();
+    }
+
+    private async Task<bool> IsReadAsync(string key, string value) =>
+        (await Task.WhenAll(Running.Select(node => ReadAsync(node, key))))
+        .Any(answer => answer is not null && AnswerInference.Contains(answer, value));
+
+    private Task<HttpOutcome.Answered?> SendAsync(string f, NodeEndpoint node, string key, string value, TimeSpan timeout)
+    {
+        if (!Target.Client.IsEmpty)
+            return AskProgramAsync(node, new Operation(f, key, f == Functions.Read ? Value.Absent : Value.Of(value)), timeout);
+        var words = new Dictionary<string, string>(NodeWords.Of(Target, node, all))
+        {
+            ["key"] = key,
+            ["value"] = value,
+            ["process"] = $"{Target.Run.Requests.AddOrUpdate(default, 1, (_, last) => last + 1)}",
+            ["request"] = "1",
+        };
+        return SendAsync(Target.Operations[f], node, words, timeout);
+    }
+
+    /// <summary>A success gets the status 200, and anything else 503. A program that has not answered yet may still be starting.</summary>
+    private async Task<HttpOutcome.Answered?> AskProgramAsync(NodeEndpoint node, Operation operation, TimeSpan timeout)
+    {
+        var (client, turn) = _programs[node];
+        await turn.WaitAsync(cancellation);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(client is IClientProgram { HasAnswered: false } ? Target.Ready.Within : timeout);
+        var result = await client.InvokeAsync(operation, deadline.Token);
+        turn.Release();
+        cancellation.ThrowIfCancellationRequested();
+        return result is Completion.Ok ok
+            ? new(200, $"{ok.Value}", null, null)
+            : new(503, (result as Completion.Fail)?.Error ?? ((Completion.Unknown)result).Error, null, null);
+    }
+
+    private async Task<HttpOutcome.Answered?> SendAsync(
+        OperationForm form, NodeEndpoint node, IReadOnlyDictionary<string, string> words, TimeSpan timeout)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        deadline.CancelAfter(timeout);
+        using var http = new SingleSendHttp();
+        var outcome = await http.SendAsync(form.RequestTo(node.ReachOf(form.Port), words), deadline.Token);
+        cancellation.ThrowIfCancellationRequested();
+        return outcome as HttpOutcome.Answered;
+    }
+}

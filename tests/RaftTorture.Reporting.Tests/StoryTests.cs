@@ -1,0 +1,70 @@
+using RaftTorture.Reporting.Incidents;
+using RaftTorture.Reporting.Page;
+using RaftTorture.Reporting.Rules;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Tests;
+
+/// <summary>A story has the decisive event, and claims only what was observed.</summary>
+public class StoryTests
+{
+    [Test]
+    public void An_answer_that_comes_in_the_audit_is_the_decisive_step()
+    {
+        var trial = Trial(Say("No answer.", 2.001), At(new(MoveKind.Audit), 2.002), Say("Healed.", 2.003), Say("All are asked.", 3));
+
+        Assert.That(
+            Story.Sentences(trial).SkipLast(1),
+            Is.EqualTo(["No answer.", "Healed.", "A client was still waiting. n1 has now answered a read of key x with null."]));
+        Assert.That(HtmlReport.Render(trial), Does.Contain("""<li id="decisive"><p><b>3</b>"""));
+    }
+
+    [Test]
+    public void The_diagram_opens_at_the_first_fault() => Assert.That(
+        HtmlReport.Render(Trial(Say("Calm.", 1), Say("Fault.", 1) with { IsDecisive = true }, Say("More.", 1) with { IsDecisive = true })),
+        Does.Contain("""<li id="decisive"><p><b>2</b> Fault."""));
+
+    [Test]
+    public void Heartbeats_and_their_log_lines_are_folded_and_hide_no_other_line()
+    {
+        var beats = Enumerable.Range(0, 10).SelectMany(n => new LockstepMove[]
+        {
+            new(MoveKind.Release, "n1") { To = "n2", Amount = 30, Log = [n < 9 ? $"n2: beat {n}" : "n2: truncated"] },
+            new(MoveKind.Release, "n2") { To = "n1", Amount = 10 },
+        });
+
+        var page = HtmlReport.Render(Trial([.. beats, Say("Time passes.", 1)]));
+
+        Assert.That(page, Does.Contain(", 400 B").And.Contain("n2: truncated").And.Contain("and 9 more lines").And.Not.Contain("n2: beat"));
+    }
+
+    [Test]
+    public void The_power_cut_between_a_write_and_its_read_is_told_however_long_ago()
+    {
+        var run = new ScriptedRun().Write("n1", "x", 1, 2).Fault(FaultKind.Power, "n1 n2 n3", 5, 6).Isolated("n3", 19, 21)
+            .Read("n2", "x", null, 20).Fault(FaultKind.Power, "n1 n2 n3", 40, 41);
+
+        Assert.That(run.Diagnosed().Incidents[0].Story.Single(sentence => sentence.Contains("without power")), Does.StartWith("At 5."));
+    }
+
+    [TestCase(false, true)]
+    [TestCase(true, false)]
+    public void A_term_that_stands_still_is_evidence_only_if_followers_report_theirs(bool knowsOnlyLeaders, bool isEvidence)
+    {
+        var run = new ScriptedRun().Leads("n1", 1, 1, until: 5).Reports("n2", 0, 0, 7).Write("n1", "x", 1, 2)
+            .Fault(FaultKind.Kill, "n1 n2 n3", 5, 6).Leads("n2", 2, 7).Read("n2", "x", null, 7.5).Recorded();
+
+        var cause = Diagnosis.Add(run with { Environment = knowsOnlyLeaders ? [RunRecord.OnlyLeaders] : [] }).Incidents[0].Cause;
+
+        Assert.That($"{cause?.Evidence}".Contains("heard from no leader"), Is.EqualTo(isEvidence));
+    }
+
+    /// <summary>n1 gets a read at 2 s, and misses an earlier write 10 ms later.</summary>
+    private static RunRecord Trial(params LockstepMove[] moves) =>
+        new ScriptedRun().Write("n2", "x", 1, 1).Read("n1", "x", null, 2).Recorded() with { Moves = [new(MoveKind.Scenario), .. moves] };
+
+    private static LockstepMove Say(string sentence, double seconds) => At(new(MoveKind.Sentence) { Text = sentence }, seconds);
+
+    private static LockstepMove At(LockstepMove move, double seconds) => move with { TimeNs = (long)(seconds * 1e9) };
+}
