@@ -94,11 +94,11 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
             .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
                 .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
             .. ForLackOfTime(answer, [.. items[null].Where(item => item.LackedTime)]),
+            .. answer.HasPoints || !answer.MayTestMore ? Array.Empty<Gap>()
+                : [new($"Give a budget of {Validation.MinutesForPoints} minutes", "a crash at each flush (points)", []) { IsMajor = true }],
             .. from each in answer.SkippedChecks
                let tests = ValidationAnswer.Count(each.Count, "test")
                select new Gap($"Not checked {each.Check.Check}", $"in {tests}, because {each.Check.Why}", []) { IsMajor = true },
-            .. answer.HasPoints || !answer.MayTestMore ? Array.Empty<Gap>()
-                : [new($"Give a budget of {Validation.MinutesForPoints} minutes", "a crash at each flush (points)", []) { IsMajor = true }],
             .. undecided.Count == 0 ? Array.Empty<Gap>() : [new(undecided[0].Sentence, ValidationAnswer.Count(undecided.Count, "run"), [])],
             .. answer.UnresolvedTrials.Where(each => !each.IsOpen).Select(each => new Gap(each.Why, "resolved by a repeat", [])),
             .. reasons.Except(decisive).Select(same => Create(same.Key, [.. same], null)),

@@ -58,7 +58,7 @@ internal static class ClientScenarios
         AwaitAnswer(trial, read, []);
         Need(!hasLateReplies || late.Length > 0, "late replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
-            c.Say($"{old} asks nobody before it reads. A lease that counts ticks assumes that no node is paused (thesis, section 6.4.1).");
+            c.Say($"{old} asks nobody before it reads. If it has a lease, that assumes that no node is paused (thesis, section 6.4.1).");
     }
 
     /// <summary>A deposed leader of five nodes still has one follower.</summary>

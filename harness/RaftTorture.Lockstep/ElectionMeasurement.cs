@@ -25,7 +25,7 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
             : "'log-line' gives only the terms of leaders: add 'until' with the group 'term'";
         var mayLag = c.Abilities is { ReportsFollowerTerms: true, OwnsClocks: true }
             && (wrong is not null || (c.Habits.ReactionNs == 0 && !elections.Any(each => each.IsTermPrompt)));
-        var wrongAfterWait = mayLag ? WrongTermsOf(MeasureSome(c, c.Habits.ElectionNs / 2)) : null;
+        var wrongAfterWait = mayLag ? MeasureWithWaits(c, wrong) : null;
         var lagNs = wrongAfterWait is null && c.StatusLag.LongestNs > 0 ? c.StatusLag.LongestNs + c.StatusLag.StepNs : 0;
         var problem = lagNs > 0 ? $"the status lags: it showed a new role or term {c.StatusLag.LongestNs / 1e6:0} ms late"
             : wrongAfterWait ?? wrong;
@@ -37,6 +37,20 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
     {
         if (FindLossOfRole(c) is not null && FindLossOfRole(c) is { } loss)
             c.Habits = c.Habits with { LeaderProblem = loss };
+    }
+
+    /// <summary>The waits may make each candidate time out. That is no fault of the system.</summary>
+    /// <returns>Null if terms are current after a wait.</returns>
+    private static string? MeasureWithWaits(Conductor c, string? wrongAtOnce)
+    {
+        try
+        {
+            return WrongTermsOf(MeasureSome(c, c.Habits.ElectionNs / 2));
+        }
+        catch (FindingException stall) when (stall.Symptom is Symptoms.NoLeader or Symptoms.NoService)
+        {
+            return wrongAtOnce ?? "the status lags: no node showed a new term before time had passed";
+        }
     }
 
     private static string? FindLossOfRole(Conductor c)
@@ -64,7 +78,7 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
     private static ElectionMeasurement MeasureWithout(Conductor c, Member leader)
     {
         var (term, rest, isPrompt) = (leader.Term, c.Others(leader), false);
-        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+        var (deadline, write) = (new Deadline(c) { WaitsInRealTime = !c.StatusLag.IsAwaited }, new ProbeWrite(c));
         var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
         var seen = rest.ToDictionary(node => node, node => (node.Term, ClockNs: -1L));
         c.Awaited = $"{Names(rest)} to elect a leader";

@@ -48,7 +48,7 @@ internal sealed class RuleTally(Rule rule)
 
     /// <summary>Whether a case was not built in any of the ways that attempts take in turn. More time would hardly help then.</summary>
     public bool IsStuck => _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case)
-        .Any(same => same.All(variant => variant.Built == 0) && same.Sum(variant => variant.Attempts - variant.Running) >= MaxAttempts - 1);
+        .Any(same => same.All(variant => variant.Built == 0) && same.Sum(variant => variant.Attempts - variant.Running) >= MaxAttempts);
 
     /// <summary>Whether a failure is known, and no baseline of it is still to come.</summary>
     public bool HasFinding => _suspicion is null ? _failure is not null : _suspicion.IsDecided;

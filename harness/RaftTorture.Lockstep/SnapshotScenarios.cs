@@ -161,6 +161,6 @@ internal sealed class Lag
         if (c.Habits.SnapshotEntries is null && (IsSnapshot || Count == ManyWrites))
             c.Habits = c.Habits with { SnapshotEntries = IsSnapshot ? Count : 0 };
         Need(c.Habits.SnapshotEntries != 0, $"snapshots, but {Count} writes caused none: {Advice}");
-        Require(IsSnapshot, $"{Count} writes caused no snapshot: {Advice}");
+        Require(IsSnapshot, $"{Count} writes caused no visible snapshot: {Advice}");
     }
 }

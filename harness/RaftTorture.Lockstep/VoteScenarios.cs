@@ -161,7 +161,7 @@ internal static class VoteScenarios
         if (race != Race.LoseOtherPreVote)
         {
             if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
-                return (race, HoldPreVote(c, voter, first, second, helper));
+                return (race, HoldPreVote(c, voter, first, second, helper, helperWaits: trial.Attempt % 3 == 2));
             BeginWithoutLoss(c, race, voter, first, second);
             return (race, null);
         }
@@ -221,7 +221,8 @@ internal static class VoteScenarios
     }
 
     /// <summary>The second node asks for pre-votes while only its helper has missed the leader. That answer is held.</summary>
-    private static Burst[] HoldPreVote(Conductor c, Member voter, Member first, Member second, Member helper)
+    /// <param name="helperWaits">Whether the helper gets time after its timeout. Some take a young timer for a sign of a leader.</param>
+    private static Burst[] HoldPreVote(Conductor c, Member voter, Member first, Member second, Member helper, bool helperWaits)
     {
         var (term, refuser) = (voter.Term, helper == first ? voter : first);
         if (helper == voter)
@@ -233,6 +234,7 @@ internal static class VoteScenarios
         {
             AskForPreVotes(c, first);
             c.Exchange(first, [voter, second], () => first.Term > term, DrainRounds);
+            c.Drive(first, [], () => !helperWaits, elections: 0.8);
         }
 
         AskForPreVotes(c, second);
@@ -326,9 +328,13 @@ internal static class VoteScenarios
             Redial(c, candidate, voter);
         if (race == Race.AskAfterRestart)
             c.Drive(candidate, [voter], () => candidate.Term >= term, 4 * LongestTimeout, peersAfter: 4 * LongestTimeout);
+        var isPreVoteHeld = c.Waiting(c.All, [candidate]).Intersect(preVotes ?? []).Any(burst => burst.Bytes > 0);
         c.Release(preVotes ?? [], () => candidate.Term >= term);
         c.Drive(candidate, [], () => candidate.Term >= term, elections: preVotes is null ? 12 : LongestTimeout);
-        Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}");
+        var despite = candidate.Term < term && isPreVoteHeld
+            ? " by the delayed answer of a node without a leader: that node refuses pre-votes, or late ones are ignored"
+            : "";
+        Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}{despite}");
 
         trial.BeginTest();
         c.Say($"{candidate} runs for term {term} too, and asks {voter}.");

@@ -26,6 +26,16 @@ public class StoryTests
         Does.Contain("""<li id="decisive"><p><b>2</b> Fault."""));
 
     [Test]
+    public void The_diagram_of_a_rule_opens_at_the_wrong_answer_and_its_control_is_no_audit()
+    {
+        var trial = Trial(
+            Say("Paused.", 1.5) with { IsDecisive = true }, At(new(MoveKind.Request, "n1") { Text = "read x" }, 2), Say("Asked.", 2.5),
+            At(new(MoveKind.Answer, "n1") { Text = "read x: 1" }, 3), At(new(MoveKind.Audit), 4));
+
+        Assert.That(HtmlReport.Render(trial), Does.Contain("""<li id="decisive"><p><b>2</b> Asked.""").And.Not.Contain("leaders answer"));
+    }
+
+    [Test]
     public void Heartbeats_and_their_log_lines_are_folded_and_hide_no_other_line()
     {
         var beats = Enumerable.Range(0, 10).SelectMany(n => new LockstepMove[]

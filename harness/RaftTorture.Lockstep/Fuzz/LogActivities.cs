@@ -45,7 +45,7 @@ internal static class LogActivities
         // A node that takes snapshots by itself needs more or fewer entries for the next one, depending on its last.
         if (!lag.IsSnapshot && !run.IsDisturbed)
             c.Habits = c.Habits with { SnapshotEntries = Math.Min(2 * count, Lag.ManyWrites) };
-        run.Observe(lag.IsSnapshot, $"{count} writes caused no snapshot");
+        run.Observe(lag.IsSnapshot, $"{count} writes caused no visible snapshot");
     }
 
     /// <summary>All other nodes compact their logs, so that a new leader must send a snapshot too.</summary>
@@ -69,7 +69,7 @@ internal static class LogActivities
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
         var (isDone, move) = CatchingUp(run, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
-        run.Observe(lag.IsSnapshot || !run.Start.Settings.IsEmpty, $"{count} writes caused no snapshot");
+        run.Observe(lag.IsSnapshot || !run.Start.Settings.IsEmpty, $"{count} writes caused no visible snapshot");
     }
 
     /// <summary>Lets a follower fall behind the leader's snapshot, and catch up, before an episode.</summary>

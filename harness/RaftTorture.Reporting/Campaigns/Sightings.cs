@@ -148,7 +148,7 @@ public static class Sightings
         {
             Harm.TwoLeaders => "nodes reported terms that contradict each other",
             Harm.Stall => "a healthy majority did not serve, or a node did not catch up",
-            _ => part.Checker == RuleOutcome.Replicas ? "the replicas differ" : $"the check '{part.Checker}' failed",
+            _ => part.Checker == RuleOutcome.Replicas ? "a replica has wrong data" : $"the check '{part.Checker}' failed",
         };
         string[] rules = seen.Harm == Harm.Other ? [] : IsStale(violation) ? [.. ReadRules, .. LogRules] : LogRules;
         rules = [.. rules.OrderBy(name => !Rule.Find(name)!.Prevents.Contains(seen.Harm))];
@@ -164,7 +164,7 @@ public static class Sightings
     /// <summary>The rules whose situations an episode has, so that their violation would explain a wrong state after it.</summary>
     private static string[] RulesIn(Episode episode, Violation? violation) =>
     [
-        .. IsStale(violation) && episode.Activity.Name is "failover" or "transfer" ? ReadRules : [],
+        .. IsStale(violation) && episode.Activity is { Name: "failover" or "transfer" } or { IsWalk: true } ? ReadRules : [],
         .. episode.HasRestart ? RestartRules : [],
         .. episode.Activity.HasConflict ? ConflictRules : [],
         .. episode.Activity is { HasConflict: true, Name: "install-snapshot" } ? ["snapshot-conflict"] : Array.Empty<string>(),

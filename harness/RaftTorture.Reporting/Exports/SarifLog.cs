@@ -19,6 +19,8 @@ public static class SarifLog
 
     private static readonly JsonSerializerOptions Options = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
+    public static string Render(IEnumerable<Trial> trials) => Render(trials, []);
+
     /// <param name="trials">The results.</param>
     /// <param name="systems">What was tested, as after <c>--system</c>. If that is one target file, all alerts point to it.</param>
     public static string Render(IEnumerable<Trial> trials, IEnumerable<string> systems)

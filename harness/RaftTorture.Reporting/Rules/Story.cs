@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Violations;
@@ -49,7 +50,9 @@ public static class Story
             {
                 if (stage is null && starts.Count > 0 && record.Plan.Episodes is not null)
                     continue; // The commands are tried before the first episode.
-                yield return new(move.Text ?? "", [.. moves], move.IsDecisive && !hasDecisive);
+                var isTested = hasDecisive && stage == MoveKind.Scenario && record.Plan.Episodes is null;
+                var isDecisive = isTested ? HasAnswerOf(violation, moves.FirstOrDefault(move), move) : move.IsDecisive && !hasDecisive;
+                yield return new(move.Text ?? "", [.. moves], isDecisive);
                 hasDecisive |= move.IsDecisive;
                 moves.Clear();
             }
@@ -71,7 +74,8 @@ public static class Story
             yield return new($"A client was still waiting. {late.Answer.Node} has now {answered}.", [.. moves], IsDecisive: true);
             moves.Clear();
         }
-        else if (moves.Where(IsRead).Select(read => $"{read.Node} {read.Text![prefix.Length..]}").ToList() is [_, ..] answers)
+        else if (stage == MoveKind.Audit
+            && moves.Where(IsRead).Select(read => $"{read.Node} {read.Text![prefix.Length..]}").ToList() is [_, ..] answers)
         {
             yield return new($"The leaders answer for {violation!.FirstImpossible.Key}: {string.Join(", ", answers)}.", [.. moves]);
             moves.Clear();
@@ -83,11 +87,15 @@ public static class Story
             move.Kind == MoveKind.Answer && move.Text?.StartsWith("read ", StringComparison.Ordinal) is true;
     }
 
+    /// <summary>Whether one of the answers that contradict each other came between two moves.</summary>
+    private static bool HasAnswerOf(Violation? violation, LockstepMove first, LockstepMove last) => violation is not null
+        && violation.Core.Any(each => first.TimeNs <= each.Completion?.TimeNs && each.Completion.TimeNs <= last.TimeNs);
+
     /// <summary>Whether a request of the scenario was answered only in the audit, so that no sentence of the scenario has that.</summary>
     private static bool IsLate(WrongAnswer wrong, RunRecord record) =>
         record.Moves.Any(move => move.Kind == MoveKind.Audit && wrong.Asked.TimeNs < move.TimeNs && move.TimeNs <= wrong.Answer.TimeNs);
 }
 
 /// <param name="Moves">Those that its sentence sums up.</param>
-/// <param name="IsDecisive">Whether it has the first fault of an episode, the test of a rule, or a late answer that is wrong.</param>
+/// <param name="IsDecisive">Whether it has the first fault, the test of a rule, or a wrong answer. The last such step counts.</param>
 internal sealed record StoryStep(string Sentence, LockstepMove[] Moves, bool IsDecisive = false);

@@ -238,7 +238,7 @@ public class RulesTests : SweepFixture
     }
 
     [TestCase("reference", 0, "installed a snapshot")]
-    [TestCase("tiny-raft", 2, "150 writes caused no snapshot")]
+    [TestCase("tiny-raft", 2, "150 writes caused no visible snapshot")]
     public async Task A_rule_of_snapshots_holds_only_if_one_was_seen(string system, int code, string evidence)
     {
         using var run = Rules("--system", system, "--rule", "snapshot-conflict", "--trial", "0", "--snapshot-threshold", "50");

@@ -51,6 +51,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public RoleReport Report => system.StatusGaugeMs > 0 ? Gauges : CurrentReport;
 
+    private long QuietUntilMs { get; set; }
+
     private RoleReport Gauges { get; set; } = new(Leads: false, Term: 0, Applied: 0);
 
     private RoleReport CurrentReport => new(
@@ -167,6 +169,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             _contacts[message.From] = (NowMs, NowMs - contact.LastMs > 1000 ? NowMs : contact.SinceMs);
         var isRefused = message is Message.RequestVote request
             && (NowMs - _startedMs < system.QuietAfterStartMs
+                || (request.IsPreVote && system.QuietAfterTimeoutMs > 0 && NowMs < QuietUntilMs)
                 || (request.IsPreVote == system.HasPreVotes && !request.IsTransfer && Leads && system.LeaderRefusesCandidates));
         if (message.GetType() == system.CountsOld && message.Term < Replica.Term)
             message = message with { Term = Replica.Term };
@@ -237,7 +240,12 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             Handle(batch);
     }
 
-    void IOutbox.Send(Message message) => cluster.Transmit(this, message);
+    void IOutbox.Send(Message message)
+    {
+        if (message is Message.RequestVote { IsPreVote: true } && _startedMs == 0)
+            QuietUntilMs = NowMs + system.QuietAfterTimeoutMs;
+        cluster.Transmit(this, message);
+    }
 
     void IOutbox.Answer(long requestId, ClientAnswer answer)
     {

@@ -75,6 +75,9 @@ internal sealed record MemorySystem(string Name)
 
     public bool HasPreVotes { get; init; }
 
+    /// <summary>A node that has not been restarted gives no pre-vote for so long after each of its own timeouts.</summary>
+    public int QuietAfterTimeoutMs { get; init; }
+
     /// <summary>Also makes a follower ignore candidates while it hears a leader.</summary>
     public bool StepsDown { get; init; }
 

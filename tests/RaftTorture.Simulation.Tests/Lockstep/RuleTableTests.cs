@@ -324,6 +324,21 @@ internal sealed class RuleTableTests
         ];
     }
 
+    [TestCase(0, RuleState.NotTested, "did not become a candidate")]
+    [TestCase(2, RuleState.Held, "did not win")]
+    public void A_node_that_gives_no_pre_vote_just_after_its_timeout_gets_time_in_some_attempts(int attempt, RuleState best, string why)
+    {
+        var system = LateToRedial with { QuietAfterTimeoutMs = 200 };
+        var (rule, habits) = (Rule.Find("durable-vote")!, system.Measure() with { PreVotesKeepTerm = false });
+        var plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1, Trial = attempt * rule.Variants };
+
+        var outcomes = Enumerable.Range(0, 10).Select(seed => new MemoryCluster(system, 3, (ulong)seed))
+            .Select(cluster => RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, habits)), rule)).ToList();
+
+        Assert.That(outcomes.Max(each => each.State), Is.EqualTo(best), string.Join('\n', outcomes));
+        Assert.That(outcomes.Select(each => each.Why), Has.Some.Contains(why));
+    }
+
     [Test]
     public void A_term_that_is_not_current_is_named_with_what_the_nodes_reported() => Assert.That(
         Test("one-vote", Plain with { TermGaugeMs = 700 }).Why, Does.Match(@"is not the current term: when n\d .* n\d reported \d"));
