@@ -221,8 +221,7 @@ public sealed class ValidationAnswer
             ];
             var paced = Array.FindAll(counts, each => each is { Done: > 0, Late: > 0 });
             var factor = paced.Select(each => 1 + ((double)each.Late / each.Done)).DefaultIfEmpty(2).Max();
-            var isOpenEnded = paced is [] || counts.Any(each => each is { Done: 0, Late: > 0 });
-            return $"give a budget of {(isOpenEnded ? "at least" : "about")} {Math.Ceiling(_plan.BudgetMinutes * factor):0} minutes";
+            return $"give a budget of {(paced is [] ? "at least" : "about")} {Math.Ceiling(_plan.BudgetMinutes * factor):0} minutes";
         }
     }
 

@@ -45,6 +45,9 @@ internal sealed class Runner : IDisposable
     private long _statusDueNs = StatusIntervalNs;
     private IReadOnlyList<CommittedLog> _logs = [];
 
+    /// <summary>The failure of the liveness phase, which stands if the final reads are cut short; null if it had none.</summary>
+    private Verdict? _stall;
+
     /// <summary>
     /// The plan's limit, and the time that a client needs to start again after a timeout, for which the cluster is not to blame.
     /// </summary>
@@ -94,7 +97,7 @@ internal sealed class Runner : IDisposable
         [
             ProcessesVerdict.Of(runner.Exits(), journal.Clock.StartNs),
             runner.Progress(isComplete: liveness is not null),
-            liveness,
+            liveness ?? runner._stall,
             runner._replicas?.Verdict is { } replicas && (liveness is not null || replicas.Validity == Validity.Invalid) ? replicas : null,
             watch?.Violation,
             cluster.UnreadableFields is [_, ..] fields ? new(RunEvidence.Description, Validity.Unknown, string.Join("; ", fields)) : null,
@@ -283,6 +286,7 @@ internal sealed class Runner : IDisposable
         var served = _clientsServedCheck.WaitAsync(_clock.NowNs, _cluster.DamagedNodes);
         await served.WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await caughtUp;
+        _stall = !cut.IsCancellationRequested && Liveness() is { Validity: Validity.Invalid } stall ? stall : null;
     }
 
     /// <summary>Reads the key whose violation has stopped the run once more. That tells a stale answer from a lost write.</summary>

@@ -209,6 +209,25 @@ public sealed class TestRunTests
             liveness.Summary, Is.EqualTo("clients of n3 completed no operation within 3 s of the last heal; the last error was: timeout"));
     }
 
+    [TestCase(Phase.Liveness, Validity.Unknown)]
+    [TestCase(Phase.FinalReads, Validity.Invalid)]
+    public async Task An_interrupt_keeps_a_stall_that_has_lasted_for_the_whole_limit(Phase interrupted, Validity validity)
+    {
+        using var interrupt = new CancellationTokenSource();
+        var watcher = new Watcher { OnPhase = InterruptAt };
+
+        var run = await _store.RunAsync(
+            Store.Quick with { LivenessSeconds = 0.5 }, new MemoryCluster { LostNodes = ["n4"] }, watcher, interrupt.Token);
+
+        Assert.That(run.Verdict.Validity, Is.EqualTo(validity), run.Verdict.Summary);
+
+        void InterruptAt(Phase phase)
+        {
+            if (phase == interrupted)
+                interrupt.Cancel();
+        }
+    }
+
     [Test]
     public async Task A_node_that_never_answers_for_itself_breaks_liveness_though_clients_are_served_elsewhere()
     {

@@ -83,7 +83,8 @@ internal sealed class FuzzSweep : Sweep
         select new TestedItem(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
-            LackedTime = IsCutShort && (row.IsPartial || tally.MayBeCounted),
+            LackedTime = IsCutShort
+                && (row.IsPartial || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
             Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Habits.TermProblem
                 : row.State == FuzzState.NotTested && tally.WhyNot is not null ? Obstacle
                 : null,
