@@ -21,6 +21,16 @@ public class StoryTests
     }
 
     [Test]
+    public void An_episode_names_the_node_of_a_wrong_answer()
+    {
+        var trial = Trial(Say("n1 gets a read.", 2.001), At(new(MoveKind.Audit), 4));
+
+        Assert.That(
+            Story.Sentences(trial with { Plan = trial.Plan with { Episodes = ["walk/three"] } })[1],
+            Is.EqualTo("By then n1 has answered a read of key x with null."));
+    }
+
+    [Test]
     public void The_diagram_opens_at_the_first_fault() => Assert.That(
         HtmlReport.Render(Trial(Say("Calm.", 1), Say("Fault.", 1) with { IsDecisive = true }, Say("More.", 1) with { IsDecisive = true })),
         Does.Contain("""<li id="decisive"><p><b>2</b> Fault."""));
@@ -46,7 +56,7 @@ public class StoryTests
 
         var page = HtmlReport.Render(Trial([.. beats, Say("Time passes.", 1)]));
 
-        Assert.That(page, Does.Contain(", 400 B").And.Contain("n2: truncated").And.Contain("and 9 more lines").And.Not.Contain("n2: beat"));
+        Assert.That(page, Does.Contain(", 400 B").And.Contain("n2: truncated").And.Contain("and 8 more lines").And.Not.Contain("beat 1"));
     }
 
     [Test]

@@ -164,12 +164,15 @@ public static class Sightings
     /// <summary>The rules whose situations an episode has, so that their violation would explain a wrong state after it.</summary>
     private static string[] RulesIn(Episode episode, Violation? violation) =>
     [
-        .. IsStale(violation) && episode.Activity is { Name: "failover" or "transfer" } or { IsWalk: true } ? ReadRules : [],
+        .. IsStale(violation) && HasReads(episode) ? ReadRules : [],
         .. episode.HasRestart ? RestartRules : [],
         .. episode.Activity.HasConflict ? ConflictRules : [],
         .. episode.Activity is { HasConflict: true, Name: "install-snapshot" } ? ["snapshot-conflict"] : Array.Empty<string>(),
         .. episode.Accidents.Any(each => each.Accident.Name == "delayed") ? ["late-request", "late-snapshot"] : Array.Empty<string>(),
     ];
+
+    private static bool HasReads(Episode episode) =>
+        episode.Activity.Name is "failover" or "transfer" || episode.Accidents.Any(each => each.Accident.Name == "read");
 
     private static bool IsStale(Violation? violation) => violation?.Class is ViolationClass.StaleRead or ViolationClass.Inversion;
 

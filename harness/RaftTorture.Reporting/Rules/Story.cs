@@ -74,6 +74,12 @@ public static class Story
             yield return new($"A client was still waiting. {late.Answer.Node} has now {answered}.", [.. moves], IsDecisive: true);
             moves.Clear();
         }
+        else if (stage == MoveKind.Scenario && record.Plan.Episodes is not null && violation is not null)
+        {
+            // The requests of an episode stay open across its sentences, so these may not have the answer.
+            var (asked, answer, _) = WrongAnswer.Of(violation);
+            yield return new($"By then {answer.Node} has {IncidentStory.Answered(new(asked, answer))}.", []);
+        }
         else if (stage == MoveKind.Audit
             && moves.Where(IsRead).Select(read => $"{read.Node} {read.Text![prefix.Length..]}").ToList() is [_, ..] answers)
         {

@@ -12,26 +12,21 @@ internal sealed partial class StorySection
     /// <summary>Makes a link open the page at the decisive step.</summary>
     public const string DecisiveAnchor = "#decisive";
 
-    /// <summary>So many deliveries in each direction become one row, and a line that is logged so often is taken for routine.</summary>
-    private const int MinRoundTrips = 4, MinRoutineLines = 8;
+    /// <summary>So many deliveries in each direction become one row.</summary>
+    private const int MinRoundTrips = 4;
 
     private const int Width = 540, RowHeight = 22, LineHeight = 14, MaxLogLines = 4, MaxLogChars = 88;
 
     private readonly string[] _nodes;
-    private readonly HashSet<string> _leaders = [], _routineLines;
+    private readonly HashSet<string> _leaders = [];
 
-    private StorySection(RunRecord record)
-    {
-        _nodes = [.. record.Plan.Nodes];
-        var shapes = record.Moves.SelectMany(move => move.Log ?? []).CountBy(ShapeOf);
-        _routineLines = [.. shapes.Where(shape => shape.Value >= MinRoutineLines).Select(shape => shape.Key)];
-    }
+    private StorySection(string[] nodes) => _nodes = nodes;
 
     public static Html Render(RunRecord record)
     {
         if (record.Moves.IsEmpty)
             return Html.Empty;
-        var diagram = new StorySection(record);
+        var diagram = new StorySection([.. record.Plan.Nodes]);
         var heading = Rule.OfTrial(record.Plan) is { } rule
             ? Html.Of($"The scenario of {rule.Name} <small>what must hold ({rule.Source}): {rule.Statement}</small>")
             : Html.Of($"The story <small>{(record.Plan.Episodes is [_] or [_, _] ? string.Join("; ", record.Plan.Episodes) : "")}</small>");
@@ -44,7 +39,7 @@ internal sealed partial class StorySection
               <h2>{heading}</h2>
               <p class="hint">A lane is thick while its node leads. All that nodes send is held until an arrow shows it delivered,
                 delayed or lost. Times are those of a node's own clock. Below a move stands what its nodes logged in that step.
-                Steady traffic, such as heartbeats, is folded into one dotted line, and lines that nodes keep logging are counted.</p>
+                Steady traffic, such as heartbeats, is folded into one dotted line, and lines that nodes keep logging are shown once.</p>
               <ol class="story {(record.Verdict.Validity == Validity.Invalid ? "" : "sound")}">{steps}</ol>
             </section>
             """);
@@ -68,8 +63,6 @@ internal sealed partial class StorySection
     /// <summary>Whether a row has the traffic of both directions.</summary>
     private static bool IsFolded(LockstepMove[] row) => row[0].Node != row[^1].Node;
 
-    private static string ShapeOf(string line) => Number().Replace(line, "");
-
     private static string Label(LockstepMove[] row) => row[0] switch
     {
         _ when IsFolded(row) => $"{row.Length:#,0}×, {row.Sum(move => move.Amount):#,0} B",
@@ -91,15 +84,15 @@ internal sealed partial class StorySection
     private static string More(LockstepMove[] row) => row.Length > 1 ? $" +{row.Length - 1}" : "";
 
     /// <summary>A row stands for several moves, and may have many lines. <c>moves.jsonl</c> has those of each move.</summary>
-    private List<string> LogOf(LockstepMove[] row)
+    /// <remarks>Of lines that differ only in numbers, the last is shown. Rare ones come first, so that heartbeats hide nothing.</remarks>
+    private static List<string> LogOf(LockstepMove[] row)
     {
         var all = row.SelectMany(move => move.Log ?? []).ToList();
-        var lines = row is [_] ? all : all.FindAll(line => !_routineLines.Contains(ShapeOf(line)));
-        if (lines.Count == all.Count && all.Count <= MaxLogLines)
+        if (all.Count <= MaxLogLines)
             return all;
-        lines = [.. lines.Take(MaxLogLines - 1)];
-        var rest = all.Count - lines.Count;
-        return [.. lines, $"… {(lines is [] ? $"{rest} recurring" : $"and {rest} more")} {(rest == 1 ? "line" : "lines")}"];
+        var shown = all.Index().GroupBy(line => Number().Replace(line.Item, "")).OrderBy(same => same.Count()).Take(MaxLogLines - 1)
+            .Select(same => same.Last()).OrderBy(line => line.Index).Select(line => line.Item).ToList();
+        return [.. shown, $"… and {all.Count - shown.Count} more lines"];
     }
 
     /// <summary>The time at the start of a line says nothing here, and takes the room. The tooltip has the whole line.</summary>
