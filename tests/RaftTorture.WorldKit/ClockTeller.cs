@@ -7,15 +7,16 @@ namespace RaftTorture.WorldKit;
 /// <summary>A process that says what its clocks say, a line for a line, while another thread of it reads them without end.</summary>
 internal sealed class ClockTeller : IDisposable
 {
-    public const string Command = "--clock-teller";
+    public const string Command = "--clock-teller", IdleCommand = "--idle-clock-teller";
 
     private readonly Process _process;
 
     private ClockTeller(ProcessStartInfo start) => _process = Process.Start(start)!;
 
-    public static ClockTeller Start()
+    /// <param name="isIdle">Whether it reads its clocks only when it is asked.</param>
+    public static ClockTeller Start(bool isIdle = false)
     {
-        var teller = new ClockTeller(NodeBinary.ToStart(typeof(ClockTeller).Assembly.Location, [Command]));
+        var teller = new ClockTeller(NodeBinary.ToStart(typeof(ClockTeller).Assembly.Location, [isIdle ? IdleCommand : Command]));
         teller.BecomeReady();
         return teller;
     }
@@ -45,9 +46,10 @@ internal sealed class ClockTeller : IDisposable
     private static double MonotonicMs => Stopwatch.GetTimestamp() * 1000.0 / Stopwatch.Frequency;
 
     /// <summary>The process: ends with its standard input, or with 9 when its monotonic clock has gone back.</summary>
-    public static int Tell()
+    public static int Tell(bool isIdle)
     {
-        new Thread(ReadWithoutEnd) { IsBackground = true }.Start();
+        if (!isIdle)
+            new Thread(ReadWithoutEnd) { IsBackground = true }.Start();
         Console.WriteLine("ready");
         while (Console.ReadLine() is not null)
         {

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using RaftTorture.Linux.Disks;
 
 namespace RaftTorture.Linux.Clocks;
 
@@ -23,11 +25,15 @@ internal sealed class ProcessMemory : IDisposable
         return read == count ? bytes : throw new KernelException($"only {read} of {count} bytes of process {_pid} could be read");
     }
 
-    public void Write(long address, byte[] bytes) => Try("written", () =>
+    /// <remarks>After an exit or an exec each write takes 0 bytes, and <see cref="RandomAccess"/> would repeat it without end.</remarks>
+    public void Write(long address, byte[] bytes)
     {
-        RandomAccess.Write(_file, bytes, address);
-        return true;
-    });
+        var written = Try("written", () => SystemCalls.WriteAt(_file, bytes, bytes.Length, address) is >= 0 and var count
+            ? count
+            : throw new IOException(Marshal.GetLastPInvokeErrorMessage()));
+        if (written != bytes.Length)
+            throw new KernelException($"only {written} of {bytes.Length} bytes of process {_pid} could be written");
+    }
 
     /// <summary>The address and size of its vDSO.</summary>
     /// <exception cref="KernelException">The process is gone, or has no vDSO.</exception>

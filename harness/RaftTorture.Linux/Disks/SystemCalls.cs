@@ -226,4 +226,9 @@ internal static class SystemCalls
     [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern int Statx(int directory, byte[] path, int flags, uint mask, byte[] status);
+
+    /// <summary>A single <c>pwrite</c>, which may write less than it is given.</summary>
+    [DllImport("libc", EntryPoint = "pwrite64", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    public static extern nint WriteAt(SafeFileHandle file, byte[] data, nint bytes, long offset);
 }

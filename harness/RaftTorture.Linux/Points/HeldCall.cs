@@ -158,7 +158,9 @@ internal sealed class HeldCall
         using var file = OtherProcess.TakeDescriptor(ProcessId, (int)_arguments[0]);
         using var memory = new ProcessMemory(Thread);
         var half = memory.Read((long)_arguments[1], (int)(_arguments[2] / 2));
-        var written = Watched.Name == "write" ? Write(file, half, half.Length) : WriteAt(file, half, half.Length, (long)_arguments[3]);
+        var written = Watched.Name == "write"
+            ? Write(file, half, half.Length)
+            : SystemCalls.WriteAt(file, half, half.Length, (long)_arguments[3]);
         return written >= 0 ? written : throw SystemCalls.Failure($"write to {Path()}");
     }
 
@@ -237,10 +239,6 @@ internal sealed class HeldCall
     [DllImport("libc", EntryPoint = "write", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint Write(SafeFileHandle file, byte[] data, nint bytes);
-
-    [DllImport("libc", EntryPoint = "pwrite64", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern nint WriteAt(SafeFileHandle file, byte[] data, nint bytes, long offset);
 }
 
 /// <summary>System calls on other processes for which not every C library has a function. The numbers are those of x86-64.</summary>

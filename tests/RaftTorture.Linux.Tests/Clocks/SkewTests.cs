@@ -3,6 +3,7 @@ using RaftTorture.Linux.Clocks;
 using RaftTorture.Linux.Clocks.Faketime;
 using RaftTorture.Linux.Processes;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Nodes;
 
@@ -123,6 +124,9 @@ public sealed class SkewTests
     [Test]
     public async Task A_paused_process_is_skewed_and_stays_paused()
     {
+        // A thread that keeps reading a clock may be paused within the bytes to be patched. The patch is rightly refused then.
+        _process.Dispose();
+        _process = ClockTeller.Start(isIdle: true);
         Signal.Stop.SendTo(_process.Pid);
         await Eventually.IsTrue(() => ProcStat.Read(_process.Pid) is { IsStopped: true }, "its stop");
 
@@ -159,6 +163,26 @@ public sealed class SkewTests
         _process.End();
         var refused = Assert.ThrowsAsync<KernelException>(() => AskAsync(new SkewClock(_process.Pid, 1)));
         Assert.That(refused!.Message, Is.EqualTo($"process {_process.Pid} is gone"));
+    }
+
+    [Test]
+    public void A_write_to_a_process_that_has_ended_meanwhile_fails()
+    {
+        using var memory = new ProcessMemory(_process.Pid);
+        var (address, _) = memory.FindVdso();
+        _process.End();
+
+        var failed = Assert.ThrowsAsync<KernelException>(() => Task.Run(() => memory.Write(address, [0])).WaitAsync(Hang.Limit));
+
+        Assert.That(failed!.Message, Does.StartWith("only 0 of 1 bytes"));
+    }
+
+    [Test]
+    public void A_write_that_the_kernel_refuses_is_named()
+    {
+        using var memory = new ProcessMemory(_process.Pid);
+
+        Assert.That(() => memory.Write(0, [0]), Throws.TypeOf<KernelException>().With.Message.Contains("cannot be written"));
     }
 
     [Test]
