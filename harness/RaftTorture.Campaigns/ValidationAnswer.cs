@@ -220,8 +220,10 @@ public sealed class ValidationAnswer
                     situations.Count(each => !each.Contains(null) && each.Contains(Coverage.NoTurn))),
             ];
             var paced = Array.FindAll(counts, each => each is { Done: > 0, Late: > 0 });
-            var factor = paced.Select(each => 1 + ((double)each.Late / each.Done)).DefaultIfEmpty(2).Max();
-            return $"give a budget of {(paced is [] ? "at least" : "about")} {Math.Ceiling(_plan.BudgetMinutes * factor):0} minutes";
+            if (paced is [])
+                return $"give a budget of more than {Count(_plan.BudgetMinutes, "minute")}";
+            var factor = paced.Max(each => 1 + ((double)each.Late / each.Done));
+            return $"give a budget of about {Math.Ceiling(_plan.BudgetMinutes * factor):0} minutes";
         }
     }
 

@@ -58,7 +58,7 @@ internal static class CommandMoves
             if (TryOnce(c, command, leader, target, limitNs, until => deadline.Tick(c.All, Failure, until)))
                 break;
 
-            string Failure() => $"'{command}' worked before the accidents, and has had no effect at "
+            string Failure() => $"'{command}' worked before the faults, and has had no effect at "
                 + $"{(command == Commands.Snapshot ? node : leader)} in {attempt + 1} attempts{Clients.ErrorOf(c.Clients.LastCommand)}";
         }
 

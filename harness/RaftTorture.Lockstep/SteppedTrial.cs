@@ -86,7 +86,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             _whyNotWhole = Conductor.Habits.MajorityProblem ?? (_mustMeasure ? null : Calibration.AwaitWhole(Conductor));
             (_isWhole, _isCalibrated) = (_whyNotWhole is null, true);
             if (_isFirstStartDisturbed && !_isWhole && (_mustMeasure || _wereOthersWhole))
-                Conductor.WhyUnresolved = "after the accident at the first start, the cluster did not commit with exactly a majority";
+                Conductor.WhyUnresolved = "after the fault at the first start, the cluster did not commit with exactly a majority";
             measured?.Invoke(Conductor.Habits);
             Play();
             _finding = new Verdict(LivenessVerdict.Name, Validity.Valid, "the cluster served again when all traffic was delivered");

@@ -153,8 +153,8 @@ public interface ISystem
     /// <inheritdoc cref="ICluster.UnreadableFields"/>
     internal IReadOnlyList<string> UnreadableFields => [];
 
-    /// <inheritdoc cref="ICluster.UnreadAnswers"/>
-    internal IReadOnlyList<string> UnreadAnswers => [];
+    /// <inheritdoc cref="ICluster.IgnoredAnswers"/>
+    internal IReadOnlyList<string> IgnoredAnswers => [];
 
     /// <inheritdoc cref="ICluster.ProposeDescriptionAsync"/>
     internal Task<DescriptionProposal> ProposeDescriptionAsync(

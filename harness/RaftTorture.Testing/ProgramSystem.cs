@@ -113,7 +113,7 @@ public sealed class ProgramSystem(params ImmutableArray<string> command) : ISyst
 
     IReadOnlyList<string> ISystem.UnreadableFields => Nodes.UnreadableFields;
 
-    IReadOnlyList<string> ISystem.UnreadAnswers => Nodes.UnreadAnswers;
+    IReadOnlyList<string> ISystem.IgnoredAnswers => Nodes.IgnoredAnswers;
 
     IReadOnlyList<string> ISystem.Notices => Nodes.Notices;
 

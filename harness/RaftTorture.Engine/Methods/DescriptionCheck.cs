@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Reporting.Incidents;
@@ -9,6 +10,7 @@ using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
@@ -124,6 +126,9 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
             await run.WithClusterAsync(TestClusterAsync, interrupt);
             if (system?.Trace is { } file && TraceVerdictBuilder.Check(plan, _directory.Value, file) is { } traces)
                 Add(new SmokeTestStep(traces.Validity == Validity.Valid, traces.Checker, traces.Summary) { Meaning = StepMeaning.Doubt });
+            var logged = NodeLogs.Read(_directory.Value, plan.Nodes, 0).Take(1);
+            if (system is not null && LogsVerdict.Check(system.Checks(plan), logged) is { Validity: Validity.Unknown } silence)
+                print($"note   {silence.Summary}. No test passes without a line");
         }
 
         foreach (var (what, trial) in system is null || WrongSteps.Any() ? [] : ShortRuns(first, system))

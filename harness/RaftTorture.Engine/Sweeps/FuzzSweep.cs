@@ -35,8 +35,8 @@ internal sealed class FuzzSweep : Sweep
     private protected override string Tally => $"{Counts}, {Episodes.Tallies.Sum(each => each.Failures)} failed";
 
     private string Counts =>
-        $"{Episodes.Episodes} {(Episodes.Episodes == 1 ? "episode" : "episodes")}, "
-        + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} pairs, "
+        $"{ValidationAnswer.Count(Episodes.Episodes, "test")}, "
+        + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} single faults, "
         + $"{Episodes.Tallies.Sum(each => each.Combinations)} combined";
 
     private protected override IEnumerable<Sighting> Failures =>
@@ -86,7 +86,7 @@ internal sealed class FuzzSweep : Sweep
             LackedTime = IsCutShort
                 && (row.IsPartial || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
             Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Habits.TermProblem
-                : row.State == FuzzState.NotTested && tally.WhyNot is not null ? Obstacle
+                : row.State == FuzzState.NotTested ? tally.Obstacle
                 : null,
             Accidents = row.Accidents,
             Pairs = tally.Accidents.Sum(each => each.Pairs),
@@ -134,17 +134,17 @@ internal sealed class FuzzSweep : Sweep
         var (tried, pairs) = (tally.Accidents.Sum(each => each.Tried.Count), tally.Accidents.Sum(each => each.Pairs));
         var earlier = tally.Accidents.Sum(each => each.Earlier);
         var counts = tally.Activity.IsWalk ? $"{tally.Combinations} {(tally.Combinations == 1 ? "walk" : "walks")}"
-            : $"{tally.Steps.Length} {(tally.Steps.Length == 1 ? "step" : "steps")}, {tally.Accidents.Length} accidents"
-            + $", {tried} of {pairs} pairs{(earlier > 0 ? $" and {earlier} before" : "")}"
+            : $"{tally.Steps.Length} {(tally.Steps.Length == 1 ? "step" : "steps")}, {tally.Accidents.Length} kinds of fault"
+            + $", {tried} of {pairs} single faults{(earlier > 0 ? $" and {earlier} before" : "")}"
             + (tally.Combinations > 0 ? $", {tally.Combinations} combined" : "");
         var (state, why) =
-            tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without an accident")
+            tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without a fault")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
             : ledger.UnresolvedOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
                 ? (FuzzState.NotTested, $"unresolved in {open.Why}")
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
             : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
-            : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithObstacle(whyNot, Obstacle) : WhyNotRun);
+            : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithObstacle(whyNot, tally.Obstacle) : WhyNotRun);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
@@ -162,9 +162,9 @@ internal sealed class FuzzSweep : Sweep
         else if (abilities.WhyNoPowerCut is not null)
             yield return "a missing fsync: a kill stood in for each power cut, which needs root, and unflushed data survive a kill";
         if (!abilities.OwnsClocks)
-            yield return "accidents at disk calls, because this machine cannot trace the nodes";
+            yield return "faults at disk calls, because this machine cannot trace the nodes";
         if (Episodes.WhyNoBystander is { } size)
-            yield return $"accidents that hit a bystander, because {size}";
+            yield return $"faults that hit a bystander, because {size}";
         if (!abilities.HasCas)
             yield return "most entries that a node skips or applies twice: that needs 'cas' in the target file";
     }

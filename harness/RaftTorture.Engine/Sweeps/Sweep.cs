@@ -67,9 +67,6 @@ public abstract class Sweep
     /// <summary>The ids of the findings that no further trial can rename.</summary>
     internal virtual IEnumerable<string> SettledIds => Search.Ledger.Failures.Select(failure => failure.Id).Distinct();
 
-    /// <summary>The last obstacle of a trial that did not pass; null if none had one.</summary>
-    private protected string? Obstacle { get; private set; }
-
     /// <summary>What each trial is a copy of. Its directory is that of the sweep.</summary>
     private protected TestRun Template { get; }
 
@@ -227,7 +224,6 @@ public abstract class Sweep
 
             var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9);
             var outcome = RuleOutcome.From(end.Verdict, rule: null);
-            Obstacle = outcome.Obstacle ?? Obstacle;
             _whyUnmeasured = Habits.IsMeasured ? null : RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
             _kept[trial.Name] = result;

@@ -30,6 +30,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>Why its last episode was not tried; null if none has failed to.</summary>
     public string? WhyNot { get; private set; }
 
+    /// <summary>The last obstacle in a trial in which one of its episodes was not tried; null for none.</summary>
+    public string? Obstacle { get; private set; }
+
     public bool IsUntestable { get; private set; }
 
     /// <summary>Its episodes that were seen to hit, and those that have failed.</summary>
@@ -97,6 +100,8 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         WhyNot = IsUntestable ? WhyNot : outcome.WhyNot ?? WhyNot;
         if (outcome.WhyNot is null)
             Count(outcome.Episode);
+        else
+            Obstacle = outcome.Obstacle ?? Obstacle;
     }
 
     /// <summary>Counts an episode that has ended in a finding.</summary>

@@ -131,7 +131,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             : episode.Start.Pasts.Select(each => each.Past).FirstOrDefault(past => !past.IsPossible(c.Abilities)) is { } past
                 ? $"{past} needs restarts or a command under 'operator' that this system lacks"
             : hasFailed && !episode.Accidents.IsEmpty && episode.UsedCommands.Contains(Commands.Remove)
-                ? "needs changes of members, which have failed without any accident"
+                ? "needs changes of members, which have failed without any fault"
             : null);
     }
 
@@ -234,6 +234,9 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 
     /// <inheritdoc cref="TrialOutcome.Unresolved"/>
     public bool IsUnresolved { get; init; }
+
+    /// <inheritdoc cref="RuleOutcome.ObstacleOf"/>
+    public string? Obstacle { get; init; }
 
     /// <inheritdoc cref="SteppedTrial.SkippedChecks"/>
     public ImmutableArray<TrialOutcome.Skipped> SkippedChecks { get; init; } = [];

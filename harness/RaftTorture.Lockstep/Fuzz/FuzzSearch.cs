@@ -119,7 +119,8 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
     /// <param name="trial">Null if its cluster was never made.</param>
     private string Add(string name, EpisodeBatch batch, EpisodeTrial? trial, TrialEnd end)
     {
-        var (outcomes, begun) = (OutcomesOf(batch, trial, end), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
+        var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
+        var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Obstacle = obstacle });
         foreach (var outcome in batch.Shrinks is null ? outcomes : [])
             Record(outcome, name);
         var failures = TrialFailure.AllIn(end.Verdict, begun[^1]);

@@ -7,7 +7,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 internal static class MemberActivities
 {
     /// <summary>What <see cref="Shrink"/> and <see cref="Grow"/> need.</summary>
-    public const string OneVoter = "a cluster of three that shrinks to one voter and grows again without any accident";
+    public const string OneVoter = "a cluster of three that shrinks to one voter and grows again without any fault";
 
     /// <param name="watchesLeader">Whether the steps are the leader's, which include all that it exchanges with the member.</param>
     public static void Remove(EpisodeRun run, Member member, bool watchesLeader = false)

@@ -282,8 +282,8 @@ internal sealed class MemberChanges(Conductor c)
                     || (node.Membership == Membership.Learner && node != replacement.Node));
                 if ((!isBlamed || isDropped) && _nowNs - startNs > LimitNs)
                 {
-                    var why = isDropped ? Lockstep.Audit.VoterDropped : "it fails without any accident, or nodes join by themselves";
-                    throw Excuse("whether a change of members works again after an accident", why, Failure(replacement));
+                    var why = isDropped ? Lockstep.Audit.VoterDropped : "it fails without any fault, or nodes join by themselves";
+                    throw Excuse("whether a change of members works again after a fault", why, Failure(replacement));
                 }
 
                 AskIfDue(replacement);
@@ -291,7 +291,7 @@ internal sealed class MemberChanges(Conductor c)
                 {
                     if (tick % c.Habits.Ticks(LongestTimeout) == 0)
                         Unblock(replacement);
-                    Tick(deadline, () => $"{Failure(replacement)}, although that worked before the accidents");
+                    Tick(deadline, () => $"{Failure(replacement)}, although that worked before the faults");
                     c.Flow(Talkers);
                 }
             }

@@ -180,7 +180,7 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
         if (status is not null)
             Monitor?.RecordSnapshotField($"'snapshot=' of {ClientProgramProtocol.Role}", status, () => answer);
         else if (!ClientProgramProtocol.IsError(answer))
-            Monitor?.RecordUnreadAnswer($"the answer of {node} to {ClientProgramProtocol.Role} has no known role: '{answer}'");
+            Monitor?.RecordIgnoredAnswer($"the answer of {node} to {ClientProgramProtocol.Role} has no known role: '{answer}'");
         if (status is { IsLeader: true } && HasVoters is not null)
             Monitor?.RecordUntilRead($"'voters=' of {ClientProgramProtocol.Role}", node, HasVoters(status.VotersText), () => answer);
         return status;
@@ -224,7 +224,7 @@ internal sealed class RoleQuery(ImmutableArray<string> command, string node, Cli
         if (_client.AnsweredBy is { } other && other != node)
         {
             (answer, why) = (null, $"{other} answered {request}, which is about {node}");
-            Monitor?.RecordUnreadAnswer(why);
+            Monitor?.RecordIgnoredAnswer(why);
         }
 
         if (answer is null)

@@ -157,9 +157,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public IReadOnlyList<string> UnreadableFields => _monitor.UnreadableFields;
 
-    public IReadOnlyList<string> UnreadAnswers => _monitor.UnreadAnswers;
+    public IReadOnlyList<string> IgnoredAnswers => _monitor.IgnoredAnswers;
 
-    public IReadOnlyList<string> Notices => _monitor.RedirectNotice is { } notice ? [notice, .. UnreadAnswers] : UnreadAnswers;
+    public IReadOnlyList<string> Notices => _monitor.RedirectNotice is { } notice ? [notice, .. IgnoredAnswers] : IgnoredAnswers;
 
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false)
     {

@@ -16,7 +16,7 @@ internal sealed class DescriptionMonitor
     private readonly HashSet<string> _readWhereRequired = [], _readElsewhere = [];
     private readonly Dictionary<(string Field, string Node), (int Count, string Why)> _misses = [];
     private bool _hasServed, _hasFollowedRedirect, _hasAskedForSnapshot, _hasReadSnapshot;
-    private string? _lostRedirect, _unreadAnswer, _missingSnapshot;
+    private string? _lostRedirect, _ignoredAnswer, _missingSnapshot;
 
     /// <summary>A sentence for each field that cannot be read, with an answer that should have it.</summary>
     public IReadOnlyList<string> UnreadableFields
@@ -36,13 +36,13 @@ internal sealed class DescriptionMonitor
         }
     }
 
-    /// <inheritdoc cref="ICluster.UnreadAnswers"/>
-    public IReadOnlyList<string> UnreadAnswers
+    /// <inheritdoc cref="ICluster.IgnoredAnswers"/>
+    public IReadOnlyList<string> IgnoredAnswers
     {
         get
         {
             lock (_gate)
-                return [.. new[] { _unreadAnswer, _missingSnapshot }.OfType<string>()];
+                return [.. new[] { _ignoredAnswer, _missingSnapshot }.OfType<string>()];
         }
     }
 
@@ -101,10 +101,10 @@ internal sealed class DescriptionMonitor
     }
 
     /// <summary>Keeps the first answer that says nothing about the node that was asked.</summary>
-    public void RecordUnreadAnswer(string why)
+    public void RecordIgnoredAnswer(string why)
     {
         lock (_gate)
-            _unreadAnswer ??= why;
+            _ignoredAnswer ??= why;
     }
 
     /// <summary>Records that a node has accepted the command for a snapshot. Before the first, a status may leave out the index.</summary>

@@ -64,9 +64,19 @@ public class ObstacleTests : SweepFixture
     }
 
     [Test, Slow]
+    public async Task Log_patterns_of_silent_nodes_are_named_by_the_check()
+    {
+        var system = TinyRaft(("PATIENCE = 2.0", "PATIENCE = 2.0\nprint = lambda *words, **options: None"));
+        File.AppendAllText(system, "\nlog-patterns: {fail: [BUG]}\n");
+
+        Assert.That(await CheckAsync(system), Does.Contain("note   no node logged anything"));
+    }
+
+    [Test, Slow]
     public async Task A_snapshot_that_the_status_does_not_show_is_not_tested()
     {
-        var system = TinyRaft();
+        // The harness waits ten seconds of the nodes' time for each snapshot. With slow timers that takes few steps.
+        var system = TinyRaft(("HEARTBEAT = 0.05", "HEARTBEAT = 0.3"), ("ELECTION = (0.3, 0.6)", "ELECTION = (1.8, 3.6)"));
         var yaml = File.ReadAllText(system).Replace("applied: /applied", "applied: /applied, snapshot: /absent");
         File.WriteAllText(system, $"{yaml}\noperator: {{snapshot: ['true']}}\n");
         using var run = TortureRun.StartFuzz([], "--system", system, "--episode", "take-snapshot/follower");

@@ -15,6 +15,14 @@ public class ValidationAdviceTests : ValidationFixture
     }
 
     [Test]
+    public async Task Without_a_pace_no_budget_is_estimated()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Late("old-vote")) : null);
+
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("give a budget of more than 10 minutes"));
+    }
+
+    [Test]
     public async Task An_obstacle_comes_first_and_no_budget_is_advised_while_nothing_works()
     {
         var hindered = new TestedItem("one-vote", Validity.Unknown, "n2 did not win") { Obstacle = "the leader keeps campaigning" };

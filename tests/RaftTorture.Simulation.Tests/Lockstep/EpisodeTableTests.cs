@@ -186,7 +186,7 @@ internal sealed class EpisodeTableTests
         var (verdict, _, _) = Play(Operated with { RefusesAfterPowerCut = command }, episode, Operated);
 
         Assert.That((verdict.Validity, Symptoms.Find(verdict)), Is.EqualTo((Validity.Invalid, Symptoms.StuckCommand)), verdict.Summary);
-        Assert.That(verdict.Summary, Does.Contain("(refused)").And.Contain("before the accidents"));
+        Assert.That(verdict.Summary, Does.Contain("(refused)").And.Contain("before the faults"));
     }
 
 

@@ -161,6 +161,19 @@ internal sealed class SweepLedgerTests
         Assert.That(attempts, Is.EqualTo(30));
     }
 
+    [Test]
+    public void An_obstacle_belongs_to_the_activity_whose_trial_met_it()
+    {
+        var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind", "catch-up/deposed"]), seed: 1));
+        var (first, second, missed) = (search.Next(0)!, search.Next(0)!, new Verdict(RuleOutcome.Situation, Validity.Unknown, "not built"));
+
+        first.Add(new(Verdict.Compose("run", [missed with { Facts = [new(RuleOutcome.ObstacleFact, "a field is missing")] }])));
+        second.Add(new(Verdict.Compose("run", [missed])));
+
+        Assert.That(search.Episodes.Tallies.Select(tally => tally.WhyNot), Is.All.EqualTo("not built"));
+        Assert.That(search.Episodes.Tallies.Select(tally => tally.Obstacle), Is.EquivalentTo(new[] { "a field is missing", null }));
+    }
+
     [TestCase("plain", new string[0])]
     [TestCase("no applied index", new[] { "whether each node applies all entries" })]
     [TestCase("the length of the log", new[] { "whether an applied index goes back" })]

@@ -158,6 +158,6 @@ public sealed class ClientProgramProtocolTests
 
         var status = await role.AskAsync(CancellationToken.None);
 
-        Assert.That((status?.IsLeader, monitor.UnreadAnswers.SingleOrDefault()), Is.EqualTo((leads, unread)));
+        Assert.That((status?.IsLeader, monitor.IgnoredAnswers.SingleOrDefault()), Is.EqualTo((leads, unread)));
     }
 }
