@@ -4,16 +4,20 @@ on:
   pull_request:
   workflow_call:
     inputs:
-      nightly:
-        description: Also the nightly tests, and all cases of the property tests with new seeds.
+      full:
+        description: Run the full tier instead of the quick one.
         type: boolean
         default: false
+      seed:
+        description: Another seed for the property tests.
+        type: string
+        default: ""
 permissions:
   contents: read
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.nightly && 150 || 60 }}
+    timeout-minutes: ${{ inputs.full && 180 || 45 }}
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
@@ -27,9 +31,11 @@ jobs:
           sudo modprobe -a br_netfilter nf_tables nfnetlink_queue nft_queue loop xfs
       # Some tests give up root's privileges, and must still reach the checkout in the runner's home.
       - run: chmod o+rx "$HOME"
-      - if: ${{ inputs.nightly }}
-        run: printf 'RAFTTORTURE_NIGHTLY=1\nRAFTTORTURE_FUZZ_SEED=%s\n' "$GITHUB_RUN_ID" | tee -a "$GITHUB_ENV"
-      - run: bash .ci/run
+      - if: ${{ inputs.seed }}
+        run: echo "RAFTTORTURE_FUZZ_SEED=$SEED" | tee -a "$GITHUB_ENV"
+        env:
+          SEED: ${{ inputs.seed }}
+      - run: bash .ci/run ${{ inputs.full && '--full' || '' }}
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v6
         with:

@@ -12,7 +12,8 @@ jobs:
   tests:
     uses: ./.github/workflows/ci.yml
     with:
-      nightly: true
+      full: true
+      seed: ${{ github.run_id }}
 
   validate:
     runs-on: ubuntu-latest

@@ -8,6 +8,8 @@ permissions:
 jobs:
   tests:
     uses: ./.github/workflows/ci.yml
+    with:
+      full: true
 
   release:
     needs: tests

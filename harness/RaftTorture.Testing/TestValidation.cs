@@ -25,6 +25,8 @@ internal static class TestValidation
         PlanValidation.Demand(run with { World = WorldOf(template, system) });
         var minutes = (int)Math.Min(Math.Ceiling(budget.TotalMinutes), int.MaxValue);
         var plan = subject.CreateCampaign(system.Name, minutes) with { FirstSeed = run.Seed };
+        if (template.StopAtViolation)
+            plan = plan with { RunFlags = [.. plan.RunFlags, Validation.StopFlag] };
         var path = Path.Combine(Torture.Store, plan.Name, $"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}");
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));
         var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end));

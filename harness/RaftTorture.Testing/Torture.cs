@@ -25,7 +25,9 @@ public static class Torture
     /// <summary>Tests a system by the rules of Raft, by fuzzing and by paced runs, as <c>raft-torture validate</c> does.</summary>
     /// <param name="makeSystem">Makes the system under test. Other processes call it, so it must use no variables of the test.</param>
     /// <param name="budget">For all methods together, rounded up to minutes.</param>
-    /// <param name="plan">Has the first seed, and what the paced runs do. Null for seed 1 and the defaults.</param>
+    /// <param name="plan">
+    /// Has the first seed, what the paced runs do, and whether to stop at the first finding. Null for seed 1 and the defaults.
+    /// </param>
     /// <param name="interrupt">Ends it early. The verdict is then not valid.</param>
     /// <returns>The verdict. Unless it is valid, its summary has the story of each finding, and the report is an attachment.</returns>
     /// <exception cref="PlanException">The plan is wrong, or the function uses variables of the test.</exception>

@@ -87,8 +87,8 @@ public class BadInputTests
     [TestCase("run --system redis --world local --nemesis transfer", "redis has no administrative command for it")]
     public Task So_are_those_that_only_an_installed_system_shows(string line, string complaint)
     {
-        EndToEnd.Need.Program("etcd");
-        EndToEnd.Need.Program("redis-server");
+        EndToEnd.Tests.Need.Program("etcd");
+        EndToEnd.Tests.Need.Program("redis-server");
         return Bad_arguments_are_named_and_end_with_254(line, complaint);
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Docker.Nodes;
@@ -54,13 +53,12 @@ public sealed class PublishedWorldTests
         }
     }
 
+    /// <remarks>A launch that waited for the ports would end with the timeout of Testcontainers, as an exception.</remarks>
     [Test]
     public async Task A_node_that_ends_at_once_is_not_waited_for_though_its_ports_are_never_published()
     {
-        var start = Stopwatch.GetTimestamp();
         var process = await _world.LaunchAsync(_world.Endpoints[0], new NodeLaunch(["/bin/sh", "-c"], ["exit 3"]), isOtherVersion: false, _log, None);
         Assert.That(await process.Ended, Is.EqualTo(3));
-        Assert.That(Stopwatch.GetElapsedTime(start), Is.LessThan(TimeSpan.FromSeconds(14)), "Testcontainers waits 15 s for ports");
     }
 
     /// <summary>The engine takes the connection on the node's behalf, whether the node listens or not.</summary>

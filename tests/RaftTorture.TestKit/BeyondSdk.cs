@@ -1,28 +1,20 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
-using System.Text;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
-using NUnit.Framework.Internal.Commands;
 
 namespace RaftTorture.TestKit;
 
 /// <summary>For tests that need more than the SDK: tools, root, a container engine, systems written by others.</summary>
 public static class BeyondSdk
 {
-    private const string Variable = "RAFTTORTURE_REQUIRE_ALL";
-    private const string NightlyVariable = "RAFTTORTURE_NIGHTLY";
-    private const string SampleVariable = "RAFTTORTURE_NIGHTLY_SAMPLE";
+    private const string Variable = "RAFTTORTURE_FULL";
 
     internal static bool IsOn => Environment.GetEnvironmentVariable(Variable) == "1";
-
-    internal static bool IsNightly => Environment.GetEnvironmentVariable(NightlyVariable) == "1";
 
     /// <summary>Null if slow tests run.</summary>
     internal static string? WhyNotSlow => IsOn ? null : $"is slow: run it with {Variable}=1";
 
-    /// <summary>Skips the test unless the variable is 1, as it is in CI. So <c>dotnet test</c> takes the same few minutes on every machine.</summary>
+    /// <summary>Skips the test unless the variable is 1, as it is in the full tier. So <c>dotnet test</c> takes the same few minutes on every machine.</summary>
     public static void SkipUnlessOn(string what)
     {
         if (!IsOn)
@@ -45,23 +37,9 @@ public static class BeyondSdk
         if (!isThere)
             Assert.Ignore($"needs {what}");
     }
-
-    /// <summary>Marks a nightly test as ignored, unless all of them run or it is drawn.</summary>
-    /// <returns>Whether it is ignored.</returns>
-    internal static bool IgnoreUnlessDue(Test test)
-    {
-        if (IsNightly || (Environment.GetEnvironmentVariable(SampleVariable) is { Length: > 0 } commit && IsDrawn(test.FullName, commit)))
-            return false;
-        new IgnoreAttribute($"is for the nightly run: run it with {NightlyVariable}=1").ApplyToTest(test);
-        return true;
-    }
-
-    /// <summary>Whether a nightly test belongs to the tenth that is drawn for a commit. The answer is the same in every process.</summary>
-    private static bool IsDrawn(string testName, string commit) =>
-        BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{commit} {testName}"))) % 10 == 0;
 }
 
-/// <summary>A test or fixture that CI runs, but plain <c>dotnet test</c> does not.</summary>
+/// <summary>A test or fixture that only the full tier runs.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class SlowAttribute : NUnitAttribute, IApplyToTest
 {
@@ -70,14 +48,6 @@ public sealed class SlowAttribute : NUnitAttribute, IApplyToTest
         if (BeyondSdk.WhyNotSlow is { } reason)
             new IgnoreAttribute(reason).ApplyToTest(test);
     }
-}
-
-/// <summary>A test that the nightly workflow runs. CI runs each of its cases at one commit in ten.</summary>
-/// <remarks>It wraps the execution, because NUnit applies a method's attributes before the cases and their names exist.</remarks>
-[AttributeUsage(AttributeTargets.Method)]
-public sealed class NightlyAttribute : NUnitAttribute, IWrapSetUpTearDown
-{
-    public TestCommand Wrap(TestCommand command) => BeyondSdk.IgnoreUnlessDue(command.Test) ? new SkipCommand(command.Test) : command;
 }
 
 /// <summary>One case of a test that is <see cref="SlowAttribute">slow</see>, while its other cases run everywhere.</summary>
@@ -92,19 +62,9 @@ public sealed class SlowCaseAttribute : TestCaseAttribute
     }
 }
 
-/// <summary>One case of a test that is <see cref="NightlyAttribute">nightly</see>, while its other cases run at every commit.</summary>
-[AttributeUsage(AttributeTargets.Method, AllowMultiple = true)]
-public sealed class NightlyCaseAttribute(params object?[] arguments) : TestCaseAttribute(arguments), ITestBuilder
-{
-    IEnumerable<TestMethod> ITestBuilder.BuildFrom(IMethodInfo method, Test? suite)
-    {
-        foreach (var test in BuildFrom(method, suite))
-        {
-            BeyondSdk.IgnoreUnlessDue(test);
-            yield return test;
-        }
-    }
-}
+/// <summary>An end-to-end test of a main path. The quick tier of <c>.ci/run</c> runs these after <c>dotnet test</c>.</summary>
+[AttributeUsage(AttributeTargets.Method)]
+public sealed class SmokeAttribute : CategoryAttribute;
 
 /// <summary>A test that keeps all cores busy and must get far in a fixed time. <c>.ci/run</c> runs these last, one at a time.</summary>
 [AttributeUsage(AttributeTargets.Method)]
@@ -113,14 +73,12 @@ public sealed class UsesAllCoresAttribute : CategoryAttribute;
 /// <summary>How much work a long test does.</summary>
 public static class TestSize
 {
-    /// <summary>The number of cases to run: all of them in the nightly run, else a few.</summary>
-    public static int Cases(int quick, int full) => BeyondSdk.IsNightly ? full : quick;
+    /// <summary>The number of cases to run: all of them in the full tier, else a few.</summary>
+    public static int Cases(int quick, int full) => BeyondSdk.IsOn ? full : quick;
 
-    /// <summary>A test's own seed, plus RAFTTORTURE_FUZZ_SEED in the nightly run, so that each night has other cases.</summary>
+    /// <summary>A test's own seed, plus RAFTTORTURE_FUZZ_SEED, which the nightly workflow sets to try other cases.</summary>
     public static ulong Seed(ulong own) =>
-        BeyondSdk.IsNightly && ulong.TryParse(Environment.GetEnvironmentVariable("RAFTTORTURE_FUZZ_SEED"), out var added)
-            ? unchecked(own + added)
-            : own;
+        ulong.TryParse(Environment.GetEnvironmentVariable("RAFTTORTURE_FUZZ_SEED"), out var added) ? unchecked(own + added) : own;
 
     /// <summary>Marks a case of a source like <see cref="SlowCaseAttribute"/>.</summary>
     public static TestCaseData Slow(this TestCaseData test) => BeyondSdk.WhyNotSlow is { } reason ? test.Ignore(reason) : test;

@@ -16,14 +16,14 @@ internal sealed class MutationTests
         Assert.That(All.Where(mutation => files[mutation.File].Single().AsSpan().Count(mutation.Rule) != 1), Is.Empty);
     }
 
-    [TestCaseSource(nameof(All)), Nightly]
+    [TestCaseSource(nameof(All)), Slow]
     public void A_broken_rule_is_noticed(Mutation mutation)
     {
         var run = CompiledJudge.With(mutation);
         Assert.That(() => run(mutation.Engine), Throws.Exception);
     }
 
-    [Test, Nightly]
+    [Test, Slow]
     public void Without_a_broken_rule_there_is_nothing_to_notice([Values("unique values", "queue")] string engine)
     {
         var run = CompiledJudge.With(new Mutation(engine, nameof(Deadline), "ItemsPerLook = 4096", "ItemsPerLook = 4095"));

@@ -47,7 +47,7 @@ internal sealed class RegisterOrderTests
     }
 
     /// <summary>The memory is not enough to solve all transactions since the old value at once.</summary>
-    [Test, Nightly]
+    [Test, Slow]
     public void A_stale_read_after_many_transactions_that_overlap_is_a_G_single()
     {
         var history = new SimulatedStore(new Dice(3), TransactionObjects.Registers).Run(30_000, keys: 10, faults: 0, duration: 90);

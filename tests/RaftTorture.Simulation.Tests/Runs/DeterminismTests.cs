@@ -22,7 +22,7 @@ public sealed class DeterminismTests
     public void They_have_the_same_hash_in_another_process_without_optimized_code() =>
         Assert.That(SeedHashes.PrintedBy(typeof(DeterminismTests).Assembly.Location, isOptimized: false), Is.EqualTo(Alone));
 
-    [Test, Nightly]
+    [Test, Slow]
     public void They_have_the_same_hash_built_for_debugging_and_for_release() =>
         Assert.That(SeedHashes.PrintedBy(SeedHashes.OtherBuild(), isOptimized: true), Is.EqualTo(Alone));
 

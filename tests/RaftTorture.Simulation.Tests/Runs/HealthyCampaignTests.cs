@@ -12,12 +12,7 @@ public sealed class HealthyCampaignTests
 {
     private const int SeedsPerTest = 50;
 
-    private static readonly ulong FirstSeed = TestSize.Seed(CommitSeeds.First);
-
-    [OneTimeSetUp]
-    public void Say_who_chose_the_seeds() => TestContext.Progress.WriteLine(
-        $"sound nodes play {4 * SeedsPerTest} seeds from {FirstSeed} on, "
-        + $"chosen by commit {(CommitSeeds.Commit is "" ? "none" : CommitSeeds.Commit)}");
+    private static readonly ulong FirstSeed = TestSize.Seed(0);
 
     [Test]
     public void Nothing_is_found_in_a_sound_cluster([Range(0, 3)] int quarter)

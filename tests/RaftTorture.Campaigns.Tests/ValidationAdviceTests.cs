@@ -1,0 +1,51 @@
+using RaftTorture.Checking.Checkers;
+
+namespace RaftTorture.Campaigns.Tests;
+
+/// <summary>What a validation says about the things that it has not tested.</summary>
+public class ValidationAdviceTests : ValidationFixture
+{
+    [Test]
+    public async Task A_lack_of_time_gets_a_budget_from_the_pace_so_far()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("old-vote"), Late("majority")) : null);
+
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("because the time was up: give a budget of about 30 minutes"));
+    }
+
+    [Test]
+    public async Task Without_a_pace_no_budget_is_estimated()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Late("old-vote")) : null);
+
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("give a budget of more than 10 minutes"));
+    }
+
+    [Test]
+    public async Task An_obstacle_comes_first_and_no_budget_is_advised_while_nothing_works()
+    {
+        var hindered = new TestedItem("one-vote", Validity.Unknown, "n2 did not win") { Obstacle = "the leader keeps campaigning" };
+
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Tested(each, hindered, Late("old-vote")),
+            Method.Fuzz => Tested(each, Late("catch-up/behind")),
+            _ => null,
+        });
+
+        var first = outcome.Answer!.Gaps[0];
+        Assert.That($"{first.Title}: {first.Gain}", Is.EqualTo("Not tested, most likely because the leader keeps campaigning: one-vote"));
+        Assert.That(FileOf(outcome, "summary.md"), Does.Not.Contain("budget"));
+    }
+
+    [Test]
+    public async Task Each_field_is_advised_after_those_that_it_needs()
+    {
+        var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
+            : new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = ["digest", "applied", "leader"] } });
+
+        Assert.That(FileOf(outcome, "summary.md"), Does.Match("(?s)Describe 'leader'.*Describe 'applied'.*Describe 'digest'"));
+    }
+
+    private static TestedItem Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };
+}

@@ -1,0 +1,80 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns.Tests;
+
+/// <summary>A validation whose cases take their whole time limit on a clock of the test, and show what the test says.</summary>
+public abstract class ValidationFixture
+{
+    private protected static readonly TestedItem Held = new("one-vote", Validity.Valid, "seen");
+    private protected static readonly TestedItem Hit = new("catch-up/behind", Validity.Valid, "seen")
+    {
+        Pairs = 40,
+        Accidents = new Dictionary<string, int> { ["lost"] = 1 },
+        Tried = ["catch-up/behind: lost at message 1"],
+    };
+
+    private protected DirectoryInfo Folder { get; set; } = null!;
+    private protected List<CampaignCase> Played { get; set; } = null!;
+    private protected CampaignPlan Campaign { get; set; } = null!;
+
+    [SetUp]
+    public void Create() => (Folder, Played, Campaign) = (Directory.CreateTempSubdirectory("raft-torture-validation-"), [], PlanOf(10));
+
+    [TearDown]
+    public void Remove() => Folder.Delete(recursive: true);
+
+    private protected static CampaignPlan PlanOf(int minutes) =>
+        Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>());
+
+    private protected static CampaignPlan Expecting(params string[] ids) =>
+        PlanOf(10) with { Expected = new(ids.ToDictionary(id => id, _ => "ticket 7"), Expectations.None.Gaps) };
+
+    private protected static string FileOf(CampaignSummary outcome, string name) =>
+        CampaignFiles.Of(outcome, []).Single(file => file.Name == name).Text;
+
+    private protected static Sighting Broken(string rule, params string[] story) =>
+        new(rule, new LikelyCause(rule, Rule.Find(rule)!.Violation, "", ""), story, "sweep", "again")
+        {
+            ExplainedBy = Rule.Find(rule)!.FollowsFrom,
+            ReplayFlags = ["--rule", rule],
+        };
+
+    private protected static Sighting Seen(string cause, params string[] explainedBy) =>
+        new("seed 1", new LikelyCause(cause, "A guess.", "", ""), ["seen"], "run", "again") { ExplainedBy = explainedBy };
+
+    private protected static CaseResult Found(CampaignCase each, params Sighting[] sightings) =>
+        new(each.Number, Validity.Invalid) { Details = new() { Sightings = sightings } };
+
+    private protected static CaseResult Tested(CampaignCase each, params TestedItem[] items) =>
+        new(each.Number, items.Max(item => item.Validity)) { Details = new() { Items = items } };
+
+    /// <param name="play">Returns null for a case that finds nothing.</param>
+    private protected async Task<CampaignSummary> PlayAsync(
+        Func<CampaignCase, CaseResult?> play, string name = "first", Shard? shard = null, CancellationToken interrupt = default)
+    {
+        var directory = CampaignDirectory.At(Path.Combine(Folder.FullName, name), new(Campaign, "", shard ?? Shard.Whole));
+        var seconds = 0;
+        var player = new ScriptedPlayer((each, _) =>
+        {
+            Played.Add(each);
+            var result = play(each) ?? each.Method switch
+            {
+                Method.Rules => Tested(each, Held),
+                Method.Fuzz => Tested(each, Hit),
+                _ => ScriptedPlayer.Valid(each),
+            };
+            seconds += each.Method == Method.Check ? 0 : each.TimeLimitSeconds!.Value;
+            return result with { Seconds = seconds };
+        });
+        var run = new CampaignRun(directory.Identity.Plan, directory.Identity.Shard, directory, _ => player, _ => { })
+        {
+            Clock = () => TimeSpan.FromSeconds(seconds),
+        };
+        await run.PlayAsync(interrupt);
+        return CampaignSummary.Of(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
+    }
+}

@@ -1,0 +1,558 @@
+using System.Xml.Linq;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns.Tests;
+
+/// <summary>The schedule and the answer of a validation. <see cref="ValidationVerdictTests"/> has what decides its exit code.</summary>
+public class ValidationTests : ValidationFixture
+{
+    [Test]
+    public async Task A_sound_system_gets_each_method_within_the_budget_and_is_valid()
+    {
+        var outcome = await PlayAsync(_ => null);
+
+        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(outcome.Summary, Does.Match(
+            @"^no finding; 1 rule held, \d of 40 single faults and 0 combinations tried, \d runs? valid$"));
+    }
+
+    [Test]
+    public async Task Hours_bring_new_seeds_other_sizes_and_points()
+    {
+        Campaign = PlanOf(240);
+
+        await PlayAsync(_ => null);
+
+        var runs = Played.FindAll(each => each.Method == Method.Run);
+        Assert.That(runs.Select(each => each.Seed), Is.Unique);
+        Assert.That(runs.Select(each => each.NodesIn(Campaign)).Distinct(), Is.EquivalentTo([3, 4, 5]));
+        Assert.That(
+            Played.Where(each => each.Method == Method.Fuzz).Select(each => each.Seed).ToList(), Is.Unique.And.Count.GreaterThan(3));
+        Assert.That(Played.Count(each => each.Method == Method.Points), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task A_mistake_that_three_methods_meet_has_a_finding_for_each_id_which_point_to_one()
+    {
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Broken("own-vote", "a", "b"), Broken("durable-vote", "c", "d", "e")),
+            Method.Fuzz => Found(each, Seen("forgotten-vote", "durable-vote")),
+            Method.Run => Found(each, Seen("forgotten-own-vote", "own-vote")),
+            _ => null,
+        });
+
+        var finding = outcome.Mistakes[0];
+        Assert.That((outcome.Validity, finding.Id, finding.LikelyFrom), Is.EqualTo((Validity.Invalid, "durable-vote", (string?)null)));
+        Assert.That(finding.Result.Sighting!.Story, Is.EqualTo(["c", "d", "e"]));
+        Assert.That(outcome.Mistakes.Skip(1).Select(each => each.LikelyFrom), Is.EqualTo(Enumerable.Repeat("durable-vote", 3)));
+        Assert.That(XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(4));
+    }
+
+    [Test]
+    public async Task An_id_that_three_methods_meet_is_one_finding_with_the_shortest_story_of_a_trial()
+    {
+        string[][] stories = [[], ["a", "b", "c"], ["d", "e"], ["f"]];
+
+        var outcome = await PlayAsync(
+            each => each.Method == Method.Check ? null : Found(each, Seen("crash") with { Story = stories[(int)each.Method!] }));
+
+        Assert.That(outcome.Mistakes.Single().Result.Sighting!.Story, Is.EqualTo(["d", "e"]));
+        Assert.That(FileOf(outcome, "report.html"), Does.Contain("seen by rules, fuzz, run"));
+    }
+
+    [Test]
+    public async Task Different_mistakes_are_different_findings_and_an_early_failure_points_to_one()
+    {
+        var early = Seen("no-recovery", explainedBy: "durable-vote");
+
+        var outcome = await PlayAsync(each =>
+            each.Method == Method.Rules ? Found(each, early, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
+
+        Assert.That(
+            outcome.Mistakes.Select(finding => $"{finding.Id} {finding.LikelyFrom}"),
+            Is.EquivalentTo(["durable-vote ", "deposed-read ", "no-recovery durable-vote"]));
+    }
+
+    [Test]
+    public async Task The_worst_finding_comes_first_whichever_was_met_first()
+    {
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Seen("stall") with { Harm = Harm.Stall }, Seen("crash") with { Harm = Harm.NodeEnds }),
+            Method.Fuzz => Found(each, Seen("leaders") with { Harm = Harm.TwoLeaders }),
+            Method.Run => Found(each, Seen("crash") with { Harm = Harm.NodeEnds }, Seen("lost") with { Harm = Harm.WrongData }),
+            _ => null,
+        });
+
+        Assert.That(outcome.Mistakes.Select(finding => finding.Id), Is.EqualTo(["lost", "leaders", "crash", "stall"]));
+    }
+
+    [Test]
+    public async Task Every_sighting_is_in_exactly_one_finding([Range(1, 20)] int seed)
+    {
+        var (random, given) = (new Random(seed), new List<string>());
+
+        var outcome = await PlayAsync(each => Found(each, [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Draw())]));
+
+        var shown = outcome.Mistakes.SelectMany(finding => finding.Seen).SelectMany(seen => seen.Runs);
+        Assert.That(shown.Select(run => run.Result.Sighting!.Where), Is.EquivalentTo(given));
+
+        Sighting Draw()
+        {
+            given.Add($"place {given.Count}");
+            return Seen($"cause-{random.Next(5)}", $"cause-{random.Next(8)}") with { Where = given[^1] };
+        }
+    }
+
+    [Test]
+    public async Task A_finding_of_the_check_does_not_end_the_validation()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? Found(each, Seen("follower-read")) : null);
+
+        Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
+        Assert.That((outcome.Validity, outcome.Mistakes.Single().Id), Is.EqualTo((Validity.Invalid, "follower-read")));
+    }
+
+    [TestCase(1, Validity.Valid)]
+    [TestCase(int.MaxValue, Validity.Unknown)]
+    public async Task A_sweep_that_the_harness_made_fail_is_tried_again(int failures, Validity expected)
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules && failures-- > 0
+            ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "its process failed" }
+            : null);
+
+        Assert.That(Played.Count(each => each.Number == Played[1].Number), Is.EqualTo(2));
+        Assert.That(outcome.Validity, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task Nodes_that_start_only_in_a_run_make_the_verdict_unknown()
+    {
+        var outcome = await PlayAsync(each =>
+            each.Method is Method.Rules or Method.Fuzz ? MethodRun.LeftOut(each, "no node starts", isUnusable: true) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
+        Assert.That(outcome.Reservations, Does.Contain("rules could not run: no node starts"));
+    }
+
+    [Test]
+    public async Task A_later_search_knows_what_was_tried_and_found()
+    {
+        Campaign = PlanOf(240);
+
+        await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
+
+        var second = Played.Where(each => each.Method == Method.Fuzz).ElementAt(1);
+        Assert.That(second.Tried, Is.EqualTo(Hit.Tried));
+        Assert.That(second.Explained, Is.EqualTo(["durable-vote"]));
+    }
+
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task The_next_night_leaves_out_what_was_tried_until_all_pairs_have_had_their_turn(bool lackedTime)
+    {
+        string[] pairs = ["lost at message 12", "lost at repeat 1", "power-cut at disk 2", "power-cut at end"];
+        string[] tried = [.. pairs.Select(pair => $"{Hit.Name}: {pair}")];
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
+        var item = Hit with { Tried = tried, LackedTime = lackedTime };
+        var first = await PlayAsync(each => each.Method == Method.Fuzz ? Tested(each, item) : null);
+        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
+
+        await PlayAsync(_ => null, "second");
+
+        Assert.That(Played.First(each => each.Method == Method.Fuzz).Tried, Is.EqualTo(lackedTime ? tried : []));
+    }
+
+    [Test]
+    public async Task The_runs_take_turns_with_all_that_the_description_has()
+    {
+        Campaign = PlanOf(240) with { Loads = [new(null, "paced,membership"), new("txn-append", null)] };
+
+        await PlayAsync(_ => null);
+
+        Assert.That(
+            Played.Where(each => each.Method == Method.Run).Take(3).Select(each => new RunLoad(each.Workload, each.Nemesis)),
+            Is.EqualTo(Campaign.Loads.Prepend(new(null, null))));
+    }
+
+    [Test]
+    public void Runs_go_beside_one_sweep_but_not_beside_the_check()
+    {
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
+        var check = schedule.TakeNext([], limit: 2)!;
+        Assert.That(schedule.TakeNext([check], limit: 2), Is.Null);
+        schedule.Add(check, ScriptedPlayer.Valid(check));
+
+        var sweep = schedule.TakeNext([], limit: 2)!;
+        var run = schedule.TakeNext([sweep], limit: 2)!;
+
+        Assert.That((sweep.Method, run.Method), Is.EqualTo((Method.Rules, Method.Run)));
+        Assert.That(schedule.TakeNext([run], limit: 2)!.Method, Is.EqualTo(Method.Fuzz));
+    }
+
+    [TestCase(Validity.Valid, 500)]
+    [TestCase(Validity.Unknown, 440)]
+    public void One_search_gets_all_the_time_that_undecided_rules_leave(Validity rule, int seconds)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var check = schedule.TakeNext([], limit: 2)!;
+        schedule.Add(check, ScriptedPlayer.Valid(check));
+        var rules = schedule.TakeNext([], limit: 2)!;
+        now = TimeSpan.FromSeconds(100);
+        schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
+
+        var search = schedule.TakeNext([], limit: 2)!;
+
+        Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
+    }
+
+    [TestCase(1, 21)]
+    [TestCase(9, 240)]
+    [TestCase(10, 300)]
+    [TestCase(240, 600)]
+    public async Task Rules_exceed_their_share_only_where_the_search_keeps_five_minutes(int minutes, int seconds)
+    {
+        Campaign = PlanOf(minutes);
+
+        await PlayAsync(_ => null);
+
+        Assert.That(Played.First(each => each.Method == Method.Rules).TimeLimitSeconds, Is.EqualTo(seconds));
+    }
+
+    /// <remarks>The pool goes down to one case when a run is late.</remarks>
+    [TestCase(100, 210)]
+    [TestCase(200, 300)]
+    [TestCase(280, 320)]
+    public void The_search_of_a_slow_system_exceeds_its_share_although_runs_wait(int rulesSeconds, int seconds)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var rules = BeginRulesAndPassRun(schedule);
+        now = TimeSpan.FromSeconds(rulesSeconds);
+        schedule.Add(rules, Tested(rules, Held) with { Seconds = rulesSeconds });
+
+        var search = schedule.TakeNext([], limit: 1)!;
+
+        Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
+    }
+
+    [TestCase(Validity.Valid, Method.Run, 45)]
+    [TestCase(Validity.Unknown, Method.Rules, 60)]
+    public void No_run_takes_the_time_that_the_search_has_left_for_undecided_rules(Validity rule, Method method, int seconds)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var rules = BeginRulesAndPassRun(schedule);
+        schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
+        var search = schedule.TakeNext([], limit: 2)!;
+        now = TimeSpan.FromSeconds(540);
+        schedule.Add(search, Tested(search, Hit));
+
+        var last = schedule.TakeNext([], limit: 1)!;
+
+        Assert.That((last.Method, last.TimeLimitSeconds), Is.EqualTo((method, seconds)));
+    }
+
+    [TestCase(600, false)]
+    [TestCase(630, true)]
+    public void A_case_is_ended_soon_after_the_budget(int seconds, bool mustEnd)
+    {
+        var now = TimeSpan.Zero;
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        var first = schedule.TakeNext([], limit: 1)!;
+
+        now = TimeSpan.FromSeconds(seconds);
+
+        Assert.That(schedule.MustEnd(first), Is.EqualTo(mustEnd));
+    }
+
+    [TestCase("durable-vote", Validity.Valid)]
+    [TestCase("figure-8", Validity.Invalid)]
+    public async Task An_expected_finding_is_shown_and_only_another_one_decides_the_verdict(string second, Validity validity)
+    {
+        Campaign = Expecting("durable-vote");
+
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Broken("durable-vote", "a")),
+            Method.Run => Found(each, Broken(second, "b")),
+            _ => null,
+        });
+
+        Assert.That((outcome.Validity, outcome.Mistakes[^1].Id), Is.EqualTo((validity, "durable-vote")));
+        Assert.That(FileOf(outcome, "summary.md"), Does.Contain("expected: ticket 7"));
+        var failures = XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure");
+        Assert.That(failures.Count(), Is.EqualTo(validity == Validity.Valid ? 0 : 1));
+    }
+
+    [TestCase(Validity.Unknown, "figure-8 was not tested: pre-votes")]
+    [TestCase(Validity.Valid, "figure-8 was tested: remove it from the expected gaps")]
+    public async Task An_expected_gap_keeps_the_verdict_valid_and_the_answer_says_what_is_no_longer_needed(Validity rule, string note)
+    {
+        Campaign = Campaign with
+        {
+            Expected = new(
+                new Dictionary<string, string> { ["one-vote"] = "ticket 7" },
+                new Dictionary<string, string> { ["figure-8"] = "pre-votes" }),
+        };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, new("figure-8", rule, "")) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(
+            outcome.Answer!.ExpectationNotes,
+            Is.EqualTo(["one-vote was tried and did not show: remove it from the expected findings", note]));
+    }
+
+    [Test]
+    public async Task After_a_wrong_description_nothing_is_tested_and_the_verdict_is_unknown()
+    {
+        var outcome = await PlayAsync(each => new(each.Number, Validity.Unknown) { Sentence = "no node starts" });
+
+        Assert.That(Played.Select(each => each.Method), Is.EqualTo([Method.Check]));
+        Assert.That(
+            (outcome.Validity, outcome.Reservations.Single()),
+            Is.EqualTo((Validity.Unknown, "the check of the description has failed: no node starts")));
+    }
+
+    [Test]
+    public async Task A_method_that_cannot_run_is_tried_once_and_named()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? MethodRun.LeftOut(each, "needs 3 nodes") : null);
+
+        Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
+        Assert.That((outcome.Validity, outcome.Answer!.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
+        Assert.That(outcome.Summary, Does.EndWith("left out: fuzz"));
+    }
+
+    [Test]
+    public async Task A_stop_at_the_first_finding_is_the_first_reason_for_what_was_not_tested()
+    {
+        Campaign = Campaign with { RunFlags = [Validation.StopFlag] };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
+
+        Assert.That(Played.Select(each => each.Method), Is.EqualTo([Method.Check, Method.Rules]));
+        Assert.That(outcome.Answer!.Gaps[0].Title, Is.EqualTo("Leave out --stop-at-violation"));
+    }
+
+    [Test]
+    public async Task Without_any_method_that_can_run_the_verdict_is_unknown()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? null : MethodRun.LeftOut(each, "no"));
+
+        Assert.That((outcome.Validity, outcome.Reservations.Single()), Is.EqualTo((Validity.Unknown, "nothing was tested")));
+    }
+
+    [TestCase(true, Validity.Valid)]
+    [TestCase(false, Validity.Unknown)]
+    public async Task An_undecided_rule_is_tried_again_alone_and_decides_the_verdict(bool holdsThen, Validity expected)
+    {
+        Campaign = PlanOf(60);
+
+        var outcome = await PlayAsync(each => each.Method != Method.Rules ? null : Tested(
+            each, Held, new("figure-8", holdsThen && each.Rules is not null ? Validity.Valid : Validity.Unknown, "the time was up")));
+
+        var again = Played.Where(each => each.Method == Method.Rules).ElementAt(1);
+        Assert.That(again.Rules, Is.EqualTo(["figure-8"]));
+        Assert.That(again.TimeLimitSeconds, Is.EqualTo(60));
+        Assert.That(outcome.Validity, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task Runs_that_are_all_undecided_make_the_verdict_unknown()
+    {
+        Campaign = PlanOf(15);
+
+        var outcome = await PlayAsync(
+            each => each.Method == Method.Run ? new(each.Number, Validity.Unknown) { Sentence = "no kill" } : null);
+
+        Assert.That(
+            (outcome.Validity, outcome.Reservations.Single()),
+            Is.EqualTo((Validity.Unknown, "run has passed nothing in 2 attempts: no kill")));
+    }
+
+    [Test]
+    public async Task What_is_missing_is_named_with_what_it_unlocks_and_root_comes_first()
+    {
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Tested(each, Held, Needs("durable-entry"), Needs("old-reply")),
+            Method.Fuzz => new(each.Number, Validity.Valid)
+            {
+                Details = new() { Items = [Hit, Needs("transfer/equal"), Needs("transfer/behind")], Lacks = ["transfer", "root"] },
+            },
+            _ => null,
+        });
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(
+            outcome.Answer!.Gaps.Where(gap => gap.Names.Count > 0).Select(gap => $"{gap.Title}: {string.Join(' ', gap.Names)}"),
+            Is.EqualTo([
+                "Run as root: durable-entry", "Describe 'transfer' under 'operator' in the target file: transfer/equal transfer/behind",
+                "needs more: old-reply",
+            ]));
+
+        static TestedItem Needs(string name) => new(name, Validity.Unknown, "needs more") { IsSkipped = true };
+    }
+
+    [Test]
+    public async Task A_resumed_validation_repeats_nothing_and_has_only_the_rest_of_its_budget()
+    {
+        Assert.That(() => PlayAsync(each => each.Method == Method.Fuzz ? throw new OperationCanceledException() : null), Throws.Exception);
+        Played.Clear();
+
+        await PlayAsync(_ => null);
+
+        Assert.That(Played[0].Method, Is.EqualTo(Method.Fuzz));
+        Assert.That(Played.Sum(each => each.TimeLimitSeconds), Is.InRange(270, 300));
+    }
+
+    [Test]
+    public async Task A_sweep_that_was_interrupted_after_a_finding_runs_again_and_keeps_it()
+    {
+        using var interrupt = new CancellationTokenSource();
+        await PlayAsync(each => each.Method == Method.Rules ? Interrupted(each) : null, interrupt: interrupt.Token);
+        Played.Clear();
+
+        var outcome = await PlayAsync(_ => null);
+
+        Assert.That(Played[0].Method, Is.EqualTo(Method.Rules));
+        Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule held"));
+
+        CaseResult Interrupted(CampaignCase each)
+        {
+            interrupt.Cancel();
+            var found = Found(each, Broken("durable-vote", "a"));
+            return found with { Details = found.Details! with { IsInterrupted = true } };
+        }
+    }
+
+    [TestCase(Validity.Invalid, FindingTrend.Ongoing)]
+    [TestCase(Validity.Valid, FindingTrend.Gone)]
+    [TestCase(Validity.Unknown, FindingTrend.NotTried)]
+    public async Task The_next_night_has_new_seeds_and_tries_the_finding_first(Validity replay, FindingTrend expected)
+    {
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
+        var always = Broken("durable-vote", "a") with { Rate = new(20, 20) };
+        var first = await PlayAsync(each => each.Method == Method.Rules ? Found(each, always) : null);
+        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        var seeds = Played.ConvertAll(each => each.Seed);
+        (Campaign, Played) = (TrendFile.Continue(trend, Campaign), []);
+
+        var second = await PlayAsync(
+            each => each.Known is null ? null
+                : replay == Validity.Invalid ? Found(each, Broken("durable-vote", "a"))
+                : new CaseResult(each.Number, replay),
+            "second");
+
+        Assert.That(Played[1].Known!.Flags, Is.EqualTo(["--rule", "durable-vote"]));
+        Assert.That(Played.Where(each => each.Known is null).Select(each => each.Seed), Has.All.GreaterThan(seeds.Max()));
+        var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
+        Assert.That(FindingLife.Of(nights).Single().Stage, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task A_stop_at_the_first_finding_still_tries_every_known_one()
+    {
+        var trend = Path.Combine(Folder.FullName, "trend.jsonl");
+        var first = await PlayAsync(
+            each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
+        TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
+        (Campaign, Played) = (TrendFile.Continue(trend, Campaign with { RunFlags = [Validation.StopFlag] }), []);
+
+        var second = await PlayAsync(each => each.Known is { } known ? Found(each, Broken(known.Flags[1], "a")) : null, "second");
+
+        var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
+        Assert.That(FindingLife.Of(nights).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing, FindingTrend.Ongoing]));
+        Assert.That(Played.Where(each => each.Known is null).Select(each => each.Method), Is.EqualTo([Method.Check]));
+    }
+
+    [Test]
+    public async Task Shards_each_check_the_description_and_share_no_other_case()
+    {
+        foreach (var index in new[] { 1, 2 })
+        {
+            var part = await PlayAsync(_ => null, $"part-{index}", new Shard(index, 2));
+            File.WriteAllText(Path.Combine(Folder.FullName, $"part-{index}", "results.json"), FileOf(part, "results.json"));
+        }
+
+        var merged = ShardMerger.Merge([.. Folder.GetDirectories().Select(part => part.FullName)], Folder.FullName, Assert.Fail);
+
+        Assert.That(Played.Count(each => each.Method == Method.Check), Is.EqualTo(2));
+        Assert.That(Played.Where(each => each.Method != Method.Check).Select(each => each.Number), Is.Unique);
+        Assert.That(merged.Validity, Is.EqualTo(Validity.Valid));
+    }
+
+    [Test]
+    public async Task The_words_of_a_node_stay_text()
+    {
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("majority", "<script>\e[2J")) : null);
+
+        Assert.That(FileOf(outcome, "report.html"), Does.Contain("&lt;script&gt;").And.Not.Contain("<script>"));
+        Assert.That(FileOf(outcome, "summary.md").Any(letter => letter == '\e'), Is.False);
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "a shell stands in for the program")]
+    public async Task A_shrunk_plan_runs_again_with_the_flags_that_describe_the_nodes_today()
+    {
+        var plan = new CampaignPlan { RunFlags = ["--time-limit=30", "--node-arg", "--rate", "--nemesis", "kill", "--node-arg=cured"] };
+        var directory = CampaignDirectory.At(Folder.FullName, new(plan, "", Shard.Whole));
+        var seen = Path.Combine(Folder.FullName, "seen");
+        string[] program = ["sh", "-c", """echo "$@" > "$0"; for last; do :; done; cat "$last" >> "$0" """, seen];
+        const string shrunk = "seed: 1\nnode-arguments: [broken]\nscenario: [kill leader]";
+        var known = new KnownFinding("local", "my.yaml", "stale read", 1) { Plan = shrunk };
+
+        await new RealCases(plan, directory, program, _ => [], new(1, _ => { }))
+            .PlayAsync(new(0, "local", "my.yaml", null, null, 1) { Known = known }, CancellationToken.None);
+
+        Assert.That(File.ReadAllText(seen), Does.StartWith("run --node-arg --rate --node-arg=cured --out"));
+        Assert.That(File.ReadAllText(seen), Does.Contain("kill leader").And.Not.Contain("broken"));
+    }
+
+    [Test]
+    public async Task A_case_whose_process_leaves_no_result_is_a_failure_of_the_harness([Values(null, "it was killed")] string? problem)
+    {
+        var directory = CampaignDirectory.At(Folder.FullName, new(Campaign, "", Shard.Whole));
+        var subject = new ValidationSubject(new Plan { Seed = 1 }, system: null, plan => plan);
+        var cases = new ValidationCases(subject, directory, (_, _, _) => Task.FromResult(problem));
+
+        var (result, _) = await cases.PlayAsync(
+            new(0, "local", "reference", null, null, 1) { Method = Method.Run, TimeLimitSeconds = 5 }, CancellationToken.None);
+
+        Assert.That(
+            (result!.Validity, result.IsHarnessFailure, result.Sentence),
+            Is.EqualTo((Validity.Unknown, true, problem ?? "it left no result")));
+    }
+
+    [Test]
+    public async Task A_wrong_step_of_the_check_that_is_no_finding_lets_the_rest_run_but_is_not_valid()
+    {
+        var outcome = await PlayAsync(each => each.Method != Method.Check ? null
+            : new(each.Number, Validity.Valid) { Details = new() { FailedStep = "large value: no answer" } });
+
+        Assert.That(Played.Select(each => each.Method), Does.Contain(Method.Run));
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Unknown));
+        Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
+    }
+
+    private static CampaignCase BeginRulesAndPassRun(ValidationSchedule schedule)
+    {
+        var check = schedule.TakeNext([], limit: 2)!;
+        schedule.Add(check, ScriptedPlayer.Valid(check));
+        var rules = schedule.TakeNext([], limit: 2)!;
+        var run = schedule.TakeNext([rules], limit: 2)!;
+        schedule.Add(run, ScriptedPlayer.Valid(run));
+        return rules;
+    }
+}

@@ -1,0 +1,248 @@
+using System.Text.Json;
+using System.Xml.Linq;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Methods;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
+using static RaftTorture.Lockstep.TrialOutcome;
+
+namespace RaftTorture.Campaigns.Tests;
+
+/// <summary>Nothing that a trial has shown is lost on the way to the exit code of a validation, or to its trend.</summary>
+public class ValidationVerdictTests : ValidationFixture
+{
+    private const string NilPointer = "crash-panic-nil-pointer";
+
+    private static readonly string[] Ids = ["durable-vote", "own-vote", "lost-write", "stuck-leader", "crash-in-install"];
+
+    private int _nights;
+
+    private string Trend => Path.Combine(Folder.FullName, "trend.jsonl");
+
+    /// <summary>A valid validation with drawn expectations is run again, with one more trial in one attempt of a drawn case.</summary>
+    [Test]
+    public async Task A_further_failed_or_unresolved_trial_leaves_the_verdict_valid_only_if_its_own_id_is_listed()
+    {
+        var verdicts = new HashSet<Validity>();
+        for (var number = 0; number < TestSize.Cases(quick: 300, full: 3000); number++)
+        {
+            var random = new Random((int)(TestSize.Seed(1) % 1000) * 3000 + number);
+            string[] listed = [.. Ids.Where(_ => random.Next(3) == 0)];
+            var known = listed.Where(_ => random.Next(2) == 0).Select(id => Draw(id, random)).ToArray();
+            (Campaign, Played) = (Expecting(listed), []);
+            Assert.That((await PlayAsync(each => Passing(each, known), $"before-{number}")).Validity, Is.EqualTo(Validity.Valid));
+            var target = Played.Where(each => each.Method != Method.Check).ElementAt(random.Next(Played.Count - 1));
+            var (failure, ending) = (random.Next(3) == 0 ? null : Draw(Ids[random.Next(Ids.Length)], random), random.Next(3));
+            Played = [];
+
+            var outcome = await PlayAsync(Play, $"after-{number}");
+
+            var isLost = ending == 1 && Played.Count(each => each.Number == target.Number) == 1;
+            var wanted = failure is not null && !listed.Contains(failure.Id) ? Validity.Invalid
+                : failure is null || isLost ? Validity.Unknown
+                : Validity.Valid;
+            Assert.That(outcome.Validity, Is.EqualTo(wanted), $"case {number}: {failure?.Id} in {target}");
+            Assert.That(failure is null || outcome.Mistakes.Any(finding => finding.Id == failure.Id), $"case {number}");
+            verdicts.Add(outcome.Validity);
+
+            // The first attempt has the trial, and ends well, with a failure of the harness, or interrupted. A repeat does not decide it.
+            CaseResult? Play(CampaignCase each)
+            {
+                if (each.Number != target.Number || Played.Count(other => other.Number == each.Number) > 1)
+                    return Passing(each, known);
+                var result = Passing(each, failure is null ? known : [.. known, failure])!;
+                LedgerEntry[] added = failure is null ? [new(SubjectOf(each), new Unresolved("no answer")) { Trial = "added" }] : [];
+                return result with
+                {
+                    IsHarnessFailure = ending == 1,
+                    Details = result.Details! with { Ledger = [.. result.Details.Ledger!, .. added], IsInterrupted = ending == 2 },
+                };
+            }
+        }
+
+        Assert.That(verdicts, Is.EquivalentTo(Enum.GetValues<Validity>()));
+
+        static Sighting Draw(string id, Random random) =>
+            Seen(id, [.. Ids.Where(other => other != id && random.Next(2) == 0)]) with { Harm = (Harm)random.Next(5) };
+    }
+
+    [Test]
+    public async Task Lost_data_that_an_expected_rule_might_explain_are_a_finding_in_every_file()
+    {
+        Campaign = Expecting("durable-vote");
+        var lost = Seen("diverged-since-restart", explainedBy: "durable-vote") with { Harm = Harm.WrongData };
+
+        var outcome = await PlayAsync(each => Passing(each, each.Method == Method.Rules ? [Broken("durable-vote", "a")] : [lost]));
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Invalid));
+        var failed = XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Single().Parent!;
+        Assert.That(failed.Attribute("name")!.Value, Is.EqualTo(lost.Id));
+        Assert.That(FileOf(outcome, "results.sarif"), Does.Contain($"\"ruleId\": \"{lost.Id}\""));
+        Assert.That(FileOf(outcome, "report.html"), Does.Contain($"<small>{lost.Id}, "));
+        var first = JsonDocument.Parse(FileOf(outcome, "results.json")).RootElement.GetProperty("mistakes")[0];
+        Assert.That($"{first.GetProperty("signature")} {first.GetProperty("likelyFrom")}", Is.EqualTo($"{lost.Id} durable-vote"));
+    }
+
+    [Test]
+    public async Task What_an_expected_crash_blocks_is_undecided_until_the_printed_section_is_pasted()
+    {
+        var findings = new Dictionary<string, string> { ["crash"] = "ticket #7: \"soon\"" };
+        Campaign = Campaign with { Expected = Expectations.None with { Findings = findings } };
+
+        var outcome = await PlayAsync(Play);
+
+        Assert.That(outcome.Reservations.Single(), Does.Contain("durable-entry"));
+        Assert.That(outcome.Answer!.Gaps.Select(gap => gap.Title), Does.Contain("Fix crash"));
+        Assert.That(FileOf(outcome, "summary.md"), Does.Contain(
+            """
+            expected:
+              findings:
+                crash: "ticket #7: \"soon\""
+              gaps:
+                durable-entry: blocked by crash
+            """));
+        Campaign = Campaign with { Expected = outcome.Answer.ToExpect };
+        Assert.That((await PlayAsync(Play, "second")).Validity, Is.EqualTo(Validity.Valid));
+
+        static CaseResult? Play(CampaignCase each) => each.Method != Method.Rules ? null
+            : With(each, [Seen("crash")], new(Held.Name, new Passed()), new("durable-entry", new Failed("crash", Harm.NodeEnds)));
+    }
+
+    [Test]
+    public async Task A_method_without_a_pass_is_unknown_although_its_failures_and_their_rules_are_expected()
+    {
+        Campaign = Expecting("crash");
+        Campaign = Campaign with { Expected = Campaign.Expected! with { Gaps = new Dictionary<string, string> { ["one-vote"] = "" } } };
+        var crash = new LedgerEntry("one-vote", new Failed("crash", Harm.NodeEnds));
+
+        var outcome = await PlayAsync(each => each.Method == Method.Rules ? With(each, [Seen("crash")], crash) : null);
+
+        Assert.That(outcome.Reservations.Single(), Does.StartWith("rules has passed nothing"));
+    }
+
+    [Test]
+    public async Task A_method_that_is_listed_as_a_gap_need_not_pass()
+    {
+        Campaign = Campaign with { Expected = Expectations.None with { Gaps = new Dictionary<string, string> { ["fuzz"] = "no time" } } };
+
+        var outcome = await PlayAsync(
+            each => each.Method == Method.Fuzz ? With(each, [], new LedgerEntry(Hit.Name, new Missed("no time"))) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(outcome.Answer!.ExpectationNotes, Is.EqualTo(["fuzz was not tested: no time"]));
+    }
+
+    [TestCase("valid", Validity.Valid)]
+    [TestCase("stalls", Validity.Invalid)]
+    [TestCase("misses", Validity.Unknown)]
+    public void A_stall_on_an_overloaded_machine_is_repeated_alone_in_time_that_the_search_leaves(string repeat, Validity validity)
+    {
+        var (now, lines) = (TimeSpan.Zero, new List<CaseResult>());
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
+        End(schedule.TakeNext([], limit: 2)!);
+        End(schedule.TakeNext([], limit: 2)!);
+        var search = schedule.TakeNext([], limit: 2)!;
+        var run = schedule.TakeNext([search], limit: 2)!;
+        End(run, LateRun(run, "liveness", Validity.Invalid));
+        now = TimeSpan.FromSeconds(600 - run.TimeLimitSeconds!.Value);
+
+        Assert.That(schedule.MustEnd(search), Is.True);
+        End(search);
+        var again = schedule.TakeNext([], limit: 2)!;
+        Assert.That((again.Number, schedule.TakeNext([again], limit: 2)), Is.EqualTo((run.Number, (CampaignCase?)null)));
+        End(again, repeat == "misses" ? LateRun(again, "faults", Validity.Unknown) : LateRun(again, "liveness", validity));
+
+        Assert.That(CampaignSummary.Of(Campaign, Shard.Whole, new(lines, [], [])).Validity, Is.EqualTo(validity));
+
+        void End(CampaignCase each, CaseResult? result = null) =>
+            lines.Add(schedule.Add(each, result ?? Passing(each, []) ?? ScriptedPlayer.Valid(each))!);
+
+        static CaseResult LateRun(CampaignCase each, string checker, Validity validity)
+        {
+            var verdict = Verdict.Compose("run", [new(checker, validity, "n3 did not catch up")]);
+            var record = new RunRecord(new() { Seed = 1 }, [], [], [], [], verdict, [new(RunRecord.Lateness, "20")]);
+            return MethodRun.ResultOf(each, record, validity == Validity.Invalid ? [Seen("stall") with { Harm = Harm.Stall }] : [], false);
+        }
+    }
+
+    [Test]
+    public async Task A_check_that_was_given_up_is_named_with_how_often()
+    {
+        var skipped = new LedgerEntry(Hit.Name, new Skipped("whether each majority serves", "the voters changed")) { Count = 9 };
+
+        var outcome = await PlayAsync(each =>
+            each is { Method: Method.Fuzz, Seed: 1 } ? With(each, [], new(Hit.Name, new Passed()), skipped) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(
+            FileOf(outcome, "summary.md"),
+            Does.Contain("Not checked whether each majority serves: in 9 tests, because the voters changed"));
+    }
+
+    [TestCase(Validity.Valid, "install")]
+    [TestCase(Validity.Invalid, "install", "handover")]
+    public async Task An_id_of_an_earlier_version_excuses_one_of_the_places_that_it_named(Validity validity, params string[] places)
+    {
+        Campaign = Expecting(NilPointer);
+
+        var outcome = await PlayAsync(each => Passing(each, [.. places.Select(CrashIn)]));
+
+        Assert.That((outcome.Validity, outcome.Mistakes.Count(each => each.Expected is not null)), Is.EqualTo((validity, 1)));
+        Assert.That(outcome.Answer!.ExpectationNotes.Single(), Does.StartWith($"{NilPointer} is now called {outcome.Mistakes[^1].Id}"));
+        Assert.That(outcome.Answer.ToExpect?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Mistakes.Select(each => each.Id)));
+    }
+
+    [Test]
+    public async Task A_finding_keeps_its_history_under_its_new_id()
+    {
+        await NightAsync(each => Passing(each, [Seen(NilPointer)]));
+
+        var life = await NightAsync(each => Passing(each, [CrashIn("install")]));
+
+        Assert.That((life.Signature, life.Stage, life.Campaigns), Is.EqualTo(($"{NilPointer}-in-install", FindingTrend.Ongoing, 2)));
+    }
+
+    [Test]
+    public async Task A_finding_that_shows_in_3_of_10_runs_is_gone_after_ten_replays_of_several_nights()
+    {
+        Campaign = PlanOf(60);
+        var rare = Seen("lost-write") with { Rate = new(3, 10) };
+        await NightAsync(each => each is { Method: Method.Run, Seed: 1 } ? Passing(each, [rare]) : null);
+        var lives = new List<string>();
+
+        for (var night = 0; night < 4; night++)
+            lives.Add(await NightAsync(_ => null) is var life ? $"{life.Stage} {life.Replays}" : "");
+
+        Assert.That(lives, Is.EqualTo(["NotTried (3, 10)", "NotTried (6, 10)", "NotTried (9, 10)", "Gone (10, 10)"]));
+    }
+
+    private static Sighting CrashIn(string function) => Seen($"{NilPointer}-in-{function}") with { FormerId = NilPointer };
+
+    private static string SubjectOf(CampaignCase each) =>
+        each.Method switch { Method.Rules => Held.Name, Method.Fuzz => Hit.Name, _ => Ledger.WholeMethod };
+
+    /// <summary>A case that passes a trial, and has these failures in others. Null for the check.</summary>
+    private static CaseResult? Passing(CampaignCase each, Sighting[] failures) => each.Method == Method.Check ? null : With(
+        each, failures,
+        [new(SubjectOf(each), new Passed()), .. failures.Select(e => new LedgerEntry(SubjectOf(each), new Failed(e.Id, e.Harm)))]);
+
+    private static CaseResult With(CampaignCase each, Sighting[] sightings, params LedgerEntry[] ledger) =>
+        new(each.Number, sightings.Length > 0 ? Validity.Invalid : Validity.Valid)
+        {
+            Details = new() { Ledger = ledger, Sightings = sightings },
+        };
+
+    /// <returns>The only finding of the trend after it.</returns>
+    private async Task<FindingLife> NightAsync(Func<CampaignCase, CaseResult?> play)
+    {
+        var first = Campaign;
+        Campaign = TrendFile.Continue(Trend, first);
+        var point = TrendPoint.Of(await PlayAsync(play, $"night-{++_nights}"), DateTimeOffset.UnixEpoch.AddDays(_nights));
+        Campaign = first;
+        point = point with { Systems = [point.Systems[0] with { Seconds = _nights }] };
+        return FindingLife.Of(TrendFile.Add(Trend, point, Assert.Fail)).Single();
+    }
+}

@@ -1,0 +1,90 @@
+using RaftTorture.EndToEnd.Tests.Machine;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary>A target that cannot be tortured is named in one line, with the last words of its log, and leaves nothing behind.</summary>
+[Platform("Linux", Reason = "each node needs an address of its own on loopback")]
+[Parallelizable(ParallelScope.All), FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+public sealed class BadTargetTests
+{
+    private const string Server = "python3 -u -m http.server {port.client} --bind {ip} --directory {here}";
+
+    private DirectoryInfo _folder = null!;
+
+    [SetUp]
+    public void Make() => _folder = Directory.CreateTempSubdirectory("raft-torture-target-");
+
+    [TearDown]
+    public void Remove() => _folder.Delete(recursive: true);
+
+    [TestCase("sh -c 'echo made of cheese >&2; exit 3'", "node n1 ended with code 3 before it was ready; its log ends: made of cheese", TestName = "A_target_that_dies_at_once")]
+    [TestCase("sh -c 'echo thinking; exec tail -f {here}/target.yaml'", "within 2 s; its log ends: thinking", 2, TestName = "A_target_that_never_gets_ready")]
+    [SlowCase($"sh -c 'exec {Server}'", "no client was served within 10 s: a read through n1: no rule for the answer 404",
+        TestName = "A_target_that_answers_garbage")]
+    [SlowCase($"sh -c '(setsid {Server} &); exec tail -f {{here}}/target.yaml'", "let its command be the node itself", 10,
+        "{status: 404, then: absent}", TestName = "A_target_that_ignores_a_kill")]
+    [TestCase($"sh -c '[ ! -e {{here}}/once ] || exit 3; touch {{here}}/once; exec {Server}'", "did not start again: node n1 ended with code 3", 10, "{status: 404, then: absent}", TestName = "A_target_that_starts_only_once")]
+    [TestCase("no-such-raft", "no-such-raft", TestName = "A_target_that_is_not_installed")]
+    public async Task Is_named_in_a_line(string command, string complaint, int within = 10, string answer = "{status: 200, then: ok}")
+    {
+        var file = Path.Combine(_folder.FullName, "target.yaml");
+        Write(file, command, within, answer);
+        using var run = Start(file);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.InternalError), output + error);
+        Assert.That(error.Split('\n', StringSplitOptions.RemoveEmptyEntries), Has.Length.EqualTo(1), error);
+        Assert.That(error, Does.Contain(complaint).And.Contain("its log "));
+        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "summary.md")), Does.StartWith("### ? unknown").And.Contain("| start |"));
+        Assert.That(TortureRun.ProcessesWith(_folder.FullName), Is.Empty);
+    }
+
+    [Test]
+    public async Task A_node_that_crashes_when_it_starts_again_is_a_finding()
+    {
+        var file = Path.Combine(_folder.FullName, "target.yaml");
+        Write(file, $"sh -c '[ ! -e {{here}}/once ] || kill -SEGV $$; touch {{here}}/once; exec {Server}'", 10, "{status: 404, then: absent}");
+        using var run = Start(file, "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(run.Part("processes"), Is.EqualTo("invalid"));
+    }
+
+    [TestCase("docker", "the engine has no image raft-torture-tests/no-such-raft:1: docker pull raft-torture-tests/no-such-raft:1, or correct its name")]
+    [TestCase("local", "there is no command that starts a node, only an image: use --world docker")]
+    [UsesDockerEngine]
+    public async Task A_target_whose_image_cannot_be_had_is_named_in_a_line(string world, string complaint)
+    {
+        Need.Engine();
+        var file = Path.Combine(_folder.FullName, "target.yaml");
+        File.WriteAllText(file, """
+            image: raft-torture-tests/no-such-raft:1
+            arguments: [--id, "{node}"]
+            ports: {client: 8000}
+            read: {request: "GET /{key}", answers: [{status: 200, then: ok}]}
+            write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+            """);
+        using var run = TortureRun.Start("--system", file, "--world", world, "--node-count", "1", "--nemesis", "kill", "--time-limit", "5", "--seed", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.InternalError), output + error);
+        Assert.That(error, Is.EqualTo($"raft-torture: {complaint}\n"));
+        await Remains.GoneFromEngineAsync(run);
+    }
+
+    private static TortureRun Start(string file, params string[] flags) =>
+        TortureRun.Start(["--system", file, "--world", "local", "--node-count", "1", "--nemesis", "kill", "--time-limit", "5", "--seed", "1", .. flags]);
+
+    private static void Write(string file, string command, int within, string answer) => File.WriteAllText(file, $$$"""
+        command: [{{{command.Replace("sh -c ", "sh, -c, ")}}}]
+        ports: {client: 8000}
+        ready: {within: {{{within}}}}
+        read: {request: "GET /{key}", answers: [{{{answer}}}]}
+        write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+        """);
+}

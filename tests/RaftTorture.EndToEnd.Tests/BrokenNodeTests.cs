@@ -1,0 +1,51 @@
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary>The same command on nodes that must not pass.</summary>
+[Platform("Linux", Reason = "pauses nodes and looks for processes in /proc")]
+[Parallelizable]
+public class BrokenNodeTests
+{
+    /// <summary>The run ends when it has found the bug. The time limit only guards against a run that never does.</summary>
+    private static readonly string[] UntilViolation = ["--stop-at-violation", "--time-limit", "900"];
+
+    [OneTimeSetUp]
+    public void TakeTimeOnlyInCi() => BeyondSdk.SkipUnlessOn("a few minutes");
+
+    /// <remarks>
+    /// A leader steps down when the longest election timeout is over without an answer, and others campaign after any timeout from the range: with a
+    /// wide one the old leader serves for a second beside the next.
+    /// </remarks>
+    [Test]
+    public async Task A_leader_that_serves_reads_without_its_quorum_is_found_by_what_clients_saw()
+    {
+        using var run = TortureRun.StartBroken("Q01", [
+            "--nemesis", "partition", "--partition-targets", "primary", "--nemesis-interval", "2", "--concurrency", "3n",
+            "--rate", "500", "--seed", "11", .. UntilViolation,
+            "--node-arg=--election-timeout-ms", "--node-arg=300-2000"]);
+
+        var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(15));
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(run.Part("linearizable"), Is.EqualTo("invalid"));
+    }
+
+    /// <remarks>
+    /// A transfer raises the term, and then all nodes are killed and forget vote and term: they elect a leader in a term that is over. It
+    /// finds entries of later terms in its own log and its always-on promise stops it, which the harness sees; or entries of one index
+    /// and term differ, which clients see.
+    /// </remarks>
+    [Test, Slow]
+    public async Task A_vote_forgotten_over_a_restart_is_found()
+    {
+        using var run = TortureRun.StartBroken("E02", [
+            "--nemesis", "transfer", "--trigger", "kill all when leader-elected after 500ms", "--nemesis-interval", "2", "--rate", "300",
+            "--liveness-limit", "5", "--seed", "12", .. UntilViolation]);
+
+        var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(15));
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(new[] { run.Part("processes"), run.Part("linearizable") }, Has.Some.EqualTo("invalid"));
+    }
+}

@@ -1,0 +1,64 @@
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary>Copies of tiny-raft that use their disks in other ways, in lockstep on real loop disks.</summary>
+[Parallelizable, Order(5)]
+public class DiskMistakeTests : SweepFixture
+{
+    private const string Flush = "os.fsync(self.file.fileno())", Open = "open(self.path, \"ab\")";
+
+    private const string FlushTwice = "try: os.fsync(self.file)\n            except OSError: os.fsync(self.file)";
+
+    private const string WriteId = "name = os.path.join(directory, 'id')\n"
+        + "        if not os.path.exists(name): own = open(name, 'wb', 0); own.write(b'1'); os.fsync(own)\n"
+        + "        int(open(name).read())\n        whole = 0";
+
+    [SetUp]
+    public void RequireDisks() => Need.LoopDisks();
+
+    [TestCase(Flush, FlushTwice, 2, "calls fsync on 'raft.jsonl', which fails with EIO")]
+    [TestCase(
+        Flush, "os.rename(self.path, self.path + '.new'); os.fsync(self.file); os.rename(self.path + '.new', self.path)", 0,
+        "the rename of 'raft.jsonl.new' to 'raft.jsonl' was not flushed")]
+    public Task A_mistake_breaks_durable_entry_and_the_story_names_the_call(string right, string wrong, int trial, string story) =>
+        AssertAsync(
+            TortureRun.StartRules([], "--system", TinyRaft((right, wrong)), "--rule", "durable-entry", "--trial", $"{trial}"), 1, story);
+
+    [TestCase("self.file.truncate(whole)", "pass", "catch-up/behind: torn-head at disk 1", "a write to 'raft.jsonl' is torn")]
+    [TestCase(Open, "open(self.path, 'ab', 0)", "catch-up/behind: short-write at disk 1", "stores only its first pages")]
+    [TestCase("os._exit(1)", "pass", "catch-up/behind: disk-error at disk 1", "fails with EIO")]
+    [TestCase("os.fdatasync(self.file)", "pass", "recovery/killed: power-cut at end", "a write to 'raft.jsonl' was not flushed")]
+    [TestCase("whole = 0", WriteId, "recovery/first-start: disk-full at disk 1", "calls write on 'id', which meets a full disk")]
+    public Task A_mistake_fails_an_episode_and_the_story_names_the_call(string right, string wrong, string episode, string story) =>
+        AssertAsync(TortureRun.StartFuzz([], "--system", TinyRaft((right, wrong)), "--episode", episode), 1, story);
+
+    [Test]
+    public Task The_example_itself_passes_those_accidents()
+    {
+        string[] accidents = ["torn-head", "short-write", "disk-error", "disk-full"];
+        string[] episodes =
+        [
+            "recovery/first-start: disk-error at disk 1", .. accidents.Select(each => $"catch-up/behind: {each} at disk 1"),
+            "recovery/killed: power-cut at end",
+        ];
+        string[] flags = ["--system", TinyRaft(), .. episodes.SelectMany(episode => (string[])["--episode", episode])];
+        return AssertAsync(TortureRun.StartFuzz([], flags), 0, "has acknowledged the write");
+    }
+
+    [Test]
+    public Task A_synchronous_write_is_a_step_that_can_fail()
+    {
+        var system = TinyRaft((Flush, "pass"), (Open, "open(os.open(self.path, os.O_RDWR | os.O_CREAT | os.O_APPEND | os.O_DSYNC), 'ab')"));
+        var run = TortureRun.StartFuzz([], "--system", system, "--episode", "catch-up/behind: disk-error at sync-write 1");
+        return AssertAsync(run, 0, "calls write on 'raft.jsonl', which fails with EIO");
+    }
+
+    private static async Task AssertAsync(TortureRun started, int expectedCode, string sentence)
+    {
+        using var run = started;
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(expectedCode), output + error);
+        Assert.That(string.Join(' ', output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries)), Does.Contain(sentence));
+    }
+}

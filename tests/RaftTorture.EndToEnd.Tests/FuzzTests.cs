@@ -1,0 +1,107 @@
+using System.Xml.Linq;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary><c>raft-torture fuzz</c> with real processes. <c>EpisodeTableTests</c> has the activities and the search, in memory.</summary>
+[Parallelizable, Order(5)]
+public class FuzzTests : SweepFixture
+{
+    [Test]
+    public async Task A_finding_is_shrunk_and_has_its_story_its_cause_and_a_command_that_shows_it_again()
+    {
+        const string start = "        whole = 0\n";
+        var system = TinyRaft((start, $"{start}        assert not os.path.exists(self.path), 'old <data>'\n"));
+        string[] search = ["--activity", "catch-up/behind", "--stop-at-violation", "--jobs", "1", "--time-limit", "240"];
+        using var run = TortureRun.StartFuzz([], ["--system", system, .. search]);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        var episode = Fact(run, "unreadable-data", "episode");
+        Assert.That(episode, Does.Match(@"^catch-up/behind(: [^,]+| \w+=\S+)$"));
+        Assert.That(Fact(run, "unreadable-data", "repeat"), Does.Contain($"--episode '{episode}'"));
+        Assert.That(output, Does.Contain("does not start again").And.Contain("AssertionError: old <data>").And.Contain("Likely: "));
+        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "report.html")), Does.Contain("old &lt;data&gt;"));
+        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain($"Failed in {episode}"));
+        var kept = Directory.GetDirectories(Path.Combine(run.RunDirectory, "trials"));
+        Assert.That(kept, Is.EqualTo([Path.Combine(run.RunDirectory, Fact(run, "unreadable-data", "directory"))]));
+
+        using var again = TortureRun.StartFuzz([], "--system", system, "--episode", episode);
+        Assert.That((await again.EndAsync()).ExitCode, Is.EqualTo(1));
+    }
+
+    [Test, Slow]
+    public async Task A_node_that_hangs_at_its_restart_is_a_finding()
+    {
+        const string start = "        whole = 0\n";
+        var system = TinyRaft((start, $"{start}        time.sleep(1e6 if os.path.exists(self.path) else 0)\n"));
+        using var run = TortureRun.StartFuzz([], "--system", system, "--episode", "catch-up/behind: power-cut at message 1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(output, Does.Contain("is still not ready").And.Contain("it ran, but did not become ready"));
+    }
+
+    [Test, Slow]
+    public async Task A_node_of_etcd_misses_several_leaders()
+    {
+        Need.Program("etcd");
+        using var run = TortureRun.StartFuzz([], "--system", "etcd", "--episode", "catch-up/behind terms=3");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+    }
+
+    [Test]
+    public async Task An_episode_passes_on_a_sound_system_without_root()
+    {
+        string[] flags = ["--system", TinyRaft(), "--episode", "catch-up/deposed: lost at message 1, power-cut at disk 1"];
+        using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), flags);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (disk 1)").And.Contain("is killed, and starts again"));
+        Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
+    }
+
+    [Test]
+    public async Task Accidents_overlap_on_a_sound_system_with_small_buffers_and_without_root()
+    {
+        const string episode = "catch-up/deposed tail=9 values=9000 buffer=4096: hang at disk 1, hold-both node +3, power-cut third +2";
+        using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), "--system", TinyRaft(), "--episode", episode);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That(output, Does.Contain("gets 9 writes").And.Contain("that call hangs").And.Contain("Their connections stay open"));
+    }
+
+    [Test]
+    public async Task A_named_activity_that_the_target_file_cannot_do_is_unknown_and_a_kill_is_no_power_cut()
+    {
+        using var run = TortureRun.StartFuzz(Privileges.Under(Privileges.OfUser), "--system", TinyRaft(), "--activity", "transfer");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+        var skipped = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("skipped").ToList();
+        Assert.That(skipped.Select(each => each.Attribute("message")!.Value), Has.Exactly(3).Contains("needs 'transfer' under"));
+        Assert.That($"{run.Results()}", Does.Contain("a kill stood in for each power cut"));
+    }
+
+    [Test, Smoke]
+    public async Task The_reference_node_passes_an_episode_of_each_command_of_the_operator()
+    {
+        string[] episodes = ["take-snapshot/leader: power-cut at disk 1", "transfer/equal: lost at message 1", "members/join"];
+        using var run = TortureRun.StartFuzz([], [.. episodes.SelectMany(episode => (string[])["--episode", episode])]);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That(output, Does.Contain("starts as a new member"));
+    }
+}

@@ -1,0 +1,60 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary>Whoever ends what plays many runs loses none of what was found.</summary>
+[Platform("Linux")]
+[Parallelizable]
+public sealed class InterruptedSimulationTests
+{
+    [TestCase("sim --test-count 1000000", "0 of ", "interrupted: ")]
+    [SlowCase("zoo --mutant E01 --enough 100000 --time-limit 100000", "| E01 | ", "interrupted: ")] // It finishes a round of each mutant.
+    [SlowCase("zoo shrink", "mutants were found within 200 seeds", "interrupted: ")]
+    [TestCase(
+        "explore --world figure8 --terms 9 --time-limit 100000", " states, depth ", "not searched completely, no invariant broke so far")]
+    [SlowCase("points --world local", "start: ", "interrupted before there was a result")]
+    public async Task What_was_played_so_far_is_told(string command, string result, string end)
+    {
+        var store = Directory.CreateTempSubdirectory("raft-torture-interrupted-");
+        var lines = new ConcurrentQueue<string>();
+        var begun = new TaskCompletionSource();
+        using var process = new Process
+        {
+            StartInfo = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "raft-torture.dll"), .. command.Split(' ')])
+            {
+                RedirectStandardOutput = true,
+                RedirectStandardError = true,
+                Environment = { ["RAFTTORTURE_STORE"] = store.FullName },
+            },
+        };
+        process.OutputDataReceived += Take;
+        process.ErrorDataReceived += Take;
+        process.Start();
+        try
+        {
+            process.BeginOutputReadLine();
+            process.BeginErrorReadLine();
+            await begun.Task.WaitAsync(Hang.Limit); // Who says something listens to signals by then.
+            Signals.Send(process.Id, Signals.Terminate);
+            await process.WaitForExitAsync().WaitAsync(Hang.Limit);
+        }
+        finally
+        {
+            process.Kill();
+            store.Delete(recursive: true);
+        }
+
+        Assert.That(process.ExitCode, Is.EqualTo(ExitCode.Unknown), string.Join('\n', lines));
+        Assert.That(lines, Has.Some.Contains(result).And.Some.Contains(end));
+
+        void Take(object sender, DataReceivedEventArgs line)
+        {
+            if (line.Data is null)
+                return;
+            lines.Enqueue(line.Data);
+            begun.TrySetResult();
+        }
+    }
+}

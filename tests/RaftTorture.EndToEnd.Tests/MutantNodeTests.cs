@@ -1,0 +1,49 @@
+using System.Diagnostics;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary>A node as a mutant, by its command line.</summary>
+[Parallelizable]
+public class MutantNodeTests
+{
+    [TestCase("X99", "there is no mutant X99")]
+    [TestCase(null, "no mutant is named")]
+    public async Task Without_a_mutant_that_there_is_it_says_which_there_are(string? mutant, string complaint)
+    {
+        var (exitCode, error) = await RunAsync(mutant is null ? [] : ["--mutant", mutant]);
+
+        Assert.That(exitCode, Is.EqualTo(254));
+        Assert.That(error.TrimEnd(), Does.StartWith(complaint).And.Contains("E01 ").And.Not.Contains('\n'));
+    }
+
+    [TestCase("--mutant")]
+    [TestCase("--animal", Description = "its name in version 0.1.0")]
+    public async Task With_one_the_rest_of_the_command_line_is_the_nodes(string option)
+    {
+        var (exitCode, error) = await RunAsync([option, "D01", "--id", "n1", "--no-such-option"]);
+
+        Assert.That(exitCode, Is.EqualTo(2));
+        Assert.That(error, Does.Contain("--no-such-option: is not an option of a node").And.Not.Contain("--id"));
+    }
+
+    [TestCase("RAFTTORTURE_MUTANT")]
+    [TestCase("RAFTTORTURE_ANIMAL", Description = "its name in version 0.1.0")]
+    public async Task Where_the_command_line_belongs_to_somebody_else_the_environment_names_it(string variable)
+    {
+        var (exitCode, error) = await RunAsync(["--no-such-option"], (variable, "D01"));
+
+        Assert.That(exitCode, Is.EqualTo(2));
+        Assert.That(error, Does.Contain("--no-such-option: is not an option of a node"));
+    }
+
+    private static async Task<(int ExitCode, string Error)> RunAsync(string[] arguments, params (string Name, string Value)[] variables)
+    {
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "RaftTorture.MutantNode.dll"), .. arguments]) { RedirectStandardError = true };
+        foreach (var (name, value) in variables)
+            start.Environment[name] = value;
+        using var node = Process.Start(start)!;
+        var error = await node.StandardError.ReadToEndAsync();
+        await node.WaitForExitAsync();
+        return (node.ExitCode, error);
+    }
+}

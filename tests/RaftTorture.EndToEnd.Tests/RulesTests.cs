@@ -1,0 +1,266 @@
+using System.Text.Json.Nodes;
+using System.Xml.Linq;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary><c>raft-torture rules</c> on copies of tiny-raft, each with a line changed.</summary>
+/// <remarks>These test the real processes, the proxy and the files. <c>RuleTableTests</c> has the scenarios, in memory.</remarks>
+[Parallelizable, Order(1)]
+public class RulesTests : SweepFixture
+{
+    private const string Refusal = "if previous >= len(log) or log[previous][0] != ask[\"previous_term\"]:";
+
+    [TestCase("durable-vote", "self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None", "both lead term")]
+    [TestCase("own-vote", "self.disk.term + 1, \"vote\": self.name})", "self.disk.term + 1, \"vote\": None})", "both lead term")]
+    [TestCase("previous-entry", Refusal, "if previous >= len(log):", "Finding: key k")]
+    public async Task A_mistake_breaks_its_rule(string rule, string right, string wrong, string finding)
+    {
+        const string asked = "self.trace.asked(\"Receive\", kind, self.name, ask)";
+        var system = TinyRaft((right, wrong), (asked, "print(f\"got <{kind}> of {ask['name']}\", flush=True)"));
+        using var run = Rules("--system", system, "--rule", rule, "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(Fact(run, rule, "state"), Is.EqualTo("Broken"));
+        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain(finding));
+        Assert.That(output, Does.Contain($"{rule} is broken: ").And.Contain("  1. ").And.Contain($"--rule {rule}"));
+        var trial = Path.Combine(run.RunDirectory, Fact(run, rule, "directory"));
+        var report = File.ReadAllText(Path.Combine(trial, "report.html"));
+        Assert.That(report, Does.Contain("<section id=\"story\">").And.Contain("leads term").And.Contain("got &lt;vote&gt; of n"));
+        Assert.That(report, Does.Not.Contain("id=\"charts\"").And.Not.Contain("nothing was tested"));
+        var arrows = File.ReadLines(Path.Combine(trial, "moves.jsonl")).Select(line => JsonNode.Parse(line)!)
+            .Where(move => $"{move["kind"]}" == "release" && move["log"] is not null).ToList();
+        Assert.That(arrows, Is.Not.Empty);
+        foreach (var (arrow, line) in arrows.SelectMany(move => move["log"]!.AsArray(), (move, line) => (move, $"{line}")))
+            Assert.That(line, Does.StartWith($"{arrow["to"]}: ").And.Not.Match($"got <.*> of (?!{arrow["node"]})"));
+        Assert.That(File.ReadAllText(Path.Combine(trial, "nodes", "n1", "node.log")), Does.Not.Contain("raft-torture move"));
+    }
+
+    [Test]
+    public async Task A_node_that_does_not_start_again_is_one_finding_under_its_own_name()
+    {
+        var system = TinyRaft(("        whole = 0\n", "        whole = 0\n        assert not os.path.exists(self.path)\n"));
+        using var run = Rules("--system", system, "--rule", "durable-vote", "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That((Fact(run, "restart", "state"), Fact(run, "durable-vote", "state")), Is.EqualTo(("Broken", "NotTested")));
+    }
+
+    [Test]
+    public async Task A_node_that_only_votes_is_not_blamed_for_never_leading()
+    {
+        const string waits = "time.monotonic() < self.deadline";
+        var system = TinyRaft((waits, $"{waits} or self.name == \"n3\""));
+        using var run = Rules("--system", system, "--rule", "up-to-date", "--liveness-limit", "1", "--trial", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+    }
+
+    [Test]
+    public async Task Followers_that_no_longer_begin_elections_are_a_finding_of_the_audit()
+    {
+        const string waits = "time.monotonic() < self.deadline";
+        var system = TinyRaft((waits, $"{waits} or \"'k\" in repr([(command or {{}}).get('key') for _, command in self.disk.log])"));
+        using var run = Rules("--system", system, "--rule", "previous-entry", "--liveness-limit", "1");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(output, Does.Contain("is not elected.").And.Contain("no write succeeded"));
+    }
+
+    [Test]
+    public async Task Nodes_that_wait_before_they_act_on_a_message_get_the_time()
+    {
+        const string answer = "self.answer(200, json.dumps(self.node.on(";
+        var system = TinyRaft((answer, $"time.sleep(0.01); {answer}"), ("self.reads == \"local\"", "self.role == \"leader\""));
+        using var run = Rules("--system", system, "--rule", "deposed-read");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(Fact(run, "deposed-read", "state"), Is.EqualTo("Broken"));
+        Assert.That(output, Does.Contain("ms to act on a message").And.Contain("and gets: absent"));
+    }
+
+    [Test]
+    public async Task Nodes_that_never_connect_again_are_not_said_to_break_the_rule()
+    {
+        const string connectOnce = """
+            LINKS = {}
+
+
+            def connect_once(address):
+                caller = Caller(address)
+                caller.connection.timeout = None
+                while call(caller, "/raft/vote", {"term": -1, "name": "", "last": [0, 0]}) is None:
+                    time.sleep(0.05)
+                caller.connection.auto_open = False
+                LINKS[caller.connection.host] = (threading.Lock(), caller)
+
+
+            def call_by_link(self, path, body):
+                if self.connection.host not in LINKS:
+                    return None
+                lock, caller = LINKS[self.connection.host]
+                with lock:
+                    return call(caller, path, body) or LINKS.clear()
+
+
+            call, Caller.call = Caller.call, call_by_link
+
+
+            def main():
+            """;
+        const string start = "[threading.Thread(target=connect_once, args=(peer,), daemon=True).start() for peer in peers.values()]";
+        var system = TinyRaft(("def main():", connectOnce), ("    Server((host,", $"    {start}\n    Server((host,"));
+        using var run = Rules("--system", system, "--rule", "up-to-date", "--liveness-limit", "1", "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(Fact(run, "up-to-date", "state"), Is.EqualTo("FailedEarlier"));
+        Assert.That($"{run.Results()}", Does.Contain("no node connected again"));
+    }
+
+    [Test, Smoke]
+    public async Task The_reference_node_passes_a_voting_rule_and_a_durability_rule()
+    {
+        Need.LoopDisks();
+        using var run = Rules("--rule", "durable-vote,durable-entry", "--time-limit", "240");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+        Assert.That((Fact(run, "durable-vote", "state"), Fact(run, "durable-entry", "state")), Is.EqualTo(("Held", "Held")));
+    }
+
+    [Test]
+    public async Task A_sound_system_holds_without_root_and_what_needs_root_is_not_tested()
+    {
+        string[] flags = ["--system", TinyRaft(), "--rule", "durable-vote,late-request,durable-entry", "--time-limit", "240"];
+        using var run = TortureRun.StartRules(Privileges.Under(Privileges.OfUser), flags);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(2), output + error);
+        Assert.That(Fact(run, "durable-vote", "state"), Is.EqualTo("Held"));
+        Assert.That(Fact(run, "late-request", "state"), Is.EqualTo("Held"));
+        var cases = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("testcase").ToList();
+        Assert.That(cases.Select(each => each.Attribute("name")!.Value), Is.EqualTo(["durable-vote", "late-request", "durable-entry"]));
+        Assert.That(cases[2].Element("skipped")!.Attribute("message")!.Value, Does.Contain("needs a power cut"));
+        Assert.That($"{run.Results()}", Does.Contain("A kill stood in for the power cut"));
+        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "results.sarif")), Does.Not.Contain("durable-entry"));
+        Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
+    }
+
+    [Test]
+    public async Task Nodes_may_talk_by_datagrams_and_listen_on_every_address()
+    {
+        const string serve = """
+            def answer_datagrams(server=socket.socket(type=socket.SOCK_DGRAM)):
+                server.bind(("0.0.0.0", 9000))
+                while True:
+                    data, sender = server.recvfrom(65536)
+                    server.sendto(json.dumps(Handler.node.on(*json.loads(data))).encode(), sender)
+
+
+            def call_by_datagram(self, path, body):
+                with socket.socket(type=socket.SOCK_DGRAM) as peer:
+                    peer.settimeout(0.5)
+                    peer.sendto(json.dumps([path.removeprefix("/raft/"), body]).encode(), (self.connection.host, 9000))
+                    try:
+                        return json.loads(peer.recv(65536))
+                    except OSError:
+                        return None
+
+
+            def main():
+                Caller.call = call_by_datagram
+            """;
+        var system = TinyRaft(
+            ("import random\n", "import random\nimport socket\n"),
+            ("def main():", serve),
+            ("    Server((host,", "    threading.Thread(target=answer_datagrams, daemon=True).start()\n    Server((\"0.0.0.0\","),
+            ("self.disk.vote in (None, ask[\"name\"]) and ", ""));
+        using var run = Rules("--system", system, "--rule", "one-vote");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        Assert.That(output, Does.Contain("both lead term"));
+    }
+
+    [Test]
+    public async Task Nodes_may_know_each_other_by_name()
+    {
+        var system = TinyRaft();
+        var byAddress = File.ReadAllText(system);
+        Assert.That(byAddress, Does.Contain("{node}={ip}:"));
+        File.WriteAllText(system, byAddress.Replace("{ip}:", "{node}:", StringComparison.Ordinal));
+        using var run = Rules("--system", system, "--rule", "old-leader");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+    }
+
+    [Test, Slow]
+    public async Task A_node_that_forwards_writes_gets_the_time_to_find_that_it_leads()
+    {
+        Need.Program("dqlite-demo");
+        using var run = Rules("--system", "dqlite", "--rule", "up-to-date");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.Zero, output + error);
+    }
+
+    [Test]
+    public async Task A_rule_names_the_field_that_the_target_file_lacks()
+    {
+        var system = TinyRaft();
+        File.WriteAllLines(system, File.ReadAllLines(system).Where(line => !line.StartsWith("leader:", StringComparison.Ordinal)));
+        using var run = Rules("--system", system, "--rule", "one-vote");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(2), output + error);
+        Assert.That(output, Does.Contain("needs 'leader' in the target file"));
+    }
+
+    /// <remarks>Each trial steps through 200 s of the nodes' time, so it gets longer than the others, and few elections.</remarks>
+    [Test, Slow]
+    public async Task A_cluster_that_never_elects_a_leader_is_unknown_after_three_trials()
+    {
+        var system = TinyRaft(("self.majority(len(votes))", "False"), ("ELECTION = (0.3, 0.6)", "ELECTION = (6, 12)"));
+        using var run = TortureRun.StartRules([], "--system", system, "--liveness-limit", "1", "--jobs", "1", "--time-limit", "600");
+
+        var (exitCode, output, error) = await run.EndAsync(TimeSpan.FromMinutes(10));
+
+        Assert.That(exitCode, Is.EqualTo(2), output + error);
+        Assert.That(output, Does.Contain("no write succeeded").And.Contain("21 not tested"));
+        Assert.That(File.ReadAllLines(Path.Combine(run.RunDirectory, "raft-torture.log")), Has.Length.EqualTo(3));
+    }
+
+    [TestCase("reference", 0, "installed a snapshot")]
+    [TestCase("tiny-raft", 2, "150 writes caused no visible snapshot")]
+    public async Task A_rule_of_snapshots_holds_only_if_one_was_seen(string system, int code, string evidence)
+    {
+        using var run = Rules("--system", system, "--rule", "snapshot-conflict", "--trial", "0", "--snapshot-threshold", "50");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(code), output + error);
+        Assert.That($"{run.Results()}", Does.Contain(evidence));
+        Assert.That(output, Does.Contain("trial 0 of snapshot-conflict").And.Not.Contain("Everything looks good"));
+    }
+
+    private static TortureRun Rules(params string[] flags) => TortureRun.StartRules([], [.. flags, "--jobs", "1", "--time-limit", "240"]);
+}

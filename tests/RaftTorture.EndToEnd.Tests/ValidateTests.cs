@@ -1,0 +1,100 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary><c>raft-torture validate</c> with real processes. <c>ValidationTests</c> has the schedule and the answer.</summary>
+public class ValidateTests : SweepFixture
+{
+    private static readonly JsonSerializerOptions Json =
+        new(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) } };
+
+    [Test, Slow, UsesAllCores, Smoke]
+    public async Task A_forgotten_vote_has_the_same_findings_in_every_file()
+    {
+        var system = TinyRaft(("self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None"));
+        using var run = TortureRun.StartValidate(system, "--budget", "20", "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Invalid), output + error);
+        Assert.That(output, Does.Contain("both lead term").And.Match(@"rules .*--rule \w+-vote"));
+        var files = Path.Combine(run.Store, "copy-validate", "latest");
+        var ids = XDocument.Load(Path.Combine(files, "junit.xml")).Descendants("failure").Select(e => e.Parent!.Attribute("name")!.Value);
+        Assert.That(ids.ToList(), Has.Some.EndsWith("-vote"));
+        Assert.That(output, Does.Contain($"invalid  {ids.Count()} finding"));
+        Assert.That(output, Does.Contain($"expected:\n  findings:\n{string.Concat(ids.Select(id => $"    {id}: open\n"))}"));
+        Assert.That(File.ReadAllText(Path.Combine(files, "report.html")), Does.Contain("both lead term"));
+    }
+
+    /// <remarks>
+    /// How long it takes to decide every rule and activity depends on the machine. So the test gives a large budget, interrupts the
+    /// validation when all is decided, and resumes it with its time used up. The paced runs are small, to leave the cores to the sweeps.
+    /// </remarks>
+    [Test, Slow, UsesAllCores]
+    public async Task A_sound_system_is_valid_without_expected_gaps()
+    {
+        var (files, trend) = (Path.Combine(Folder, "files"), Path.Combine(Folder, "trend.jsonl"));
+        var journal = Path.Combine(files, "cases.jsonl");
+        string[] flags = [TinyRaft(), "--budget", "30", "--node-count", "3", "--rate", "50", "--out", files, "--trend", trend];
+        using var first = TortureRun.StartValidate(flags);
+        await first.UntilAsync(() => HasDecidedRun(journal) && HasDecidedSearch(files), "a decision", TimeSpan.FromMinutes(15));
+        Signals.Send(first.Process.Id, Signals.Terminate);
+        var interrupted = await first.EndAsync();
+        File.WriteAllText(journal, Regex.Replace(File.ReadAllText(journal), "(?<=\"spentSeconds\":)[0-9.]+", "3600"));
+        using var rest = TortureRun.StartValidate(flags);
+
+        var (exitCode, output, error) = await rest.EndAsync();
+
+        Assert.That((interrupted.ExitCode, exitCode), Is.EqualTo((ExitCode.Unknown, ExitCode.Valid)), output + error);
+        Assert.That(output, Does.Match(
+            @"no finding; [1-9]\d rules held, [1-9][\d,]* of [\d,]+ single faults and \d+ combinations? tried, [1-9]\d* runs? valid"));
+        Assert.That(output, Does.Not.Contain("left out"));
+        Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(1));
+    }
+
+    [Test]
+    public async Task A_wrong_description_is_shown_blames_nobody_and_stays_out_of_the_trend()
+    {
+        var system = TinyRaft(("def main():", "def main():\n    raise SystemExit('no such setting')"));
+        using var run = TortureRun.StartValidate(system);
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
+        Assert.That(output, Does.Contain("no such setting").And.Contain("nothing was tested"));
+        Assert.That(Path.Combine(run.Store, "copy-validate", "trend.jsonl"), Does.Not.Exist);
+        Assert.That(output, Does.Contain($"The logs of the nodes are in {run.Store}"));
+    }
+
+    [TestCase("--budget=0", "out of range")]
+    [TestCase("--world=lockstep", "is not for validate")]
+    [TestCase("--system-option=no=1", "has no option")]
+    public async Task A_wrong_flag_is_refused_before_anything_is_written(string flag, string message)
+    {
+        using var run = TortureRun.StartValidate("tiny-raft", flag);
+
+        var (exitCode, _, error) = await run.EndAsync();
+
+        Assert.That((exitCode, Directory.GetFileSystemEntries(run.Store).Length), Is.EqualTo((ExitCode.BadArguments, 0)));
+        Assert.That(error, Does.Contain(message));
+    }
+
+    /// <summary>The check, the rules and the search are the cases 0 to 2. Paced runs follow.</summary>
+    private static bool HasDecidedRun(string journal) =>
+        File.Exists(journal) && Regex.IsMatch(File.ReadAllText(journal), """{"case":(?![012],)\d+,"validity":"(in)?valid",""");
+
+    /// <summary>Whether the search, which follows the rules, has met a failure or decided each activity so far.</summary>
+    private static bool HasDecidedSearch(string files)
+    {
+        var report = Path.Combine(files, "runs", "case-2", "latest", "method-result.json");
+        var entries = File.Exists(report) ? JsonNode.Parse(File.ReadAllText(report))!["result"]!["details"]!["ledger"] : null;
+        return new Ledger(entries.Deserialize<LedgerEntry[]>(Json) ?? []).Decide(countsNeeds: false) != Validity.Unknown;
+    }
+}

@@ -1,0 +1,394 @@
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Episodes and their search in memory: no habit of a correct Raft fails, and each part of the audit finds a bug.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class EpisodeTableTests
+{
+    internal static readonly MemorySystem Operated = Correct.Single(system => system.Name == "pre-votes") with { HasOperator = true };
+
+    private static IEnumerable<TestCaseData> EachHabit => CorrectForEpisodes.Select(system => new TestCaseData(system.Name));
+
+    private static IEnumerable<TestCaseData> EachAccident =>
+        Accident.All.Where(accident => accident.Steps != StepKind.Move).Select(accident => new TestCaseData(accident.Name));
+
+    [TestCaseSource(nameof(EachHabit))]
+    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 120);
+
+    [TestCaseSource(nameof(EachHabit)), Slow]
+    public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
+
+    [Test]
+    public void Half_a_burst_does_not_overtake_earlier_bytes_of_its_connection()
+    {
+        const string walk = "walk/three: read leader +0, requests leader +0, writes third +0, half-delivered third +3";
+
+        var (verdict, _, story) = Play(Operated, walk); // MemoryCluster.Release asserts the order.
+
+        Assert.That(story, Has.Some.Contains("of them arrive"));
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
+    public void A_deposed_leader_drops_its_uncommitted_removal_before_majorities_must_serve()
+    {
+        var system = Plain with { HasOperator = true };
+        var walk = Episode.Parse("walk/three: isolate leader +8, remove second +9, timeouts third +3, read leader +3");
+        var habits = Play(system, "members/remove").Trial.Conductor.Habits;
+
+        // Whether an election among nodes with different members takes too long depends on their timeouts.
+        var trials = Enumerable.Range(1, 200).Select(seed => Play(system, habits, [walk], (ulong)seed)).ToList();
+
+        Assert.That(trials.Where(each => each.Verdict.Validity != Validity.Valid).Select(each => each.Verdict.Summary), Is.Empty);
+        Assert.That(trials.Select(each => each.Story), Is.All.Some.Contains("n1 n2 n3. Each majority of the voters is asked"));
+    }
+
+    [TestCaseSource(nameof(EachAccident))]
+    public void An_accident_hits_and_has_a_sentence_in_the_story(string accident)
+    {
+        var step = Accident.All.Single(each => each.Name == accident).Steps.HasFlag(StepKind.Message) ? "message 1" : "disk 1";
+
+        var (verdict, trial, story) = Play(Operated, $"install-snapshot/behind: {accident} at {step}");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), trial.Outcomes.SingleOrDefault()?.WhyNot ?? verdict.Summary);
+        var after = story.SkipWhile(sentence => !sentence.EndsWith($"({step}).", StringComparison.Ordinal)).Skip(1);
+        Assert.That(after.First(), Does.Not.StartWith("All traffic"));
+    }
+
+    [Test]
+    public void A_node_may_end_or_stop_working_when_its_disk_fails(
+        [Values("catch-up/behind", "take-snapshot/leader", "recovery/first-start", "recovery/torn")] string activity,
+        [Values("disk-error", "disk-full")] string accident, [Values] bool halts)
+    {
+        var (verdict, _, story) = Play(Operated with { HaltsAfterDiskError = halts }, $"{activity}: {accident} at disk 1", Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(story, Has.Some.Contains("calls fsync on 'log'").And.Some.EndsWith(halts ? " runs on." : " ends."));
+    }
+
+    [TestCase("recovery/first-start")]
+    [TestCase("recovery/torn")]
+    public void A_node_that_does_not_survive_a_crash_during_its_start_is_found(string activity)
+    {
+        var finding = Search(Operated with { FailsAfterInterruptedStart = true }, Operated, activity, episodes: 20).Findings.Single();
+
+        Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match($@"^{activity}: \S+ at disk \d+$"));
+        Assert.That(finding.Repeated, Is.EqualTo((3, 3)));
+    }
+
+    [Test]
+    public void A_node_that_acknowledges_what_only_its_page_cache_has_is_found_by_the_first_accident()
+    {
+        var finding = Search(Operated with { TrustsCacheAtStart = true }, Operated, "recovery/killed", episodes: 2).Findings[0];
+
+        Assert.That($"{finding.Sightings[0]}", Does.Match("^recovery/killed: power-cut(-lost)? at end$"));
+    }
+
+    [Test]
+    public void A_node_that_hangs_after_its_first_start_is_blamed_only_if_other_clusters_have_worked()
+    {
+        var (system, episode) = (Plain with { HangsAfterPowerCut = true }, Episode.Parse("recovery/first-start: power-cut at disk 1"));
+
+        var (verdict, trial, _) = Play(system, new Habits(), [episode], seed: 2);
+
+        Assert.That(trial.WhyUnresolved(new TrialEnd(verdict)), Is.Not.Null);
+        Assert.That(Play(system, Plain.Measure(), [episode], seed: 2).Verdict.Validity, Is.EqualTo(Validity.Invalid));
+    }
+
+    [Test]
+    public void An_activity_without_a_disk_step_and_a_node_with_io_uring_are_named()
+    {
+        var blind = Plain with { HasVisibleFlushes = false, UsesIoUring = true };
+
+        Assert.That(Skipped(blind), Has.One.Contains("disk calls of catch-up").And.One.Contains("io_uring"));
+        Assert.That(Skipped(Plain), Is.Empty);
+
+        static IEnumerable<string> Skipped(MemorySystem system) =>
+            Play(system, "catch-up/behind").Trial.Outcomes.Single().SkippedChecks.Select(each => each.Check);
+    }
+
+    [Test]
+    public void A_kill_does_not_stand_in_for_a_torn_write() => Assert.That(
+        Play(Plain with { CanCutPower = false }, "catch-up/behind: torn-head at disk 1").Verdict.Summary,
+        Does.StartWith("needs a power cut"));
+
+    [Test]
+    public void The_receiver_of_delayed_bytes_sees_their_connection_end_before_the_audit()
+    {
+        var (verdict, trial, _) = Play(Operated with { HasOneWayConnections = true }, "catch-up/behind: delayed at message 1");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(((MemoryCluster)trial.Conductor.Cluster).HalfOpenConnections, Is.Zero);
+    }
+
+    [TestCase("catch-up/behind: lost at message 39", "the activity had no message 39")]
+    [TestCase("election/deposed: writes at message 1", "writes at message 1 was not seen to hit")]
+    public void An_episode_whose_accident_has_not_hit_is_not_valid(string episode, string why)
+    {
+        var (verdict, trial, _) = Play(Operated, episode);
+
+        Assert.That((verdict.Validity, trial.Outcomes.Single().WhyNot), Is.EqualTo((Validity.Unknown, why)));
+    }
+
+    [TestCase("transfer", "needs 'transfer' under 'operator'")]
+    [TestCase("take-snapshot", "needs 'snapshot' under 'operator'")]
+    [TestCase("members", "needs 'remove' and 'add' under 'operator'")]
+    [TestCase("install-snapshot", "needs snapshots")]
+    public void An_activity_names_what_the_system_lacks(string activity, string need)
+    {
+        var search = Search(Plain with { HasSnapshots = false }, Plain with { HasSnapshots = false }, activity, episodes: 20);
+
+        Assert.That(search.Tallies, Is.All.Property("IsUntestable").True.And.All.Property("WhyNot").StartsWith(need));
+        Assert.That(search.Next(isEnding: false), Is.Null);
+    }
+
+    [TestCase("M05", "members/deposed", Symptoms.Members)]
+    [TestCase("R11", "take-snapshot/follower", Symptoms.State)]
+    [TestCase("D02", "take-snapshot/follower", "crash-exit-code-1")]
+    [TestCase("Q06", "failover/unsent", Symptoms.State)]
+    public void The_search_finds_a_mutant_and_the_finding_is_shrunk_and_repeats(string mutant, string episode, string symptom)
+    {
+        var finding = Search(Operated.With(mutant), Operated, Activity.Any, episodes: 200).Findings.First(each => each.IsDone);
+
+        Assert.That(($"{finding.Failure.Episodes[^1]}", finding.Failure.Symptom), Is.EqualTo((episode, symptom)));
+        Assert.That(finding.Repeated.Failures, Is.Positive);
+    }
+
+    [Test]
+    public void A_search_of_snapshots_finds_one_that_is_not_sent_again_after_a_restart()
+    {
+        var finding = Search(Operated.With("S13"), Operated, "install-snapshot", episodes: 200).Findings.First(each => each.IsDone);
+
+        Assert.That((finding.Failure.Episodes[^1].HasRestart, finding.Repeated.Failures), Is.EqualTo((true, 3)));
+    }
+
+    [Test]
+    public void A_node_that_forgets_members_in_its_snapshot_is_found()
+    {
+        var search = Search(Operated with { ForgetsJoinedMembers = true }, Operated, "members", episodes: 200);
+
+        Assert.That(search.Findings.Select(finding => finding.Failure.Symptom), Does.Contain(Symptoms.Members));
+    }
+
+    [TestCase(Commands.Transfer, "transfer/equal: power-cut at message 1")]
+    [TestCase(Commands.Snapshot, "take-snapshot/follower: power-cut at end")]
+    [TestCase(Commands.Add, "members/remove: power-cut at message 1")]
+    [TestCase(Commands.Promote, "members/remove: power-cut at message 1")]
+    public void A_command_that_never_works_after_an_accident_is_a_finding(string command, string episode)
+    {
+        var (verdict, _, _) = Play(Operated with { RefusesAfterPowerCut = command }, episode, Operated);
+
+        Assert.That((verdict.Validity, Symptoms.Find(verdict)), Is.EqualTo((Validity.Invalid, Symptoms.StuckCommand)), verdict.Summary);
+        Assert.That(verdict.Summary, Does.Contain("(refused)").And.Contain("before the faults"));
+    }
+
+
+    [Test]
+    public void Followers_that_cannot_elect_a_leader_are_found_although_all_nodes_together_serve()
+    {
+        var (verdict, _, _) = Play(Operated with { SkipsElectionsAfterPowerCut = true }, "catch-up/behind: power-cut at end", Operated);
+
+        Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.NoLeader));
+        Assert.That(verdict.Summary, Does.Contain("which are a majority of the voters"));
+    }
+
+    [TestCase("transfer/equal", Validity.Valid)]
+    [TestCase("transfer/no-majority", Validity.Invalid)]
+    public void A_leader_that_hangs_in_a_transfer_without_a_majority_is_found(string episode, Validity validity) =>
+        Assert.That(Play(Operated with { HangsInLoneTransfer = true }, episode, Operated).Verdict.Validity, Is.EqualTo(validity));
+
+    [Test]
+    public void A_transfer_without_a_majority_is_not_tested_if_the_command_never_works()
+    {
+        var (verdict, trial, _) = Play(Operated with { CommandDelayMs = 3_600_000 }, "transfer/no-majority", Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown), verdict.Summary);
+        Assert.That(trial.Outcomes.Single().WhyNot, Does.StartWith("needs a 'transfer' that works"));
+    }
+
+    [Test]
+    public void Heartbeats_are_no_steps_of_a_removal_while_the_leader_refuses_it()
+    {
+        var (verdict, _, story) = Play(Operated with { RefusedRemovals = 4 }, "members/remove: lost at message 1", Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        var after = story.SkipWhile(sentence => !sentence.EndsWith("(message 1).", StringComparison.Ordinal));
+        Assert.That(after.First(sentence => sentence.Contains("lists the voters")), Does.Not.Contain("n1 n2 n3"));
+    }
+
+    [Test]
+    public void A_committed_removal_that_the_next_leader_undoes_is_found()
+    {
+        var (verdict, _, _) = Play(Operated with { UndoesRemovals = true }, "members/remove-fourth", Operated);
+
+        Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.Members), verdict.Summary);
+    }
+
+    [Test]
+    public void An_applied_index_that_goes_back_is_found_unless_it_is_the_length_of_the_log()
+    {
+        var system = Plain with { FallsBackAsCandidate = true };
+        var lengths = Plain with { ReportsLogLength = true, HasDigests = false };
+
+        var trial = Play(system, "catch-up/behind: timeouts at message 1", Plain);
+        Assert.That(Symptoms.Find(trial.Verdict), Is.EqualTo(Symptoms.AppliedFalls));
+        Assert.That(lengths.Measure().AppliedOnlyRises, Is.False);
+        Assert.That(Play(lengths, "catch-up/deposed").Verdict.Validity, Is.EqualTo(Validity.Valid));
+    }
+
+    [Test]
+    public void A_walk_is_run_from_its_text_and_a_failing_one_is_shrunk()
+    {
+        var search = Search(Operated with { SkipsElectionsAfterPowerCut = true }, Operated, "walk/three", episodes: 60);
+
+        var finding = search.Findings.First(each => each.IsDone);
+        var shrunk = finding.Failure.Episodes.Single();
+        Assert.That(finding.Sightings[0].Accidents, Has.Length.GreaterThan(5));
+        Assert.That($"{shrunk}", Does.Match(@"^walk/three: (all-)?power-cut \w+ \+\d+$"));
+        Assert.That($"{Episode.Parse($"{shrunk}")}", Is.EqualTo($"{shrunk}"));
+    }
+
+    [TestCase("install-snapshot/deposed: lost at message 1")]
+    [TestCase("election/higher-term: power-cut at message 1")]
+    [TestCase("failover/unsent: requests at disk 1")]
+    [TestCase("members/remove-leader: peer-cut-off at message 1")]
+    public void An_episode_passes_on_five_nodes(string episode)
+    {
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [episode], Nodes = ["n1", "n2", "n3", "n4", "n5"] };
+        var cluster = new MemoryCluster(Operated, 5, seed: 2);
+
+        var verdict = cluster.Run(new EpisodeTrial(plan, cluster, Operated.Measure()));
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
+    public void Without_digests_the_chains_show_a_skipped_entry()
+    {
+        var (verdict, _, _) = Play(Operated.With("R11") with { HasDigests = false }, "catch-up/far-behind", Operated);
+
+        var failed = Symptoms.FailedPart(verdict);
+        Assert.That(failed, Has.Property("Checker").EqualTo("linearizable").And.Property("Summary").Contains("chain"));
+    }
+
+    [Test]
+    public void Without_an_applied_index_a_follower_that_stays_behind_is_found_and_a_sound_one_passes()
+    {
+        const string episode = "install-snapshot/large: power-cut at disk 1";
+        var blind = Operated with { ReportsApplied = false, HasDigests = false };
+
+        Assert.That(Play(blind, episode).Verdict.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(Play(blind.With("S13"), episode, blind).Story, Has.None.Contains("asked for the keys"));
+        Assert.That(Play(blind.With("S13"), episode, blind).Verdict.Validity, Is.EqualTo(Validity.Invalid));
+    }
+
+    [Test]
+    public void A_wait_for_service_ends_although_each_tick_brings_a_write()
+    {
+        var habits = Plain.Measure();
+        var cluster = new MemoryCluster(Plain, Episode.NodeCount, seed: 2);
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
+        var c = new Conductor(cluster, plan, habits with { HeartbeatNs = 2 * habits.TickNs });
+        var deadline = new Deadline(c);
+
+        Assert.That(WriteAndTick, Throws.TypeOf<FindingException>());
+
+        void WriteAndTick()
+        {
+            for (var tick = 0; tick < habits.Ticks(elections: 100); tick++)
+            {
+                c.Clients.Abandon(c.Clients.Write(c.All[0], "k"));
+                deadline.Tick([c.All[0]], () => "no write succeeded");
+            }
+        }
+    }
+
+    [Test]
+    public void A_node_may_refuse_to_join_while_another_is_out()
+    {
+        const string walk = "walk/four: remove third +40, remove fourth +40";
+
+        var (verdict, trial, _) = Play(Operated with { JoinsOnlyWithAllMembers = true }, walk, Operated);
+
+        Assert.That((verdict.Validity, trial.WhyUnresolved(new TrialEnd(verdict))), Is.EqualTo((Validity.Unknown, (string?)null)));
+        Assert.That(trial.SkippedChecks.Select(each => each.Check), Has.One.Contains("while another is out"));
+    }
+
+    [Test]
+    public void The_acknowledgement_of_an_entry_is_a_step_although_it_looks_like_that_of_a_heartbeat()
+    {
+        var steps = Play(Operated, "transfer/behind").Trial.Outcomes.Single().Steps;
+        var repeat = steps.First(each => each.Step.IsRepeat);
+
+        var (verdict, _, story) = Play(Operated, $"transfer/behind: peer-cut-off at {repeat.Step}");
+
+        Assert.That(steps.TakeWhile(each => each != repeat), Has.Some.Property("Bytes").EqualTo(repeat.Bytes));
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(story, Has.Some.EndsWith("(repeat 1)."));
+    }
+
+    [TestCase(true, "n1")]
+    [TestCase(false, null)]
+    public void A_later_term_hides_the_leader_unless_it_is_that_of_a_node_that_leaves(bool isLeaving, string? leader)
+    {
+        Member[] nodes =
+        [
+            new("n1", _ => { }) { LastReport = new(Leads: true, Term: 6, Applied: null) },
+            new("n2", _ => { }) { LastReport = new(Leads: false, Term: 7, Applied: null), IsLeaving = isLeaving },
+        ];
+
+        Assert.That(Service.LeaderAmong(nodes)?.Name, Is.EqualTo(leader));
+    }
+
+    private static void AssertSound(string habit, int episodes)
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
+
+        var search = Search(system, system, Activity.Any, episodes);
+
+        Assert.That(search.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
+        var unbuilt = search.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
+        string[] lacking = system.ListsLearnersAsVoters ? ["members/promote"]
+            : system.MinVoters > 1 ? ["members/shrink", "members/grow"] : [];
+        Assert.That(unbuilt.Select(each => each.Activity.Id), Is.EqualTo(lacking), string.Join('\n', unbuilt.Select(each => each.WhyNot)));
+        Assert.That(unbuilt, Is.All.Property("IsUntestable").True);
+    }
+
+    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
+        MemorySystem system, string episode, MemorySystem? measured = null) =>
+        Play(system, (measured ?? system).Measure(), [Episode.Parse(episode)], seed: 2);
+
+    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Play(
+        MemorySystem system, Habits habits, ImmutableArray<Episode> episodes, ulong seed)
+    {
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [.. episodes.Select(episode => $"{episode}")] };
+        plan = plan with { Nodes = Episode.NodesFor(plan) };
+        var cluster = new MemoryCluster(system, plan.Nodes.Length, seed);
+        var trial = new EpisodeTrial(plan, cluster, habits);
+        return (cluster.Run(trial), trial, cluster.Story);
+    }
+
+    /// <summary>Runs the trials of a sweep, until a finding is shrunk or so many episodes have ended.</summary>
+    /// <param name="measured">The same system without its bug.</param>
+    internal static EpisodeSearch Search(
+        MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null)
+    {
+        var (search, trials) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), 0);
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"], StopAtViolation = true };
+        MemoryCluster.Sweep(new FuzzSearch(plan, search), _ => system, measured.Measure(), (trial, _) =>
+        {
+            Assert.That(++trials, Is.LessThan(episodes + 50), "the trials end without episodes");
+            given?.AddRange(trial.CompletePlan(trial.Plan).Episodes!.Value.Select(Episode.Parse));
+            return !IsWanted();
+        });
+        return search;
+
+        bool IsWanted() => search.Findings.Count == 0 ? search.Episodes < episodes : !search.Findings.Any(finding => finding.IsDone);
+    }
+}

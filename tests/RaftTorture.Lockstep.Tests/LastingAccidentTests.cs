@@ -1,0 +1,278 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Accidents that last and overlap, starting states, and the checks that watch each step of an episode.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class LastingAccidentTests
+{
+    /// <summary>Together they have each lasting and overlapping accident, each setting of a starting state, and each past.</summary>
+    private static readonly string[] Rows =
+    [
+        "catch-up/behind lag=1 terms=1: hold-in at message 1, timeouts node +3",
+        "catch-up/deposed tail=90: hold-out at message 1, power-cut third +4",
+        "transfer/equal second=led+restart: hold-both at message 3, hold-third node +20",
+        "install-snapshot/behind lag=0 values=5000 buffer=4096: silent at message 1",
+        "install-snapshot/large ahead=1 buffer=4096: hang at disk 1, cut-off leader +2",
+        "failover/unsent leader=rejoin third=install+snapshot: peer-hang at message 1, requests leader +9",
+        "walk/four: hold-both second +30, silent same +30, hang third +0, writes same +0",
+        "catch-up/behind: new-leader at message 2",
+        "take-snapshot/follower: left-behind at disk 1",
+        "transfer/equal: steady-writes at message 1",
+    ];
+
+    private static IEnumerable<string> Habits => CorrectForEpisodes.Select(system => system.Name);
+
+    [TestCaseSource(nameof(Habits))]
+    public void No_sound_habit_is_blamed(string habit)
+    {
+        var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
+
+        foreach (var episode in Rows)
+        {
+            var (verdict, trial, _) = Play(system, episode);
+
+            Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), $"{episode}: {verdict.Summary}");
+            Assert.That(trial.WhyUnresolved(new TrialEnd(verdict)), Is.Null, episode);
+        }
+    }
+
+    [TestCaseSource(nameof(Rows))]
+    public void An_episode_is_built_and_hits(string episode)
+    {
+        var (verdict, _, _) = Play(Operated, episode);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
+    public void Held_bytes_arrive_when_the_link_heals_and_those_of_a_silent_connection_never_do([Values] bool isSilent)
+    {
+        var c = Play(Operated, "catch-up/behind").Trial.Conductor;
+        var leader = c.Stabilize();
+        var follower = c.Others(leader)[0];
+        var received = follower.CountFrom(leader);
+        var hasHit = isSilent ? c.Links.Silence(leader, follower) : c.Links.Hold(leader, follower);
+        Assert.That(hasHit(), Is.False);
+
+        c.Commit(leader, c.Others(leader));
+        Assert.That((hasHit(), received()), Is.EqualTo((true, 0)));
+        c.Links.Heal();
+
+        Assert.That(received(), isSilent ? Is.Zero : Is.Positive);
+    }
+
+    [Test]
+    public void A_new_connection_passes_a_silent_one_but_not_a_held_link([Values] bool isSilent)
+    {
+        var c = Play(Operated, "catch-up/behind").Trial.Conductor;
+        var leader = c.Stabilize();
+        var follower = c.Others(leader)[0];
+        _ = isSilent ? c.Links.Silence(leader, follower) : c.Links.Hold(leader, follower);
+        var received = follower.CountFrom(leader);
+        c.Commit(leader, c.Others(leader));
+
+        c.Cluster.Nodes.Cut(c.Cluster.Nodes.Held.First(c.Links.Blocks).Connection, leader.Name);
+        c.Elapse(c.All, elections: 0.5);
+
+        Assert.That(received(), isSilent ? Is.Positive : Is.Zero);
+    }
+
+    [TestCase("hang", false)]
+    [TestCase("requests", true)]
+    public void A_disk_call_waits_during_the_moves_only_if_it_hangs(string accident, bool commits)
+    {
+        var (_, _, story) = Play(Operated, $"take-snapshot/leader: {accident} at disk 1, writes third +0");
+
+        Assert.That(story.Exists(sentence => sentence.Contains("commits 16 writes")), Is.EqualTo(commits), string.Join('\n', story));
+    }
+
+    [Test]
+    public void A_hang_misses_if_no_call_has_waited() => Assert.That(
+        Play(Operated with { HasVisibleFlushes = false }, "walk/three: hang second +0").Verdict.Summary,
+        Does.Contain("no move was seen to hit"));
+
+    [TestCase("new-leader", Validity.Invalid)]
+    [TestCase("peer-cut-off", Validity.Valid)]
+    public void A_voter_that_still_follows_the_old_leader_is_found(string accident, Validity validity) =>
+        Assert.That(Play(Plain.With("E15"), $"catch-up/behind: {accident} at message 1", Plain).Verdict.Validity, Is.EqualTo(validity));
+
+    [TestCase("left-behind", Validity.Invalid)]
+    [TestCase("lost", Validity.Valid)]
+    public void A_node_that_is_left_behind_gets_a_snapshot(string accident, Validity validity)
+    {
+        var system = Operated with { IgnoresSnapshotWithinLog = true };
+
+        Assert.That(Play(system, $"catch-up/deposed tail=300: {accident} at message 1", Operated).Verdict.Validity, Is.EqualTo(validity));
+    }
+
+    [TestCase("hold-in", "left-behind")]
+    [TestCase("give-up", "lost")]
+    public void An_accident_does_not_count_if_another_has_taken_its_traffic(string first, string second)
+    {
+        var trial = Play(Operated, $"catch-up/behind: {first} at message 1, {second} at message 1").Trial;
+
+        Assert.That(trial.Outcomes.Single().WhyNot, Is.EqualTo($"{second} at message 1 was not seen to hit"));
+    }
+
+    [Test]
+    public void A_node_may_catch_up_under_another_leader()
+    {
+        var (verdict, _, _) = Play(Operated, "catch-up/behind: peer-cut-off at message 1, power-cut at end");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [Test]
+    public void Steady_writes_come_before_each_message_and_are_audited()
+    {
+        var trial = Play(Operated, "catch-up/far-behind: steady-writes at message 1").Trial;
+
+        var messages = trial.Outcomes.Single().Steps.Count(each => each.Step.Kind == StepKind.Message);
+        Assert.That(trial.Conductor.Clients.Keys, Has.Count.EqualTo(messages).And.Count.GreaterThan(1));
+    }
+
+    [Test]
+    public void A_majority_that_does_not_serve_beside_a_held_link_is_found()
+    {
+        var system = Operated with { IsDeafAfterRefusal = true };
+
+        var (verdict, _, _) = Play(system, "catch-up/behind: hold-both at message 1", Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid));
+        Assert.That(verdict.Summary, Does.Contain("with all traffic delivered but that between"));
+        Assert.That(Play(system, "catch-up/behind: cut-off at message 1", Operated).Verdict.Validity, Is.EqualTo(Validity.Valid));
+    }
+
+    [Test]
+    public void Without_pre_votes_one_end_of_a_held_link_is_left_out() => Assert.That(
+        Skipped(Plain, "catch-up/behind: hold-both at message 1"), Is.EqualTo([LastingAccidents.HeldLink]));
+
+    [TestCase("install-snapshot/deposed", Validity.Valid)]
+    [TestCase("install-snapshot/deposed tail=300", Validity.Invalid)]
+    public void A_conflicting_tail_can_reach_past_the_snapshot(string episode, Validity validity) =>
+        Assert.That(Play(Operated with { IgnoresSnapshotWithinLog = true }, episode, Operated).Verdict.Validity, Is.EqualTo(validity));
+
+    [TestCase("members/shrink: power-cut at end")]
+    [TestCase("members/grow: power-cut at disk 1")]
+    public void The_only_voter_serves_after_its_restart(string episode)
+    {
+        var (verdict, _, story) = Play(Operated with { HasLease = true }, episode);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(story.SkipWhile(each => !each.Contains("loses power")), Has.Some.Match(@"lists the voters n\d(,| and)"));
+    }
+
+    [Test]
+    public void A_node_that_was_the_only_voter_never_loses_its_disk()
+    {
+        var c = Play(Operated, "members/shrink").Trial.Conductor;
+
+        Assert.That(c.All.Where(node => new MemberChanges(c).Begin(node) is null).Select(node => node.HasJoined), Is.EqualTo([false]));
+    }
+
+    [TestCase("C03", "catch-up/behind", "none of its 2 peers")]
+    [TestCase("E10", "walk/four", "of its 3 peers")]
+    public void A_write_without_bytes_from_a_majority_is_found_although_it_is_never_lost(string mutant, string episode, string heard)
+    {
+        var (verdict, _, _) = Play(Operated.With(mutant), episode, Operated);
+
+        Assert.That(TrialFailure.AllIn(verdict, null).Select(each => each.Id), Is.EqualTo(["minority-commit"]));
+        Assert.That(verdict.Summary, Does.Contain(heard));
+    }
+
+    [Test]
+    public void A_leader_without_bytes_from_a_majority_is_found()
+    {
+        var (verdict, _, _) =
+            Play(Plain with { ElectsItselfAfterPowerCut = true }, "walk/three: power-cut second +9, timeouts same +0", Plain);
+
+        Assert.That(TrialFailure.AllIn(verdict, null).Select(each => each.Id), Is.EqualTo(["minority-leader"]));
+    }
+
+    [Test]
+    public void Majorities_are_not_checked_if_no_cluster_was_seen_to_need_one()
+    {
+        var (verdict, trial, _) =
+            Play(Operated.With("C03"), Operated.Measure() with { MajorityProblem = "any" }, [Episode.Parse("walk/three")], 2);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(trial.SkippedChecks.Select(each => each.Check), Does.Contain(QuorumCheck.Name));
+    }
+
+    [Test]
+    public void A_system_with_smaller_quorums_can_switch_the_check_off() => Assert.That(
+        Skipped(Operated.With("E10") with { ChecksMajority = false }, "walk/four"), Does.Contain(QuorumCheck.Name));
+
+    [Test]
+    public void Without_that_check_a_held_link_is_named_as_not_judged() => Assert.That(
+        Skipped(Operated with { ChecksMajority = false }, "catch-up/behind: hold-both at message 1"),
+        Does.Contain(LastingAccidents.HeldLink));
+
+    [Test]
+    public void The_checks_that_need_terms_are_named_without_them() => Assert.That(
+        Skipped(Operated with { ChecksOneLeader = false }, "transfer/equal"),
+        Is.SupersetOf([QuorumCheck.NameForLeaders, TransferCheck.Name]));
+
+    [TestCase("transfer/equal", new[] { "false-transfer" })]
+    [TestCase("transfer/equal: lost at message 1", new string[0])]
+    public void A_transfer_that_reports_a_false_success_is_found_unless_a_fault_explains_that(string episode, string[] ids)
+    {
+        var (verdict, _, _) = Play(Operated with { LosesTransferToRequests = true }, episode, Operated);
+
+        Assert.That(TrialFailure.AllIn(verdict, null).Select(each => each.Id), Is.EqualTo(ids));
+    }
+
+    [Test]
+    public void A_successor_may_lose_its_election_to_voters_that_refuse_it()
+    {
+        var system = Plain with { HasOperator = true, QuietAfterStartMs = 300 };
+        var (episode, habits) = (Episode.Parse("walk/four second=restart third=restart: transfer fourth +99"), system.Measure());
+
+        // The next timeout decides whether the successor wins after all.
+        var plays = Enumerable.Range(1, 10).Select(seed => Play(system, habits, [episode], (ulong)seed)).ToList();
+
+        Assert.That(plays.Select(play => play.Verdict.Validity), Is.All.EqualTo(Validity.Valid));
+        Assert.That(plays.SelectMany(play => play.Trial.SkippedChecks).Select(each => each.Why), Has.Some.Contains("campaigned and lost"));
+        Assert.That(plays.SelectMany(play => play.Story), Has.None.Contains("As a control"));
+    }
+
+    [Test]
+    public void A_transfer_that_answers_at_once_or_ignores_its_successor_is_not_judged()
+    {
+        var careless = Operated with { LosesTransferToRequests = true, IgnoresSuccessor = true };
+
+        Assert.That(Skipped(careless, "transfer/equal"), Does.Contain(TransferCheck.Name));
+        Assert.That(Skipped(Operated with { CommandDelayMs = 100 }, "transfer/equal"), Does.Contain(TransferCheck.Name));
+    }
+
+    [Test]
+    public void Only_a_stall_that_is_reported_waits_in_real_time([Values] bool isExcused)
+    {
+        var cluster = new MemoryCluster(Plain, nodes: 3, seed: 2);
+        var c = new Conductor(cluster, new() { Seed = 1, LivenessSeconds = 20, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
+        c.IsSearching = true;
+
+        var wait = () => c.TryAwaitService([c.Stabilize()], change: new(IsListed: () => false, Completes: () => isExcused));
+
+        Assert.That(wait, isExcused ? Throws.Nothing : Throws.TypeOf<FindingException>());
+        Assert.That(cluster.SleptNs, isExcused ? Is.Zero : Is.Positive);
+    }
+
+    [Test]
+    public void A_stall_that_ends_while_its_excuse_is_looked_for_is_unresolved()
+    {
+        var c = Play(Plain, "catch-up/behind").Trial.Conductor;
+        (c.IsSearching, c.RunsEpisodes, c.All[0].IsAway) = (true, false, true);
+
+        c.TryAwaitService(c.All[..2], change: new(IsListed: () => false, Completes: () => c.All[0].IsAway = false));
+
+        Assert.That(c.WhyUnresolved, Does.EndWith("they served after all nodes had been connected"));
+    }
+
+    private static IEnumerable<string> Skipped(MemorySystem system, string episode) =>
+        Play(system, episode).Trial.Outcomes.Single().SkippedChecks.Select(each => each.Check);
+}

@@ -1,0 +1,460 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Checking.Models;
+using RaftTorture.Raft;
+using RaftTorture.Replica.Wire;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Simulation.Nodes;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Production replicas behind the interface of lockstep, with connections like TCP's. A seed repeats a trial.</summary>
+internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
+{
+    private readonly MemorySystem _system;
+    private readonly Dictionary<string, MemoryNode> _nodes;
+    private readonly List<MemoryBurst> _held = [];
+    private readonly List<Connection> _connections = [];
+    private readonly Dictionary<(string Node, string Peer), Link> _links = [];
+    private readonly List<HistoryEvent> _history = [];
+    private readonly Dictionary<Request, HistoryEvent> _invocations = [];
+    private readonly Dictionary<(string Node, string Command), long> _pauseEndsMs = [];
+    private (Request Request, bool WasLeader)? _slow;
+    private string? _crash, _starting;
+    private int _step, _removals, _transfers;
+    private int? _bufferBytes;
+    private bool _hasCutPower;
+
+    public MemoryCluster(MemorySystem system, int nodes, ulong seed)
+    {
+        ImmutableArray<NodeId> members = [.. Enumerable.Range(1, nodes).Select(number => new NodeId(number))];
+        var prng = new Prng(seed);
+        _system = system;
+        _nodes = members.ToDictionary(id => $"{id}", id => new MemoryNode(id, members, system, this, prng.Split()));
+        foreach (var node in _nodes.Values)
+            node.Start();
+    }
+
+    public ISteppedNodes Nodes => this;
+
+    public MemoryNode? Leader => _nodes.Values.Where(node => node.IsUp && node.Leads).MaxBy(node => node.Replica.Term);
+
+    public IReadOnlyList<Burst> Held => _held;
+
+    public bool UsesIoUring => _system.UsesIoUring;
+
+    public int HalfOpenConnections => _connections.Count(connection => connection.ClosedBy.Count == 1);
+
+    public LockstepAbilities Abilities =>
+        new(_system.ReportsRoles, WhyNoRestart: null, _system.CanCutPower ? null : "that needs root", _system.OwnsClocks, 300, Voters: null)
+        {
+            MaxValueBytes = _system.MaxValueBytes,
+            ChecksOneLeader = _system.ChecksOneLeader,
+            ChecksMajority = _system.ChecksMajority,
+            HasCas = _system.HasCas,
+            CanSnapshot = _system.HasOperator,
+            CanTransfer = _system.HasOperator,
+            CanChangeMembers = _system.HasOperator,
+            AddsBeforeStart = _system.AddsOnlyRunningNodes,
+            IsOrderGuessed = _system.AddsOnlyRunningNodes,
+        };
+
+    /// <summary>Each step counts as a millisecond.</summary>
+    public long ElapsedNs => _step * 1_000_000L;
+
+    public IReadOnlyList<HistoryEvent> History => _history;
+
+    public long SleptNs { get; private set; }
+
+    public List<string> Story { get; } = [];
+
+    /// <summary>Gives a search its trials one after the other, each on a new cluster, as a sweep does.</summary>
+    /// <param name="systemOf">The system of the n-th trial, from 0.</param>
+    /// <param name="elapsedShare">By default the time is nearly up, so nothing is built twice or attempted many times.</param>
+    /// <param name="isOver">Takes each trial when it has ended; null to go on for as long as the search has any.</param>
+    public static void Sweep(
+        TrialSearch search, Func<int, MemorySystem> systemOf, Habits habits, Func<SweepTrial, Verdict, bool>? isOver = null,
+        double elapsedShare = 1)
+    {
+        for (var number = 0; search.Next(elapsedShare) is { } next; number++)
+        {
+            var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2);
+            var trial = next.Create(cluster, habits);
+            var verdict = cluster.Run(trial);
+            habits = habits.Merge(habits, trial.Conductor.Habits);
+            next.Add(new TrialEnd(verdict, Seconds: cluster.ElapsedNs / 1e9));
+            if (isOver?.Invoke(next, verdict) is true)
+                return;
+        }
+    }
+
+    /// <summary>Runs a trial, and judges it as a run with real processes is judged.</summary>
+    public Verdict Run(SteppedTrial trial)
+    {
+        if (trial.WhyUntestable() is { } missing)
+            return Verdict.Compose("run", [SteppedTrial.Untestable(missing)]);
+        try
+        {
+            trial.Run();
+        }
+        catch (NodeCrashException crash)
+        {
+            _crash = crash.Message;
+        }
+
+        var history = ModelCatalog.Create("register").Check(_history, CheckLimits.None).UnknownIfUntested();
+        var processes = ProcessesVerdict.Of(_crash is null ? [] : [new NodeExit("", Code: 1, _crash)]);
+        return Verdict.Compose("run", [history, .. trial.Verdicts("in memory"), processes]);
+    }
+
+    public void Tick(string node, long ns) => Step(() => _nodes[node].Tick(ns));
+
+    public void Jump(string node, long ns) => _nodes[node].Jump(ns);
+
+    /// <remarks>A replica has one thread, so no flush can pass another.</remarks>
+    public void HoldDisk(string node, DiskHold hold)
+    {
+        var holds = hold == DiskHold.WaitingCalls ? HeldDiskCall(node) is not null : hold != DiskHold.None;
+        Step(() => _nodes[node].HoldFlushes(holds && _system.OwnsClocks && _system.HasVisibleFlushes));
+    }
+
+    public DiskCall? HeldDiskCall(string node) => _nodes[node].HeldDiskCall;
+
+    public void FailDisk(string node, DiskFault fault) => Step(() => _nodes[node].FailDisk(fault));
+
+    public DiskCall? FailedDiskCall(string node) => _nodes[node].FailedDiskCall;
+
+    public bool HasEnded(string node) => _nodes[node].HasEnded;
+
+    public void ReleaseDiskCall(string node) => Step(_nodes[node].ReleaseFlush);
+
+    /// <remarks>Fails the test if the burst overtakes another of its connection: a sound system may rely on the order of TCP.</remarks>
+    public bool Release(Burst burst, int bytes)
+    {
+        var (held, connection) = ((MemoryBurst)burst, _connections[burst.Connection]);
+        if (_held.First(each => (each.Connection, each.From) == (burst.Connection, burst.From)) != held)
+            Assert.Fail($"Bytes from {burst.From} to {burst.To} overtake earlier ones after: {string.Join(' ', Story.TakeLast(5))}");
+        var messages = held.Take(bytes);
+        if (held.Bytes == 0)
+            _held.Remove(held);
+        _step++;
+        if (connection.ClosedBy.Contains(burst.To) || burst.IsEnd || !_nodes[burst.To].IsUp)
+        {
+            Cut(burst.Connection, burst.IsEnd ? burst.To : burst.From);
+            return false;
+        }
+
+        if (connection.Opener == burst.From)
+            Accept(connection, LinkOf(burst.To, burst.From), burst.To);
+        LinkOf(burst.To, burst.From).WaitMs = 0;
+        foreach (var message in messages)
+            _nodes[burst.To].Receive(message, _nodes[burst.From].Incarnation);
+        return true;
+    }
+
+    public void Cut(int connection, string node)
+    {
+        _held.RemoveAll(burst => burst.Connection == connection && burst.To == node);
+        Close(_connections[connection], node);
+    }
+
+    public void LimitBuffers(int? bytes) => _bufferBytes = bytes;
+
+    /// <summary>Whether more of a node's bytes wait on one connection than its buffer takes.</summary>
+    public bool IsStillWriting(string node) =>
+        _held.Where(burst => burst.From == node).GroupBy(burst => burst.Connection)
+            .Any(same => same.Sum(each => each.Bytes) > _bufferBytes);
+
+    public RoleReport? AskRole(string node) => _nodes[node].IsUp ? _nodes[node].Report : null;
+
+    public MemberList? AskMembers(string node) => _nodes[node].Members;
+
+    /// <summary>How many voters a node counts on, whatever it lists.</summary>
+    public int VotersInLog(string node) => _nodes[node].Replica.Configuration.Voters.Length;
+
+    public Request[] SendAll(string node, IReadOnlyList<Operation> operations) => [.. operations.Select(each => Send(node, each, false))];
+
+    public Request Operate(string node, Operation command)
+    {
+        if (command.F == Commands.Transfer && GoesAstray())
+            command = command with { Key = _nodes.Keys.Except([node, command.Key]).First() };
+        var request = new Request(node, command);
+        var isRefused = (command.F == _system.RefusesAfterPowerCut && _nodes.Values.Any(each => each.HasLostPower)) || command.F switch
+        {
+            Commands.Remove when _system.MinVoters > 1 && VotersInLog(node) <= _system.MinVoters => true,
+            Commands.Remove => (_system.RefusesOwnRemoval && command.Key == node) || ++_removals % (_system.RefusedRemovals + 1) != 0,
+            Commands.Add => _system.AddsOnlyRunningNodes && !_nodes[command.Key].IsUp,
+            Commands.Snapshot or Commands.Transfer => _nodes[node].NowMs < _pauseEndsMs.GetValueOrDefault((node, command.F)),
+            _ => false,
+        };
+        if (!isRefused)
+            _pauseEndsMs[(node, command.F)] = _nodes[node].NowMs + _system.CommandPauseMs;
+        if (isRefused)
+            Complete(request, new Completion.Unknown("refused"));
+        else if (command.F is Commands.Snapshot or Commands.Transfer && _system.CommandDelayMs > 0)
+            _nodes[node].Accept(request, _system.CommandDelayMs);
+        else if (command.F == Commands.Remove && _system.RemovalDelayMs > 0)
+            _nodes[node].Accept(request, _system.RemovalDelayMs);
+        else if (command.F == Commands.Remove && _system.RemovalPollMs > 0)
+            Step(() => _nodes[node].RemoveAndPoll(request));
+        else
+            Step(() => _nodes[node].Ask(request));
+        return request;
+    }
+
+    public Request Send(string node, Operation operation, bool isSlow)
+    {
+        var request = new Request(node, operation);
+        _history.Add(_invocations[request] = new HistoryEvent
+        {
+            Index = _history.Count,
+            TimeNs = ElapsedNs,
+            Process = new ProcessId(_history.Count),
+            Type = EventType.Invoke,
+            F = operation.F,
+            Key = operation.Key,
+            Value = operation.Value,
+            Node = node,
+        });
+        if (isSlow)
+            _slow = (request, _nodes[node].Leads);
+        else
+            Step(() => _nodes[node].Ask(request));
+        return request;
+    }
+
+    public bool FinishSlowRequest()
+    {
+        if (_slow is not var (request, wasLeader))
+            return false;
+        _slow = null;
+        if (_system.TrustsRoleAtFirstByte && wasLeader && !_nodes[request.Node].Leads)
+            Complete(request, new Completion.Ok(request.Operation.Value));
+        else
+            Step(() => _nodes[request.Node].Ask(request));
+        return true;
+    }
+
+    public void AwaitClients()
+    {
+    }
+
+    public void Abandon(Request request) => Complete(request, new Completion.Unknown("no answer"));
+
+    /// <remarks>The nodes run already, but have had no time. So the last one can begin again with an empty disk.</remarks>
+    public void StartAll(Action? startLast)
+    {
+        if (startLast is null)
+            return;
+        _nodes.Values.Last().Wipe(joins: false);
+        startLast();
+    }
+
+    public NodeStop Stop(string node, PowerTail? tail)
+    {
+        _hasCutPower = tail is not null;
+        var isTorn = _nodes[node].Stop(tail);
+        CloseAll(node);
+        return new(Failure: null, [], isTorn);
+    }
+
+    public string? Start(string node, Action tick, StartWatch? watch)
+    {
+        if (_hasCutPower && _system.FailsAfterPowerCut)
+            return _crash = $"{node} does not start again: its id is empty";
+        if (_hasCutPower && (_system.HangsAfterPowerCut || _system.StartsOnlyWithPeers))
+            return $"{_starting = node} did not serve within 20 s";
+        try
+        {
+            HoldDisk(node, watch?.Hold ?? DiskHold.None);
+            _nodes[node].Start();
+            watch?.PassCalls();
+            return null;
+        }
+        catch (NodeCrashException crash)
+        {
+            return _crash = crash.Message;
+        }
+    }
+
+    public bool IsStarting(string node) => _starting == node;
+
+    public bool AwaitStart(string node, Action tick)
+    {
+        if (_system.HangsAfterPowerCut)
+            return false;
+        _starting = null;
+        Step(_nodes[node].Start);
+        tick();
+        return true;
+    }
+
+    public void AllowExit(string node) => _nodes[node].MayExit = true;
+
+    public void Wipe(string node)
+    {
+        _nodes[node].Wipe(joins: true);
+        CloseAll(node);
+    }
+
+    public string? Join(string node, Action tick)
+    {
+        if (_system.JoinsOnlyWithAllMembers && _nodes.Keys.Any(other => other != node && Leader?.Members?.Has(other) is false))
+            return "member count is unequal";
+        Step(_nodes[node].Start);
+        return null;
+    }
+
+    public void Sleep(long ns) => (_step, SleptNs) = (_step + (int)(ns / 1_000_000), SleptNs + ns);
+
+    public void TakeSnapshot(string node)
+    {
+        if (_system.HasSnapshots)
+            Step(_nodes[node].TakeSnapshot);
+    }
+
+    public IReadOnlyList<(string Node, string Position, string Value)> ReadDigests() => _system.HasDigests
+        ? [.. _nodes.Values.Select(node => (node.Name, $"{node.Replica.AppliedIndex}", node.Digest))]
+        : [];
+
+    public void Record(LockstepMove move)
+    {
+        if (move.Kind == MoveKind.Sentence)
+            Story.Add(move.Text!);
+    }
+
+    public void Complete(Request request, Completion completion)
+    {
+        if (_invocations.Remove(request, out var invocation))
+            _history.Add(completion.EventOf(invocation with { Index = _history.Count, TimeNs = ElapsedNs }));
+        request.Completion ??= completion;
+    }
+
+    /// <summary>Holds a message. It is dropped if its connection has ended, or may not be opened yet.</summary>
+    public void Transmit(MemoryNode sender, Message message)
+    {
+        var (from, to) = (sender.Name, $"{message.To}");
+        var link = LinkOf(from, to);
+        var isReply = message is Message.VoteReply or Message.AppendReply or Message.SnapshotReply && !_system.HasOneWayConnections;
+        if (!isReply && link.Outgoing is null && link.MessagesToLose-- > 0)
+            return;
+        var isOpening = !isReply && link.Outgoing is null && sender.NowMs >= link.RedialAtMs;
+        if (isOpening)
+            _connections.Add(link.Outgoing = new Connection(_connections.Count, from, to));
+        if ((isReply ? link.Incoming : link.Outgoing) is not { } connection || connection.ClosedBy.Contains(from))
+            return;
+        if (isOpening && _system.GreetingBytes > 0)
+            _held.Add(new MemoryBurst(connection.Id, from, to, step: -1, _system.GreetingBytes) { IsOpening = true });
+        var burst = _held.FindLast(each => each.Connection == connection.Id && each.From == from);
+        if (burst?.Step != _step)
+            _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step) { IsOpening = isOpening && _system.GreetingBytes == 0 });
+        var output = new ArrayBufferWriter<byte>();
+        MessageCodec.Encode(message, output);
+        var bytes = output.WrittenCount;
+        for (; bytes > _bufferBytes; bytes -= _bufferBytes.Value)
+        {
+            burst.Add(null, _bufferBytes.Value);
+            burst.FillsBuffer = true;
+            _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step));
+        }
+
+        burst.Add(output.WrittenSpan.ToArray(), bytes);
+    }
+
+    private bool GoesAstray() =>
+        (_system.IgnoresSuccessor && ++_transfers % 3 == 0) || (_system.LosesTransferToRequests && _invocations.Count > 0);
+
+    private void Step(Action action)
+    {
+        _step++;
+        action();
+    }
+
+    private Link LinkOf(string node, string peer) =>
+        _links.TryGetValue((node, peer), out var link) ? link : _links[(node, peer)] = new Link();
+
+    private void Accept(Connection connection, Link link, string node)
+    {
+        if (_system.ClosesOldConnections && !connection.IsAccepted && link.Incoming is { } old)
+            Close(old, node);
+        (link.Incoming, connection.IsAccepted) = (connection, true);
+    }
+
+    private void CloseAll(string node)
+    {
+        foreach (var connection in _connections.Where(each => each.Opener == node || (each.Peer == node && each.IsAccepted)))
+        {
+            var peer = connection.Opener == node ? connection.Peer : connection.Opener;
+            if (connection.ClosedBy.Count == 0)
+                _held.Add(new MemoryBurst(connection.Id, node, peer, step: 0) { IsEnd = true });
+            Close(connection, node);
+        }
+
+        foreach (var peer in _nodes.Keys)
+            LinkOf(node, peer).MessagesToLose = 0;
+    }
+
+    private void Close(Connection connection, string node)
+    {
+        var link = LinkOf(connection.Opener, connection.Peer);
+        if (!connection.ClosedBy.Add(node) || node != connection.Opener || link.Outgoing != connection)
+            return;
+        link.MessagesToLose = _system.MessagesLostAfterEnd;
+        link.WaitMs = Math.Min(Math.Max(50, 2 * link.WaitMs), _system.MaxRedialMs);
+        (link.Outgoing, link.RedialAtMs) = (null, _nodes[node].NowMs + link.WaitMs);
+    }
+
+    /// <summary>What a node knows of one peer.</summary>
+    private sealed class Link
+    {
+        public Connection? Outgoing { get; set; }
+
+        /// <summary>That of the last request.</summary>
+        public Connection? Incoming { get; set; }
+
+        public long WaitMs { get; set; }
+
+        public long RedialAtMs { get; set; }
+
+        public int MessagesToLose { get; set; }
+    }
+
+    private sealed record Connection(int Id, string Opener, string Peer)
+    {
+        public HashSet<string> ClosedBy { get; } = [];
+
+        public bool IsAccepted { get; set; }
+    }
+
+    private sealed class MemoryBurst(int connection, string from, string to, int step, int greeting = 0) : Burst(connection, from, to)
+    {
+        private readonly Queue<(byte[] Encoded, int End)> _messages = new();
+        private int _written = greeting, _taken;
+
+        public int Step => step;
+
+        public override int Bytes => _written - _taken;
+
+        /// <param name="encoded">The message that these bytes complete; null for none.</param>
+        public void Add(byte[]? encoded, int bytes)
+        {
+            _written += bytes;
+            if (encoded is not null)
+                _messages.Enqueue((encoded, _written));
+        }
+
+        /// <returns>The messages that these bytes complete.</returns>
+        public List<Message> Take(int bytes)
+        {
+            _taken += Math.Min(bytes, Bytes);
+            var complete = new List<Message>();
+            while (_messages.TryPeek(out var next) && next.End <= _taken)
+                complete.Add(MessageCodec.Decode(_messages.Dequeue().Encoded));
+            return complete;
+        }
+    }
+}

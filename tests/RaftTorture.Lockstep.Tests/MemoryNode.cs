@@ -1,0 +1,422 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Kv;
+using RaftTorture.Raft;
+using RaftTorture.Replica;
+using RaftTorture.Replica.Storage;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Simulation.Disks;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>One replica of a <see cref="MemoryCluster"/>, with its disk, its clock and its clients.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A SemaphoreSlim holds no resource unless its wait handle is used.")]
+internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, MemorySystem system, MemoryCluster cluster, Prng prng) : IOutbox
+{
+    private const int SliceMs = 10;
+
+    private readonly Dictionary<long, (Request Request, long SinceMs)> _asked = [];
+    private readonly List<(Request Request, Completion Completion)> _unapplied = [];
+    private readonly List<(Request Command, long DueMs)> _accepted = [], _polled = [];
+
+    /// <summary>For a leader, when each peer has last answered, and since when it does so without a pause.</summary>
+    private readonly Dictionary<NodeId, (long LastMs, long SinceMs)> _contacts = [];
+    private readonly Queue<Batch> _inbox = new();
+    private readonly SemaphoreSlim _rests = new(0), _mayFlush = new(0);
+    private MemoryDisk _disk = new();
+    private ReplicaStorage _storage = null!;
+    private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
+    private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll;
+    private long? _unansweredTransferMs;
+    private NodeId? _lastKnownLeader;
+    private string[] _forgotten = [];
+    private Configuration? _committed;
+    private Exception? _crash;
+
+    public string Name => $"{id}";
+
+    public RaftReplica Replica { get; private set; } = null!;
+
+    /// <summary>Its clock, in the units of the system's settings.</summary>
+    public long NowMs => _ns / 1_000_000 / system.Slowdown;
+
+    public Incarnation Incarnation => _storage.Incarnation;
+
+    public string Digest => system.FalseDigest?.Invoke(Name) ?? $"{Replica.DataHash - (ulong)_lostEntries:x}";
+
+    public bool Leads => Replica.Role == Role.Leader;
+
+    public RoleReport Report => system.StatusGaugeMs > 0 ? Gauges : CurrentReport;
+
+    private long QuietUntilMs { get; set; }
+
+    private RoleReport Gauges { get; set; } = new(Leads: false, Term: 0, Applied: 0);
+
+    private RoleReport CurrentReport => new(
+        system.ReportsLastKnownLeader ? _lastKnownLeader == id
+        : Leads || (system.ElectsItselfAfterPowerCut && HasLostPower && Replica.Role == Role.Candidate),
+        system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
+        !system.ReportsApplied ? null
+        : system.ReportsLogLength ? Replica.LastIndex.Value
+        : system.ApplyEveryMs > 0 ? _applied
+        : Replica.AppliedIndex.Value - (system.FallsBackAsCandidate && Replica.Role == Role.Candidate ? 1 : 0),
+        Snapshot: Replica.SnapshotIndex.Value);
+
+    /// <summary>False from its end until its next start is complete.</summary>
+    public bool IsUp { get; private set; }
+
+    public bool HasLostPower { get; private set; }
+
+    public DiskCall? HeldDiskCall => _isHanging ? new("fsync", DiskCallKind.Flush, "log", IsData: true, HasNewData: true) : null;
+
+    public DiskCall? FailedDiskCall { get; private set; }
+
+    public bool MayExit { get; set; }
+
+    /// <summary>Whether it has ended because its disk failed.</summary>
+    public bool HasEnded { get; private set; }
+
+    public MemberList? Members => !IsUp || Replica.Configuration.Voters.IsEmpty || (system.ListsOnlyAsLeader && !Leads) ? null : new(
+        Replica.AppliedIndex.Value,
+        [.. ListedVoters.Where(voter => voter != id || !system.ListsOnlyPeers).Select(voter => $"{voter}").Except(_forgotten)],
+        [.. Learners.Except(ListedVoters).Select(learner => $"{learner}")]);
+
+    private Configuration Listed => system.ListsAtCommit && _committed is not null ? _committed : Replica.Configuration;
+
+    private IEnumerable<NodeId> Learners => Listed.Members.Where(member => !member.IsVoter).Select(member => member.Id);
+
+    private IEnumerable<NodeId> ListedVoters => _listsAll ? members
+        : system.ListsLearnersAsVoters ? Replica.Configuration.Members.Select(member => member.Id)
+        : Listed.Voters;
+
+    public void Start() => Run(Open);
+
+    /// <remarks>Only flushes are held here, so each fault hits that. A short write is completed at once.</remarks>
+    public void FailDisk(DiskFault fault)
+    {
+        _disk.IsFull = fault == DiskFault.Full;
+        if (fault == DiskFault.None)
+            return;
+        (FailedDiskCall, _disk.FailsNextFlush) = (HeldDiskCall, fault != DiskFault.ShortWrites);
+        ReleaseFlush();
+    }
+
+    /// <returns>Whether a write is torn.</returns>
+    public bool Stop(PowerTail? tail)
+    {
+        _isDying = true;
+        HoldFlushes(false);
+        _isDying = false;
+        _inbox.Clear();
+        _accepted.Clear();
+        _polled.ForEach(each => cluster.Complete(each.Command, new Completion.Unknown("connection reset")));
+        _polled.Clear();
+        HasLostPower |= tail is not null;
+        (IsUp, HasEnded, MayExit, FailedDiskCall, _disk.IsFull) = (false, false, false, null, false);
+        _storage.Dispose();
+        var isTorn = tail is PowerTail.Head or PowerTail.Rest or PowerTail.Gap && !_disk.IsDurable("");
+        if (isTorn)
+            _disk.PowerCut(prng);
+        else if (tail is not null)
+            _disk.PowerCut();
+        else
+            _disk.Kill();
+        foreach (var request in _asked.Values.Select(each => each.Request).Concat(_unapplied.Select(each => each.Request)))
+            cluster.Complete(request, new Completion.Unknown("connection reset"));
+        _asked.Clear();
+        _unapplied.Clear();
+        return isTorn;
+    }
+
+    public void Wipe(bool joins)
+    {
+        Stop(tail: null);
+        (_disk, _joins) = (new MemoryDisk(), joins);
+    }
+
+    public void Tick(long ns)
+    {
+        do
+        {
+            var (slice, before) = (Math.Min(ns, SliceMs * 1_000_000L * system.Slowdown), NowMs);
+            Jump(slice);
+            ns -= slice;
+            if (!(system.BlocksInWrites && cluster.IsStillWriting(Name)))
+                Handle(new Batch([], []));
+            FireTimers(before);
+        }
+        while (ns > 0);
+    }
+
+    public void Jump(long ns)
+    {
+        var before = NowMs;
+        _ns += ns;
+        _replicaMs += (NowMs - before) * (system.StepsDownLate && !Leads ? 10 : 1);
+    }
+
+    public void Receive(Message message, Incarnation sender)
+    {
+        if (system.IsDeafAfterRefusal && message is Message.RequestVote candidate && candidate.LastLogIndex < Replica.LastIndex)
+            _deafUntilMs = NowMs + 700;
+        if (NowMs < _deafUntilMs || (system.HangsInLoneTransfer && NowMs - _unansweredTransferMs > 600))
+            return;
+        _unansweredTransferMs = null;
+        if (_contacts.TryGetValue(message.From, out var contact))
+            _contacts[message.From] = (NowMs, NowMs - contact.LastMs > 1000 ? NowMs : contact.SinceMs);
+        var isRefused = message is Message.RequestVote request
+            && (NowMs - _startedMs < system.QuietAfterStartMs
+                || (request.IsPreVote && system.QuietAfterTimeoutMs > 0 && NowMs < QuietUntilMs)
+                || (request.IsPreVote == system.HasPreVotes && !request.IsTransfer && Leads && system.LeaderRefusesCandidates));
+        if (message.GetType() == system.CountsOld && message.Term < Replica.Term)
+            message = message with { Term = Replica.Term };
+        if (message is Message.AppendReply reply && system.CountsOld is not null)
+            message = reply with { MatchIndex = LogIndex.Min(reply.MatchIndex, Replica.LastIndex) };
+        isRefused |= system.IgnoresSnapshotWithinLog && message is Message.InstallSnapshot sent && sent.Snapshot.Index <= Replica.LastIndex;
+        if (system.RestoresOldSnapshots && message is Message.InstallSnapshot old && old.Snapshot.Index < Replica.AppliedIndex)
+            _lostEntries = Replica.AppliedIndex.Value - old.Snapshot.Index.Value;
+        isRefused |= system.SkipsElectionsAfterPowerCut && HasLostPower && message is Message.RequestVote or Message.VoteReply;
+        if (!isRefused)
+            Handle(new Batch([new Received(message, sender)], []));
+    }
+
+    public void Ask(Request request)
+    {
+        var (number, operation) = (++_requests, request.Operation);
+        _asked[number] = (request, NowMs);
+        if (operation.F == Commands.Transfer && Leads)
+            _unansweredTransferMs = NowMs;
+        var member = members.FirstOrDefault(each => $"{each}" == operation.Key);
+        ClientRequest asked = (operation.F, operation.Value) switch
+        {
+            (Functions.Write, Value.Text text) => Write(new KvCommand.Put(operation.Key, text.Content)),
+            (Functions.Cas, Value.Items { Content: [Value.Text expected, Value.Text next] }) =>
+                Write(new KvCommand.Cas(operation.Key, expected.Content, next.Content)),
+            (Commands.Snapshot, _) => new ClientRequest.Snapshot(number),
+            (Commands.Transfer, _) => new ClientRequest.Transfer(number, member),
+            (Commands.Remove, _) => new ClientRequest.ChangeMembers(number, new MembershipChange.Remove(member)),
+            (Commands.Add, _) => new ClientRequest.ChangeMembers(number, new MembershipChange.AddLearner(member, "")),
+            (Commands.Promote, _) => new ClientRequest.ChangeMembers(number, new MembershipChange.Promote(member)),
+            _ => new ClientRequest.Read(number, operation.Key),
+        };
+        Handle(new Batch([], [asked]));
+        if (operation.F == Commands.Snapshot && system.DropsMemberAtSnapshot)
+            Change(new MembershipChange.Remove(members.Last(each => each != id)));
+
+        ClientRequest Write(KvCommand command) => new ClientRequest.Write(number, new LogCommand.Once(command));
+    }
+
+    public void Accept(Request command, int delayMs)
+    {
+        _accepted.Add((new Request(command.Node, command.Operation), NowMs + delayMs));
+        cluster.Complete(command, new Completion.Ok(Value.Absent));
+    }
+
+    public void RemoveAndPoll(Request removal)
+    {
+        _polled.Add((removal, NowMs + system.RemovalPollMs));
+        cluster.Leader?.Ask(new Request(removal.Node, removal.Operation));
+    }
+
+    public void TakeSnapshot() => Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
+
+    public void HoldFlushes(bool holds)
+    {
+        _holdsFlushes = holds;
+        if (!holds)
+            ReleaseFlush();
+    }
+
+    public void ReleaseFlush()
+    {
+        if (!_isHanging)
+            return;
+        _mayFlush.Release();
+        AwaitRest();
+        while (!_isDying && !_isHanging && _inbox.TryDequeue(out var batch))
+            Handle(batch);
+    }
+
+    void IOutbox.Send(Message message)
+    {
+        if (message is Message.RequestVote { IsPreVote: true } && _startedMs == 0)
+            QuietUntilMs = NowMs + system.QuietAfterTimeoutMs;
+        cluster.Transmit(this, message);
+    }
+
+    void IOutbox.Answer(long requestId, ClientAnswer answer)
+    {
+        if (!_asked.Remove(requestId, out var asked))
+            return;
+        var isRead = asked.Request.Operation.F == Functions.Read;
+        Completion completion = answer switch
+        {
+            ClientAnswer.Done { Result: KvResult.Done done } when isRead =>
+                new Completion.Ok(done.Value is null ? Value.Absent : Value.Of(done.Value)),
+            ClientAnswer.Done { Result: KvResult.CasMiss miss } =>
+                new Completion.Fail(HistoryEvent.CasMiss, miss.Observed is null ? Value.Absent : Value.Of(miss.Observed)),
+            ClientAnswer.Done or ClientAnswer.Accepted => new Completion.Ok(asked.Request.Operation.Value),
+            ClientAnswer.Unknown unknown => new Completion.Unknown(unknown.Reason),
+            _ => new Completion.Fail("not the leader"),
+        };
+        if (system.ApplyEveryMs > 0 && completion is Completion.Ok && !isRead)
+            _unapplied.Add((asked.Request, completion));
+        else
+            cluster.Complete(asked.Request, completion);
+    }
+
+    void IOutbox.RoleChanged(Role role, Term term, NodeId? leader)
+    {
+        _lastKnownLeader = leader ?? _lastKnownLeader;
+        _contacts.Clear();
+        _listsAll = system.UndoesRemovals && role == Role.Leader && Replica?.Configuration.Members.Length < members.Length;
+    }
+
+    void IOutbox.Configured(Configuration configuration)
+    {
+    }
+
+    void IOutbox.Warn(string sentence)
+    {
+    }
+
+    private void Open()
+    {
+        ImmutableArray<NodeId> founders = _joins ? [] : members;
+        var disk = system.Hooks.WrapDisk(new FlushOverrideDisk(_disk, Flush));
+        var options = new ReplicaOptions { NowMs = () => _replicaMs, Effects = system.Hooks.Effects, Rules = system.Hooks.ReplicaRules };
+        (_startedMs, _lastKnownLeader) = (NowMs, null);
+        if (_isOpening && system.FailsAfterInterruptedStart)
+            throw new InvalidOperationException("the last start has left a file half-written");
+        _isOpening = true;
+        _storage = ReplicaStorage.Open(disk, Configuration.Of(founders), (ulong)prng.Next63(), new() { SegmentBytes = 256 * 1024 });
+        Replica = new RaftReplica(system.ConfigOf(id, founders, (ulong)prng.Next63()), system.Hooks.Rules, _storage, this, options);
+        _isOpening = false;
+        IsUp = true;
+        _forgotten = system.ForgetsJoinedMembers && Replica.SnapshotIndex.Value > 0
+            ? [.. Replica.Configuration.Members.Where(member => member.JoinedAt.Value > 0).Select(member => $"{member.Id}")]
+            : [];
+        Apply(new Batch([], []));
+        (_applied, _term) = (Replica.AppliedIndex.Value, Replica.Term.Value);
+        Gauges = CurrentReport;
+    }
+
+    private void FireTimers(long beforeMs)
+    {
+        foreach (var due in _accepted.FindAll(each => each.DueMs <= NowMs).Where(_accepted.Remove))
+            Ask(due.Command);
+        foreach (var learner in system.ListsLearnersAsVoters && IsUp && Leads && IsDue(100) ? Learners.ToList() : [])
+            Change(new MembershipChange.Promote(learner));
+        foreach (var due in _polled.FindAll(each => each.DueMs <= NowMs).Where(_polled.Remove))
+            Poll(due.Command);
+        if (IsUp && Leads && (system.DemotesAfterMs ?? system.RemovesAfterMs) is { } silenceMs)
+            ManageMembers(silenceMs);
+        if (IsDue(system.StatusGaugeMs))
+            Gauges = CurrentReport;
+        if (IsDue(system.TermGaugeMs))
+            _term = Replica.Term.Value;
+        if (IsDue(system.ApplyEveryMs))
+        {
+            _applied = Replica.AppliedIndex.Value;
+            _unapplied.ForEach(each => cluster.Complete(each.Request, each.Completion));
+            _unapplied.Clear();
+        }
+
+        foreach (var (request, _) in _asked.Values.Where(each => NowMs - each.SinceMs >= system.ClientTimeoutMs))
+            cluster.Complete(request, new Completion.Unknown("timeout"));
+
+        bool IsDue(int periodMs) => periodMs > 0 && NowMs / periodMs > beforeMs / periodMs;
+    }
+
+    private void Poll(Request removal)
+    {
+        if (cluster.Leader?.Members?.Has(removal.Operation.Key) is false)
+            cluster.Complete(removal, new Completion.Ok(Value.Absent));
+        else
+            RemoveAndPoll(removal);
+    }
+
+    /// <summary>Changes one peer while all the others answer, and leaves at least two voters.</summary>
+    private void ManageMembers(int silenceMs)
+    {
+        var peers = Replica.Configuration.Members.Where(member => member.Id != id).ToList();
+        foreach (var gone in members.Except(peers.Select(peer => peer.Id)))
+            _contacts.Remove(gone);
+        peers.ForEach(peer => _contacts.TryAdd(peer.Id, (NowMs, NowMs)));
+        var silent = peers.FindAll(peer => NowMs - _contacts[peer.Id].LastMs > 200);
+        if (silent is [{ IsVoter: true, Id: var voter }] && NowMs - _contacts[voter].LastMs > silenceMs && ListedVoters.Count() > 2)
+            Change(system.DemotesAfterMs is null ? new MembershipChange.Remove(voter) : new MembershipChange.Demote(voter));
+        else if (silent is [] && peers.Find(peer => !peer.IsVoter && NowMs - _contacts[peer.Id].SinceMs > 5000) is { } learner)
+            Change(new MembershipChange.Promote(learner.Id));
+    }
+
+    private void Change(MembershipChange change) => Handle(new Batch([], [new ClientRequest.ChangeMembers(++_requests, change)]));
+
+    private void Handle(Batch batch)
+    {
+        if (IsUp && _isHanging)
+            _inbox.Enqueue(batch);
+        else if (IsUp)
+            Run(() => Apply(batch));
+    }
+
+    private void Apply(Batch batch)
+    {
+        Replica.Handle(batch);
+        _committed = !_holdsFlushes && Replica.CommitIndex == Replica.LastIndex ? Replica.Configuration : _committed;
+    }
+
+    /// <summary>While flushes are held, work runs on another thread, which can wait in a flush. Only one of the two ever runs.</summary>
+    private void Run(Action work)
+    {
+        if (_holdsFlushes)
+            new Thread(Work) { IsBackground = true }.Start();
+        else
+            Work();
+        AwaitRest();
+
+        void Work()
+        {
+            try
+            {
+                work();
+            }
+            catch (Exception thrown) when (MayExit && _disk.HasInjected(thrown))
+            {
+                (IsUp, HasEnded) = (false, !system.HaltsAfterDiskError);
+            }
+            catch (Exception thrown)
+            {
+                _crash = _isDying ? null : thrown;
+            }
+
+            _isHanging = false;
+            _rests.Release();
+        }
+    }
+
+    private void AwaitRest()
+    {
+        _rests.Wait();
+        if (_crash is not null)
+            throw new Simulation.Nodes.NodeCrashException(id, _crash);
+    }
+
+    private void Flush(IDiskFile file)
+    {
+        if (_isOpening && system.TrustsCacheAtStart && file.LengthBytes > RaftTorture.Lockstep.Clients.TearingBytes)
+            return;
+        if (_holdsFlushes)
+        {
+            _isHanging = true;
+            _rests.Release();
+            _mayFlush.Wait();
+        }
+
+        if (_isDying)
+            throw new IOException("the node is stopped");
+        file.Flush();
+    }
+}

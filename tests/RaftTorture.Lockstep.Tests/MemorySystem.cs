@@ -1,0 +1,292 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using RaftTorture.Raft;
+using RaftTorture.Replica;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>The reference replica with the habits of real systems as switches, and perhaps with a bug.</summary>
+internal sealed record MemorySystem(string Name)
+{
+    /// <summary>Figure 2 of the paper, with no-op entries and snapshots.</summary>
+    public static readonly MemorySystem Plain = new("plain");
+
+    /// <summary>Like a small store on etcd's library, with PreVote and CheckQuorum, and a stream to each peer.</summary>
+    public static readonly MemorySystem LateToRedial = new("pre-votes, and connections whose end shows only in writes")
+    {
+        HasPreVotes = true,
+        StepsDown = true,
+        HasOneWayConnections = true,
+        MessagesLostAfterEnd = 2,
+    };
+
+    /// <summary>All of these are correct Rafts.</summary>
+    public static readonly ImmutableArray<MemorySystem> Correct =
+    [
+        Plain,
+        new("small batches") { BatchEntries = 10 },
+        new("no no-op entry") { HasNoOp = false },
+        new("an applier on a timer") { ApplyEveryMs = 120 },
+        new("no vote after a start") { QuietAfterStartMs = 300 },
+        new("pre-votes") { HasPreVotes = true, StepsDown = true },
+        new("pre-votes and a late step-down") { HasPreVotes = true, StepsDown = true, StepsDownLate = true },
+        new("pre-votes and no step-down") { HasPreVotes = true, LeaderRefusesCandidates = true },
+        new("a leader that ignores candidates") { LeaderRefusesCandidates = true },
+        new("back-off") { MaxRedialMs = 200 },
+        new("a connection for each direction") { HasOneWayConnections = true },
+        new("one connection for each peer") { ClosesOldConnections = true },
+        LateToRedial,
+        new("a lease") { HasPreVotes = true, StepsDown = true, HasLease = true },
+        new("impatient clients") { ClientTimeoutMs = 50 },
+        new("timeouts of many seconds") { Slowdown = 30 },
+    ];
+
+    /// <summary>Correct Rafts whose habits only the operator, or the audit of an episode, meets.</summary>
+    public static readonly ImmutableArray<MemorySystem> CorrectForEpisodes =
+    [
+        .. Correct,
+        new("a leader that does not remove itself") { RefusesOwnRemoval = true },
+        new("a node must run before it is added") { AddsOnlyRunningNodes = true },
+        new("commands that happen seconds later") { CommandDelayMs = 3000 },
+        new("a new member that is a voter at once") { ListsLearnersAsVoters = true },
+        new("a removal that the leader completes later") { RemovalDelayMs = 100 },
+        new("a removal that is refused for a while") { RefusedRemovals = 4 },
+        new("a removal that is repeated until it is answered") { RemovalPollMs = 1000 },
+        new("a silent voter is demoted") { DemotesAfterMs = 1000 },
+        new("a silent voter is removed") { RemovesAfterMs = 1000 },
+        new("no timer fires while a write to a peer blocks") { BlocksInWrites = true },
+        new("at least two voters") { MinVoters = 2 },
+        new("a transfer that only makes the leader step down") { IgnoresSuccessor = true },
+        new("the length of the log as the applied index") { ReportsLogLength = true, HasDigests = false },
+    ];
+
+    private static readonly ConcurrentDictionary<MemorySystem, Habits> Measured = new();
+
+    public int BatchEntries { get; init; } = 100;
+
+    public bool HasNoOp { get; init; } = true;
+
+    /// <summary>Answers to writes and the applied index wait for a timer; 0 for none.</summary>
+    public int ApplyEveryMs { get; init; }
+
+    public int QuietAfterStartMs { get; init; }
+
+    public bool HasPreVotes { get; init; }
+
+    /// <summary>A node that has not been restarted gives no pre-vote for so long after each of its own timeouts.</summary>
+    public int QuietAfterTimeoutMs { get; init; }
+
+    /// <summary>Also makes a follower ignore candidates while it hears a leader.</summary>
+    public bool StepsDown { get; init; }
+
+    /// <summary>After ten election timeouts.</summary>
+    public bool StepsDownLate { get; init; }
+
+    /// <summary>It ignores the requests for pre-votes, or those for votes if there are none.</summary>
+    public bool LeaderRefusesCandidates { get; init; }
+
+    /// <summary>The wait before a new connection doubles up to this; 0 for no wait.</summary>
+    public int MaxRedialMs { get; init; }
+
+    /// <summary>Otherwise a reply takes the connection of its request.</summary>
+    public bool HasOneWayConnections { get; init; }
+
+    public bool ClosesOldConnections { get; init; }
+
+    /// <summary>A node writes so many messages to a connection that has ended, before it makes a new one.</summary>
+    public int MessagesLostAfterEnd { get; init; }
+
+    public bool HasLease { get; init; }
+
+    /// <summary>A node tells a client "unknown" after this time; null for never.</summary>
+    public int? ClientTimeoutMs { get; init; }
+
+    /// <summary>All its times are so many times as long.</summary>
+    public int Slowdown { get; init; } = 1;
+
+    /// <summary>The status says "leader" until the node knows another one.</summary>
+    public bool ReportsLastKnownLeader { get; init; }
+
+    /// <summary>The term in the status is refreshed only by a timer; 0 for at once.</summary>
+    public int TermGaugeMs { get; init; }
+
+    /// <summary>The same for the whole status.</summary>
+    public int StatusGaugeMs { get; init; }
+
+    public bool ReportsRoles { get; init; } = true;
+
+    public bool ReportsApplied { get; init; } = true;
+
+    public bool ChecksOneLeader { get; init; } = true;
+
+    public bool ChecksMajority { get; init; } = true;
+
+    public bool CanCutPower { get; init; } = true;
+
+    public bool OwnsClocks { get; init; } = true;
+
+    public bool HasSnapshots { get; init; } = true;
+
+    public bool HasDigests { get; init; } = true;
+
+    /// <summary>What every node reports in place of a working digest, given its name; null if it works.</summary>
+    public Func<string, string>? FalseDigest { get; init; }
+
+    /// <summary>Whether a flush can be held. One by io_uring cannot.</summary>
+    public bool HasVisibleFlushes { get; init; } = true;
+
+    /// <summary>A new member does not start if the cluster lacks one of the other nodes.</summary>
+    public bool JoinsOnlyWithAllMembers { get; init; }
+
+    public bool UsesIoUring { get; init; }
+
+    /// <summary>A node whose disk has failed runs on, and does nothing until it is restarted. Otherwise it ends.</summary>
+    public bool HaltsAfterDiskError { get; init; }
+
+    /// <summary>Bytes that come first on each new connection, as those of TLS do.</summary>
+    public int GreetingBytes { get; init; }
+
+    /// <summary>Whether the operator can ask for snapshots, transfers and changes of members. Rules then use them in their audit.</summary>
+    public bool HasOperator { get; init; }
+
+    public bool HasCas { get; init; } = true;
+
+    public int? MaxValueBytes { get; init; }
+
+    public bool RefusesOwnRemoval { get; init; }
+
+    /// <summary>The description suggests the other order.</summary>
+    public bool AddsOnlyRunningNodes { get; init; }
+
+    /// <summary>A snapshot or a transfer is accepted at once, and happens so much later; 0 for at once.</summary>
+    public int CommandDelayMs { get; init; }
+
+    /// <summary>The same for the removal of a member.</summary>
+    public int RemovalDelayMs { get; init; }
+
+    /// <summary>A node refuses so many requests for a removal before it takes one.</summary>
+    public int RefusedRemovals { get; init; }
+
+    /// <summary>The leader also promotes them by itself. So a listed voter is of use only after the others have served.</summary>
+    public bool ListsLearnersAsVoters { get; init; }
+
+    /// <summary>After a snapshot or a transfer, that node refuses another of the same kind for so long.</summary>
+    public int CommandPauseMs { get; init; }
+
+    /// <summary>A node looks so often whether a member is gone. It then answers the request, or else asks the leader again.</summary>
+    public int RemovalPollMs { get; init; }
+
+    /// <summary>A leader makes a voter a learner that is silent for so long, and a voter again when it has answered for 5 s.</summary>
+    public int? DemotesAfterMs { get; init; }
+
+    /// <summary>A node lists a change of members only when it knows that its whole log is committed.</summary>
+    public bool ListsAtCommit { get; init; }
+
+    /// <summary>A node leaves itself out of its list of voters.</summary>
+    public bool ListsOnlyPeers { get; init; }
+
+    /// <summary>A node lists no members unless it leads.</summary>
+    public bool ListsOnlyAsLeader { get; init; }
+
+    /// <summary>A leader removes a member that is silent for so long.</summary>
+    public int? RemovesAfterMs { get; init; }
+
+    public bool BlocksInWrites { get; init; }
+
+    /// <summary>A removal that would leave fewer is refused.</summary>
+    public int MinVoters { get; init; } = 1;
+
+    /// <summary>One in three transfers goes to another node than the one that was named.</summary>
+    public bool IgnoresSuccessor { get; init; }
+
+    public bool ReportsLogLength { get; init; }
+
+    public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
+
+    /// <summary>A bug that the replica's hooks cannot express: a node takes such replies of an earlier term for current ones.</summary>
+    public Type? CountsOld { get; init; }
+
+    /// <summary>Another one: a write that a leader began to read is acknowledged without a commit after it has stepped down.</summary>
+    public bool TrustsRoleAtFirstByte { get; init; }
+
+    /// <summary>Another one: a node ignores a snapshot that ends within its log, without comparing the terms.</summary>
+    public bool IgnoresSnapshotWithinLog { get; init; }
+
+    /// <summary>Another one: a snapshot that is older than what a node has applied replaces its state, as its digest then shows.</summary>
+    public bool RestoresOldSnapshots { get; init; }
+
+    /// <summary>Another one: a node exits at every start after a power cut.</summary>
+    public bool FailsAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a node runs after a power cut, and never becomes ready.</summary>
+    public bool HangsAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a node exits at every start once a start was cut short.</summary>
+    public bool FailsAfterInterruptedStart { get; init; }
+
+    /// <summary>Another one: a node does not flush the log that it reads at its start.</summary>
+    public bool TrustsCacheAtStart { get; init; }
+
+    /// <summary>No bug: after a power cut, a node becomes ready only when it hears its peers.</summary>
+    public bool StartsOnlyWithPeers { get; init; }
+
+    /// <summary>Another one: a node that starts from a snapshot lists only the members that founded the cluster.</summary>
+    public bool ForgetsJoinedMembers { get; init; }
+
+    /// <summary>Another one: once any node has lost power, all refuse this one of <see cref="Commands"/> for ever.</summary>
+    public string? RefusesAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a node that has lost power takes no part in elections.</summary>
+    public bool SkipsElectionsAfterPowerCut { get; init; }
+
+    /// <summary>Another one: a leader that is asked to hand over, and hears nobody for an election timeout, hears nobody again.</summary>
+    public bool HangsInLoneTransfer { get; init; }
+
+    /// <summary>Another one: a candidate reports an applied index that is one too low.</summary>
+    public bool FallsBackAsCandidate { get; init; }
+
+    /// <summary>Another one: a leader that is elected while a node is removed lists that node again.</summary>
+    public bool UndoesRemovals { get; init; }
+
+    /// <summary>Another one: a leader that is asked for a snapshot removes a member, although that answers.</summary>
+    public bool DropsMemberAtSnapshot { get; init; }
+
+    /// <summary>Another one: a node that has lost power needs no vote to call itself the leader.</summary>
+    public bool ElectsItselfAfterPowerCut { get; init; }
+
+    /// <summary>Another one: with a request open, a transfer goes to another node, and reports success.</summary>
+    public bool LosesTransferToRequests { get; init; }
+
+    /// <summary>Another one: a node hears nobody for an election timeout after a candidate with a shorter log has asked it.</summary>
+    public bool IsDeafAfterRefusal { get; init; }
+
+    public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
+
+    /// <summary>What the first trial of a sweep learns.</summary>
+    public Habits Measure() => Measured.GetOrAdd(this, _ =>
+    {
+        var plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1 };
+        var conductor = new Conductor(new MemoryCluster(this, 3, seed: 1), plan, new Habits());
+        Calibration.Measure(conductor);
+        return conductor.Habits;
+    });
+
+    public RaftConfig ConfigOf(NodeId id, ImmutableArray<NodeId> members, ulong seed) => new()
+    {
+        Id = id,
+        Members = members,
+        Seed = seed,
+        ElectionTimeoutMinMs = StepsDownLate ? 3000 : 300, // The clock of a node that does not lead then runs ten times as fast.
+        ElectionTimeoutMaxMs = StepsDownLate ? 6000 : 600,
+        MaxEntriesPerAppend = BatchEntries,
+        NoOpOnElection = HasNoOp,
+        PreVote = HasPreVotes,
+        CheckQuorum = StepsDown,
+        ReadMode = HasLease ? ReadMode.Lease : ReadMode.ReadIndex,
+        SnapshotThreshold = 0, // It takes one when it is asked.
+        EntriesKept = 5,
+    };
+
+    public override string ToString() => Name;
+}

@@ -1,0 +1,410 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Raft;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Every rule against every habit of correct Rafts: without a bug it holds, and with its own bug it never does.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class RuleTableTests
+{
+    /// <summary>For each rule, what gives a system its bug.</summary>
+    private static readonly (string Rule, string Bug, Func<MemorySystem, MemorySystem> Plant)[] Bugs =
+    [
+        Mutant("one-vote", "E04"),
+        Mutant("durable-vote", "E01"),
+        Mutant("durable-vote", "D07"),
+        Mutant("own-vote", "E01"),
+        Mutant("durable-term", "E02"),
+        ("old-vote", "old votes count", system => system with { CountsOld = typeof(Message.VoteReply) }),
+        Mutant("up-to-date", "E06"),
+        Mutant("up-to-date", "E07a"),
+        Mutant("majority", "E10"),
+        Mutant("old-leader", "E15"),
+        Mutant("previous-entry", "R01"),
+        Mutant("late-request", "R03"),
+        Mutant("follower-commit", "R08"),
+        Mutant("figure-8", "C01"),
+        ("old-reply", "old replies count", system => system with { CountsOld = typeof(Message.AppendReply) }),
+        Mutant("durable-entry", "D01"),
+        Mutant("durable-entry", "D07"),
+        Mutant("first-read", "Q03"),
+        Mutant("deposed-read", "Q01"),
+        Mutant("read-quorum", "Q05"),
+        Mutant("deposed-answer", "K07"),
+        Mutant("deposed-answer", "C12"),
+        ("deposed-append", "the role is checked too early", system => system with { TrustsRoleAtFirstByte = true }),
+        ("late-snapshot", "an old snapshot is restored", system => system with { RestoresOldSnapshots = true }),
+        ("snapshot-conflict", "a longer log is kept", system => system with { IgnoresSnapshotWithinLog = true }),
+    ];
+
+    /// <summary>Where a habit rules out the situation of a rule.</summary>
+    private static readonly (string Rule, string Habit)[] NotTested =
+    [
+        ("late-request", "one connection for each peer"),
+        ("late-snapshot", "one connection for each peer"),
+    ];
+
+    private static IEnumerable<TestCaseData> EachRule => Rule.All.Select(rule => new TestCaseData(rule.Name));
+
+    private static IEnumerable<TestCaseData> EachBug => Bugs.Select(bug => new TestCaseData(bug.Rule, bug.Bug));
+
+    [TestCaseSource(nameof(EachRule))]
+    public void A_rule_holds_with_every_habit_that_allows_its_situation(string rule)
+    {
+        var unexpected =
+            from system in Correct
+            let outcome = Test(rule, system)
+            let isExpected = NotTested.Contains((rule, system.Name)) ? outcome.State < RuleState.Held : outcome.State == RuleState.Held
+            where !isExpected
+            select $"{system}: {outcome}";
+
+        Assert.That(string.Join('\n', unexpected), Is.Empty);
+    }
+
+    [Test]
+    public void Only_a_leader_that_ignores_candidates_is_measured_as_one() => Assert.That(
+        Correct.Where(system => system.Measure().LeaderIgnoresCandidates).Select(system => system.Name),
+        Is.EqualTo(new[] { "a leader that ignores candidates" }));
+
+    [TestCaseSource(nameof(EachBug))]
+    public void A_bug_fails_a_trial_of_its_rule_and_no_habit_makes_it_held(string rule, string bug)
+    {
+        var plant = Bugs.Single(each => (each.Rule, each.Bug) == (rule, bug)).Plant;
+
+        var outcomes = WithoutAssertions(() => Correct.Select(each => (System: each, Outcome: Test(rule, plant(each), each))).ToList());
+
+        var plain = outcomes.Single(each => each.System == Plain).Outcome;
+        Assert.That(plain.State, Is.EqualTo(RuleState.Broken), $"{plain}");
+        Assert.That(string.Join('\n', outcomes.Where(each => each.Outcome.State == RuleState.Held)), Is.Empty);
+    }
+
+    /// <summary>Mutants near a rule that its scenario does not expose. A change that finds one moves it to the table of bugs.</summary>
+    [TestCase("old-leader", "E13", Description = "it harms only availability, and the voter refuses the entry")]
+    [TestCase("late-snapshot", "S01", Description = "it needs chunks that arrive twice, and TCP repeats nothing")]
+    public void A_known_miss_leaves_its_rule_held(string rule, string mutant) =>
+        AssertOutcome(Test(rule, Plain.With(mutant), Plain), RuleState.Held, "");
+
+    [Test]
+    public void A_client_that_is_answered_by_index_does_not_break_the_rule_of_old_leaders() =>
+        Assert.That(Test("old-leader", Plain.With("C12"), Plain).State, Is.EqualTo(RuleState.Held));
+
+    [Test]
+    public void A_log_that_keeps_a_conflict_does_not_break_the_rule_of_answers() =>
+        Assert.That(Test("deposed-answer", Plain.With("R01"), Plain).State, Is.Not.EqualTo(RuleState.Broken));
+
+    [Test]
+    public void Without_a_flush_that_was_seen_to_hang_durable_entry_is_not_tested() =>
+        AssertOutcome(Test("durable-entry", Plain with { HasVisibleFlushes = false }), RuleState.Untestable, "needs an fsync");
+
+    [TestCase("durable-vote")]
+    [TestCase("durable-entry")]
+    public void A_node_may_stop_working_after_a_failed_flush(string rule) =>
+        AssertOutcome(Test(rule, Plain with { HaltsAfterDiskError = true }), RuleState.Held, "failed flush");
+
+    [Test]
+    public void A_vote_whose_flush_cannot_fail_is_held_with_that_check_named_as_skipped()
+    {
+        var system = Plain with { HasVisibleFlushes = false };
+        var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [Rule.Find("durable-vote")!]);
+
+        MemoryCluster.Sweep(search, _ => system, system.Measure());
+
+        Assert.That(search.Tallies[0].Outcome, Has.Property("State").EqualTo(RuleState.Held).And.Property("Why").Not.Contains("failed"));
+        Assert.That(search.Ledger.SkippedChecks().Select(each => each.Check.Check), Does.Contain(DiskMoves.FailedFlush));
+    }
+
+    [Test]
+    public void A_greeting_is_not_taken_for_the_late_request()
+    {
+        var greets = Plain with { GreetingBytes = 1500 };
+
+        Assert.That(Test("late-request", greets).State, Is.EqualTo(RuleState.Held));
+        Assert.That(Test("late-request", greets.With("R03"), greets).HasCrashed, Is.True);
+        AssertOutcome(Test("late-request", greets with { MaxValueBytes = 1000 }), RuleState.Untestable, "needs values of");
+    }
+
+    [TestCase("", "it does not change with each write")]
+    [TestCase("{0}", "it does not change with each write")]
+    public void A_digest_that_does_not_work_blames_nobody_and_spares_no_follower_its_reads(string digest, string problem)
+    {
+        var system = Plain with { FalseDigest = node => digest.Replace("{0}", node, StringComparison.Ordinal) };
+
+        Assert.That(system.Measure().DigestProblem, Is.EqualTo(problem));
+        Assert.That(Test("previous-entry", system).State, Is.EqualTo(RuleState.Held));
+        Assert.That(Test("previous-entry", system.With("R01"), system).State, Is.EqualTo(RuleState.Broken));
+    }
+
+    [Test]
+    public void Every_rule_has_a_bug_in_the_table() =>
+        Assert.That(Bugs.Select(bug => bug.Rule).Distinct(), Is.EqualTo(Rule.All.Select(rule => rule.Name)));
+
+    [Test]
+    public void A_failure_that_does_not_need_the_decisive_move_is_not_the_rules()
+    {
+        var outcome = Test("durable-vote", Plain.With("E04"));
+
+        Assert.That(outcome.State, Is.EqualTo(RuleState.FailedEarlier));
+        Assert.That(outcome.Why, Does.StartWith("also without the restart: ").And.Contain("both lead term"));
+    }
+
+    [Test]
+    public void A_voter_that_demands_a_longer_log_also_of_a_later_term_is_found_by_the_lack_of_a_leader()
+    {
+        var outcome = Test("up-to-date", Plain.With("E07b"));
+
+        Assert.That(outcome, Has.Property("State").EqualTo(RuleState.Broken).And.Property("Why").Contains("no write succeeded"));
+    }
+
+    [Test]
+    public void Any_log_that_stays_on_the_disk_beside_a_snapshot_shows_at_the_restart() =>
+        AssertOutcome(Test("snapshot-conflict", Plain.With("S03")), RuleState.FailedEarlier, "without the conflicting entries, a node");
+
+    [Test]
+    public void A_bug_shows_in_the_history_if_there_are_no_digests_and_no_roles()
+    {
+        var outcome = Test("previous-entry", Plain.With("R01") with { HasDigests = false, ReportsRoles = false });
+
+        Assert.That(outcome.State, Is.EqualTo(RuleState.Broken), outcome.Why);
+    }
+
+    [Test]
+    public void A_status_that_lags_or_names_the_last_known_leader_breaks_no_rule()
+    {
+        MemorySystem[] systems =
+        [
+            new("last known leader") { ReportsLastKnownLeader = true },
+            new("last known leader, who steps down") { ReportsLastKnownLeader = true, HasPreVotes = true, StepsDown = true },
+            new("a late term") { TermGaugeMs = 70 },
+            new("a late status") { StatusGaugeMs = 100 },
+        ];
+
+        var outcomes = systems.SelectMany(system => Rule.All.Select(rule => (system, rule.Name, Test(rule.Name, system).State))).ToList();
+
+        Assert.That(outcomes.Where(each => each.State > RuleState.Held), Is.Empty);
+        Assert.That(outcomes.Where(each => each.Name == "previous-entry").Select(each => each.State), Is.All.EqualTo(RuleState.Held));
+    }
+
+    [TestCase("durable-vote", RuleState.Held, "A kill stood in for the power cut")]
+    [TestCase("durable-entry", RuleState.Untestable, "needs a power cut")]
+    public void Without_power_cuts_the_row_says_what_is_untested(string rule, RuleState state, string why) =>
+        AssertOutcome(Test(rule, Plain with { CanCutPower = false }), state, why);
+
+    [TestCase("deposed-read", "needs a pause")]
+    [TestCase("durable-entry", "needs a hanging fsync")]
+    public void A_move_that_the_machine_cannot_make_leaves_its_rule_not_tested(string rule, string why) =>
+        AssertOutcome(Test(rule, Plain with { OwnsClocks = false }), RuleState.Untestable, why);
+
+    [Test]
+    public void A_log_of_small_values_is_not_taken_for_a_snapshot() => AssertOutcome(
+        Test("snapshot-conflict", Plain with { HasSnapshots = false, MaxValueBytes = 64 }), RuleState.Untestable, "needs snapshots");
+
+    [TestCase(10, 1000, true)]
+    [TestCase(140, 1000, false, Description = "it has applied the entries, and taken a snapshot of its own")]
+    [TestCase(10, 150_000, false, Description = "the entries have come in one burst")]
+    public void After_many_bytes_only_a_jump_to_the_leaders_snapshot_shows_one(long appliedBefore, int lastBytes, bool isSnapshot)
+    {
+        var c = new Conductor(new MemoryCluster(Plain, 3, seed: 1), new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
+        var leader = new Member("n1", _ => { }) { LastReport = new(Leads: true, Term: 1, Applied: 160, Snapshot: 160) };
+        var behind = new Member("n2", _ => { }) { LastReport = new(Leads: false, Term: 1, Applied: 10, Snapshot: 0) };
+        var lag = Lag.Begin(c, leader, [], behind, count: 150, bytes: 1000);
+
+        Step(bytes: 900_000, appliedBefore, snapshot: 0);
+        Step(lastBytes, applied: 160, snapshot: 160);
+
+        Assert.That(lag.IsSnapshot, Is.EqualTo(isSnapshot));
+
+        void Step(int bytes, long applied, long snapshot)
+        {
+            behind.CountReceived(leader.Name, bytes);
+            behind.LastReport = behind.LastReport with { Applied = applied, Snapshot = snapshot };
+            lag.WatchStep();
+        }
+    }
+
+    [Test]
+    public void The_rules_of_votes_obey_the_status_checks_of_the_target_file() =>
+        AssertOutcome(Test("one-vote", Plain.With("E04") with { ChecksOneLeader = false }), RuleState.Untestable, "'one-leader'");
+
+    [Test]
+    public void A_node_that_does_not_start_after_a_power_cut_is_no_rules_fault_and_is_killed_from_then_on()
+    {
+        var verdicts = new List<Verdict>();
+
+        var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new Habits(), verdicts.Add);
+
+        Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(2), Is.EqualTo([true, false]));
+        AssertOutcome(outcome, RuleState.Held, "A kill stood in");
+    }
+
+    [TestCase(false, true, "not seen: it happened")]
+    [TestCase(true, false, "the control failed")]
+    [TestCase(true, null, "no observation, or no control")]
+    [TestCase(null, true, "no observation, or no control")]
+    public void A_rule_is_not_held_without_its_observation_and_its_control(bool? isSeen, bool? succeeds, string why)
+    {
+        var rule = new Rule("own", "", "") { Scenario = Claim };
+
+        AssertOutcome(Test(rule, Plain, new Habits(), _ => { }), RuleState.NotTested, why);
+
+        void Claim(RuleTrial trial)
+        {
+            if (isSeen is { } seen)
+                trial.Observe(seen, "it happened");
+            if (succeeds is { } success)
+                trial.Control(success, "it works");
+        }
+    }
+
+    [Test]
+    public void A_rule_is_not_held_while_one_of_its_cases_was_not_built()
+    {
+        var tally = new RuleTally(Rule.Find("up-to-date")!);
+        while (tally.Next(elapsedShare: 1) is var (choice, _))
+        {
+            tally.Begin(choice);
+            tally.Add(choice, choice.Number % 2 == 0 ? new(RuleState.Held, "seen") : new(RuleState.NotTested, "n2 did not win"));
+        }
+
+        AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. Held: a shorter log");
+    }
+
+    [TestCase(false, 60)]
+    [TestCase(true, 12)]
+    public void Cases_that_are_not_built_get_few_attempts_if_their_rule_comes_again(bool comesAgain, int trials)
+    {
+        var tally = new RuleTally(Rule.Find("up-to-date")!) { ComesAgain = comesAgain };
+        while (tally.Next(elapsedShare: 0) is var (choice, _))
+        {
+            tally.Begin(choice);
+            tally.Add(choice, new(RuleState.NotTested, "n2 did not win"));
+        }
+
+        Assert.That(tally.Trials, Is.EqualTo(trials));
+    }
+
+    [TestCase("plain", "heartbeat 50 ms")]
+    [TestCase("timeouts of many seconds", "heartbeat 15")]
+    [TestCase("pre-votes and a late step-down", "steps down after 6")]
+    public void The_times_of_a_system_are_measured(string name, string times) =>
+        Assert.That(Correct.Single(system => system.Name == name).Measure().Times, Does.Contain(times));
+
+    [Test]
+    public void A_status_that_is_100_ms_old_costs_no_rule_of_votes(
+        [Values("one-vote", "durable-vote", "own-vote", "old-vote")] string rule, [Values] bool hasPreVotes)
+    {
+        var system = Plain with { StatusGaugeMs = 100, HasPreVotes = hasPreVotes, StepsDown = hasPreVotes };
+        var broken = Bugs.First(each => each.Rule == rule).Plant(system);
+
+        var outcomes = WithoutAssertions(() => (Sound: Test(rule, system), Broken: Test(rule, broken, system)));
+
+        Assert.That(system.Measure().TermProblem, Does.StartWith("the status lags"));
+        Assert.That((outcomes.Sound.State, outcomes.Broken.State), Is.EqualTo((RuleState.Held, RuleState.Broken)), $"{outcomes}");
+    }
+
+    [Test]
+    public void The_wait_for_a_status_hides_no_wrong_vote_and_blames_no_right_one(
+        [Values("one-vote", "durable-vote", "old-vote")] string name, [Values(40, 100, 150)] int gaugeMs)
+    {
+        var (rule, sound) = (Rule.Find(name)!, Plain with { StatusGaugeMs = gaugeMs });
+        var broken = Bugs.First(each => each.Rule == name).Plant(sound);
+
+        Assert.That(WithoutAssertions(() => StatesOf(broken)), Has.None.EqualTo(RuleState.Held).And.Some.EqualTo(RuleState.Broken));
+        Assert.That(StatesOf(sound).Max(), Is.EqualTo(RuleState.Held));
+
+        List<RuleState> StatesOf(MemorySystem system) =>
+        [
+            .. from seed in Enumerable.Range(0, 30)
+               let cluster = new MemoryCluster(system, 3, (ulong)seed)
+               let plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1, Trial = seed * rule.Variants }
+               select RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, sound.Measure())), rule).State,
+        ];
+    }
+
+    [TestCase(0, RuleState.NotTested, "did not become a candidate")]
+    [TestCase(2, RuleState.Held, "did not win")]
+    public void A_node_that_gives_no_pre_vote_just_after_its_timeout_gets_time_in_some_attempts(int attempt, RuleState best, string why)
+    {
+        var system = LateToRedial with { QuietAfterTimeoutMs = 200 };
+        var (rule, habits) = (Rule.Find("durable-vote")!, system.Measure() with { PreVotesKeepTerm = false });
+        var plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1, Trial = attempt * rule.Variants };
+
+        var outcomes = Enumerable.Range(0, 10).Select(seed => new MemoryCluster(system, 3, (ulong)seed))
+            .Select(cluster => RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, habits)), rule)).ToList();
+
+        Assert.That(outcomes.Max(each => each.State), Is.EqualTo(best), string.Join('\n', outcomes));
+        Assert.That(outcomes.Select(each => each.Why), Has.Some.Contains(why));
+    }
+
+    [Test]
+    public void A_term_that_is_not_current_is_named_with_what_the_nodes_reported() => Assert.That(
+        Test("one-vote", Plain with { TermGaugeMs = 700 }).Why, Does.Match(@"is not the current term: when n\d .* n\d reported \d"));
+
+    [Test]
+    public void No_obstacle_is_seen_in_a_correct_system() => Assert.That(
+        Correct.Select(system => system.Measure()).SelectMany(each => new[] { each.TermProblem, each.LeaderProblem, each.MajorityProblem }),
+        Is.All.Null);
+
+    [Test]
+    public void A_majority_that_is_too_small_is_named_in_every_trial()
+    {
+        var verdicts = new List<Verdict>();
+
+        WithoutAssertions(() => Test(Rule.Find("one-vote")!, Plain.With("C03"), new Habits(), verdicts.Add));
+
+        Assert.That(verdicts.Select(RuleOutcome.ObstacleOf), Is.Not.Empty.And.All.Match("^the majority is too small: .* 1 of 3 nodes$"));
+    }
+
+    [Test]
+    public void A_finding_is_settled_only_when_no_baseline_can_rename_it()
+    {
+        var (search, seen) = (new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [Rule.Find("durable-vote")!]), new List<string>());
+
+        MemoryCluster.Sweep(search, _ => Plain.With("E04"), Plain.Measure(), (_, _) =>
+        {
+            seen.AddRange(search.Failures.Select(each => $"{each.Failure.Id}{(search.IsSettled(each) ? "" : "?")}"));
+            return false;
+        });
+
+        Assert.That(seen.Distinct(), Is.EqualTo(["durable-vote?", search.Failures.Single().Failure.Id]));
+    }
+
+    /// <summary>With some bugs the replica would stop at an assertion of its own, before the harness can see the harm.</summary>
+    private static T WithoutAssertions<T>(Func<T> run)
+    {
+        RaftAssert.IsOff.Value = true;
+        try
+        {
+            return run();
+        }
+        finally
+        {
+            RaftAssert.IsOff.Value = false;
+        }
+    }
+
+    private static void AssertOutcome(RuleOutcome outcome, RuleState state, string why) =>
+        Assert.That(outcome, Has.Property("State").EqualTo(state).And.Property("Why").Contains(why));
+
+    private static (string, string, Func<MemorySystem, MemorySystem>) Mutant(string rule, string id) =>
+        (rule, id, system => system.With(id));
+
+    /// <param name="measured">The same system without its bug, whose habits are known; null to measure this one.</param>
+    private static RuleOutcome Test(string rule, MemorySystem system, MemorySystem? measured = null) =>
+        Test(Rule.Find(rule)!, system, (measured ?? system).Measure(), _ => { });
+
+    /// <summary>Runs the trials of a sweep, until the rule is held or wants no more.</summary>
+    private static RuleOutcome Test(Rule rule, MemorySystem system, Habits habits, Action<Verdict> ended)
+    {
+        var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [rule]);
+        MemoryCluster.Sweep(search, _ => system, habits, (_, verdict) =>
+        {
+            ended(verdict);
+            return false;
+        });
+        var outcome = search.Tallies[0].Outcome!;
+        Assert.That(search.Ledger.IsDecided(rule.Name), Is.EqualTo(outcome.State is RuleState.Held or RuleState.Broken), $"{outcome}");
+        return outcome;
+    }
+}

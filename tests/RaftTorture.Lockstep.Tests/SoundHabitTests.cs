@@ -1,0 +1,166 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Systems that change their members, limit commands, or answer or redial late: they are tested, and not blamed.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class SoundHabitTests
+{
+    private const string LongSilence = "walk/three: isolate second +99, writes leader +99, heal same +0";
+
+    private static readonly MemorySystem Operated = MemorySystem.Plain with { HasOperator = true };
+
+    /// <summary>Nodes draw their timeouts from it.</summary>
+    private static IEnumerable<ulong> Seeds => Enumerable.Range(1, 20).Select(seed => (ulong)seed);
+
+    [Test]
+    public void A_demoted_voter_gets_the_time_to_vote_again_before_each_majority_must_serve()
+    {
+        var (verdict, trial, story) = Run(Operated with { DemotesAfterMs = 1000 }, LongSilence, LongSilence);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(trial.Outcomes, Has.Count.EqualTo(2), string.Join('\n', story));
+    }
+
+    [Test]
+    public void A_removed_voter_need_not_catch_up_and_its_cluster_gets_no_further_episode()
+    {
+        var (verdict, trial, _) = Run(Operated with { RemovesAfterMs = 1000 }, LongSilence, LongSilence);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(trial.Conductor.All.Select(node => node.Membership), Has.One.EqualTo(Membership.Removed));
+        Assert.That(trial.Outcomes[0].SkippedChecks, Does.Contain(new TrialOutcome.Skipped(Audit.EachLeader, Audit.VoterDropped)));
+        Assert.That(trial.Outcomes, Has.Count.EqualTo(1));
+    }
+
+    [TestCase(false)]
+    [TestCase(true, Description = "nobody lists the change while the two wait")]
+    public void A_voter_and_a_demoted_one_need_not_serve_without_the_leader(bool listsAtCommit)
+    {
+        var system = Operated with { DemotesAfterMs = 1000, ListsAtCommit = listsAtCommit };
+        var cluster = new MemoryCluster(system, nodes: 3, seed: 2);
+        var c = new Conductor(cluster, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] }, Operated.Measure());
+        Calibration.AwaitWhole(c);
+        var leader = c.Stabilize();
+        var followers = c.Others(leader);
+        c.Elapse([leader, followers[0]], elections: 5, () => cluster.VotersInLog(followers[0].Name) == 2);
+
+        Assert.That(c.TryAwaitService(followers), Is.Null);
+        Assert.That(c.SkippedChecks.Select(each => each.Check), Is.EqualTo([Audit.EachMajority]));
+    }
+
+    [Test]
+    public void Two_of_five_may_commit_after_two_silent_voters_were_removed([Values] bool listsOnlyAsLeader)
+    {
+        var cluster = new MemoryCluster(Operated with { RemovesAfterMs = 1000, ListsOnlyAsLeader = listsOnlyAsLeader }, nodes: 5, seed: 2);
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3", "n4", "n5"] };
+        var c = new Conductor(cluster, plan, Operated.Measure());
+        Calibration.AwaitWhole(c);
+        var leader = c.Stabilize();
+        var followers = c.Others(leader);
+        c.Quorums.IsOn = true;
+        c.Elapse([leader, .. followers[..3]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 4);
+        c.Elapse([leader, .. followers[..2]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 3);
+
+        Assert.That(c.TryCommit(leader, [followers[0]]).IsOk, Is.True);
+    }
+
+    [Test]
+    public void A_list_that_has_never_had_all_nodes_drops_none()
+    {
+        var system = Operated with { ListsOnlyPeers = true };
+
+        var (verdict, trial, _) = Run(system, system.Measure(), ["walk/three: timeouts leader +0, timeouts second +99", LongSilence]);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(trial.Outcomes, Has.Count.EqualTo(2));
+        Assert.That(trial.Conductor.All.Select(node => node.Membership), Is.All.EqualTo(Membership.Voter));
+    }
+
+    [Test]
+    public void A_member_that_is_dropped_although_it_answers_is_still_missed()
+    {
+        var (verdict, _, _) = Run(Operated with { DropsMemberAtSnapshot = true }, Learned(Commands.Snapshot), ["take-snapshot/leader"]);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid), verdict.Summary);
+    }
+
+    [TestCase(Commands.Snapshot, "catch-up/behind: snapshot at message 1")]
+    [TestCase(Commands.Transfer, "catch-up/behind: transfer at message 1")]
+    public void A_command_that_each_node_grants_only_once_is_not_demanded(string command, string episode)
+    {
+        var (verdict, trial, _) = Run(Operated with { CommandPauseMs = 300_000 }, episode);
+
+        Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), verdict.Summary);
+        Assert.That(trial.Conductor.Habits.CommandNs[command], Is.Null);
+    }
+
+    [Test]
+    public void A_node_is_added_again_only_when_its_removal_is_answered()
+    {
+        var (verdict, trial, _) = Run(Operated with { RemovalPollMs = 1000 }, "members/remove-fourth");
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(trial.Conductor.All.SelectMany(node => node.UnansweredCommands), Is.Empty);
+    }
+
+    [Test]
+    public void The_late_effect_of_a_removal_without_an_answer_is_no_finding()
+    {
+        // The leader looks again at about the time at which the operator stops waiting, and adds the node.
+        var systems = Enumerable.Range(0, 30).Select(step => Operated with { RemovalPollMs = 11_000 + (100 * step) });
+
+        var trials = systems.Select(system => Run(system, Learned(Commands.Remove), ["members/remove-fourth"])).ToList();
+
+        Assert.That(trials.Where(each => each.Verdict.Validity == Validity.Invalid).Select(each => each.Verdict.Summary), Is.Empty);
+        Assert.That(trials.Select(each => each.Verdict.Validity), Has.Some.EqualTo(Validity.Unknown), "no removal came late");
+    }
+
+    [TestCase("durable-vote")]
+    [TestCase("own-vote")]
+    [TestCase("majority")]
+    [TestCase("read-quorum")]
+    public void The_first_attempt_builds_the_elections_of_nodes_that_are_late_to_redial(string rule)
+    {
+        var trials = Seeds.Select(seed => RunRule(MemorySystem.LateToRedial, Rule.Find(rule)!, 0, seed));
+
+        Assert.That(trials.Where(outcome => outcome.State != RuleState.Held).Select(outcome => outcome.Why), Is.Empty);
+    }
+
+    [Test]
+    public void A_follower_that_is_late_to_redial_gets_its_higher_term_every_time()
+    {
+        var system = MemorySystem.LateToRedial;
+
+        var trials = Seeds.Select(seed => Run(system, system.Measure(), ["election/higher-term"], seed).Verdict);
+
+        Assert.That(trials.Where(verdict => verdict.Validity != Validity.Valid).Select(verdict => verdict.Summary), Is.Empty);
+    }
+
+    private static RuleOutcome RunRule(MemorySystem system, Rule rule, int number, ulong seed)
+    {
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Trial = number };
+        plan = plan with { Nodes = [.. Enumerable.Range(1, rule.NodeCount).Select(n => $"n{n}")] };
+        var cluster = new MemoryCluster(system, rule.NodeCount, seed);
+        return RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, system.Measure())), rule);
+    }
+
+    /// <summary>The habits of a sweep in which the command has worked before.</summary>
+    private static Habits Learned(string command) =>
+        Operated.Measure() with { CommandNs = Operated.Measure().CommandNs.Add(command, Habits.MsNs) };
+
+    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Run(MemorySystem system, params string[] episodes) =>
+        Run(system, Operated.Measure(), episodes);
+
+    private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Run(
+        MemorySystem system, Habits habits, string[] episodes, ulong seed = 2)
+    {
+        var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [.. episodes] };
+        plan = plan with { Nodes = Episode.NodesFor(plan) };
+        var cluster = new MemoryCluster(system, plan.Nodes.Length, seed);
+        var trial = new EpisodeTrial(plan, cluster, habits);
+        return (cluster.Run(trial), trial, cluster.Story);
+    }
+}

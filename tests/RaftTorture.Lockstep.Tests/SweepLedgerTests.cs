@@ -1,0 +1,214 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>The searches of <c>rules</c> and <c>fuzz</c> in memory: whatever a trial shows is in the ledger, and counts.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class SweepLedgerTests
+{
+    private static readonly Plan Three = new() { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
+
+    private static readonly MemorySystem[] Broken =
+    [
+        Plain.With("E01"), Plain.With("E04"), Plain.With("R01"), Plain.With("R11"), Plain with { FailsAfterPowerCut = true },
+        Plain with { HangsAfterPowerCut = true }, Plain with { SkipsElectionsAfterPowerCut = true },
+    ];
+
+    /// <summary>Each trial has a drawn bug or none, so a rule or an activity fails in several ways, and also passes.</summary>
+    [Test]
+    public void Each_failure_of_any_trial_is_in_the_ledger_and_keeps_a_trial([Range(1, 6)] int seed, [Values] bool isFuzz)
+    {
+        var (random, verdicts) = (new Random(seed), new Dictionary<string, Verdict>());
+        TrialSearch search = isFuzz ? Fuzz("catch-up") : Rules("durable-vote", "own-vote", "durable-term", "previous-entry");
+
+        MemoryCluster.Sweep(search, DrawSystem, Plain.Measure(), (trial, end) =>
+        {
+            verdicts.Add(trial.Name, end);
+            return verdicts.Count == 20;
+        });
+
+        var shown = search is FuzzSearch fuzz
+            ? fuzz.FailedTrials.SelectMany(each => TrialFailure.AllIn(verdicts[each.Trial], each.Begun[^1]))
+            : ((RuleSearch)search).Failures.Select(each => each.Failure);
+        var met = verdicts.Values.SelectMany(verdict => TrialFailure.AllIn(verdict, episode: null)).Select(failure => failure.Harm);
+        Assert.That(search.Ledger.Failures.Select(failure => failure.Harm).ToHashSet(), Is.Not.Empty.And.EquivalentTo(met.Distinct()));
+        Assert.That(shown.Select(each => each.Id).Distinct(), Is.EquivalentTo(search.Ledger.Failures.Select(each => each.Id).Distinct()));
+        Assert.That(search.Ledger.Decide(countsNeeds: false), Is.EqualTo(Validity.Invalid));
+
+        // The first trial of the rules forgets its vote, so that no seed draws only bugs that its trials do not meet.
+        MemorySystem DrawSystem(int trial) =>
+            trial == 0 && !isFuzz ? Broken[0] : random.Next(4) == 0 ? Plain : Broken[random.Next(Broken.Length)];
+    }
+
+    [Test]
+    public void A_rule_that_fails_in_two_ways_keeps_both()
+    {
+        var search = Rules("up-to-date");
+        SweepTrial[] trials = [search.Next(elapsedShare: 1)!, search.Next(elapsedShare: 1)!];
+
+        trials[0].Add(new(Failing(new("liveness", Validity.Invalid, "no leader") { Facts = [new(Symptoms.Fact, Symptoms.NoLeader)] })));
+        trials[1].Add(new(Failing(new("linearizable", Validity.Invalid, "a write is lost"))));
+
+        Assert.That(search.Ledger.Failures.Select(failure => failure.Id), Is.EqualTo(["up-to-date-stall", "up-to-date"]));
+        Assert.That(search.KeptTrials, Is.EquivalentTo(trials.Select(trial => trial.Name)));
+
+        static Verdict Failing(Verdict part) =>
+            Verdict.Compose("run", [new(RuleOutcome.Situation, Validity.Valid, "built") { Facts = [RuleOutcome.Reached] }, part]);
+    }
+
+    [Test]
+    public void A_failure_that_the_baseline_has_too_is_not_named_after_the_rule()
+    {
+        var search = Rules("durable-vote");
+
+        MemoryCluster.Sweep(search, _ => Plain.With("E04"), Plain.Measure());
+
+        Assert.That(search.Ledger.Blockers("durable-vote"), Is.EqualTo(["second-vote"]));
+    }
+
+    [Test]
+    public void A_node_that_hangs_at_its_restart_is_a_failure()
+    {
+        var search = Fuzz("catch-up/behind", Plain with { HangsAfterPowerCut = true }, trials: 4);
+
+        Assert.That(search.Ledger.Failures.Select(failure => failure.Id).Distinct(), Is.EqualTo(["no-restart-hangs"]));
+    }
+
+    [Test]
+    public void A_node_that_becomes_ready_only_with_its_peers_is_not_blamed()
+    {
+        var ledger = Fuzz("catch-up/behind", Plain with { StartsOnlyWithPeers = true }, trials: 6).Ledger;
+
+        Assert.That(ledger.Entries.Select(entry => entry.Outcome), Has.Some.TypeOf<TrialOutcome.Missed>());
+        Assert.That(ledger.Decide(countsNeeds: true), Is.EqualTo(Validity.Valid));
+    }
+
+    /// <summary>Without control of the clocks nobody is blamed for a hang.</summary>
+    [TestCase(false, Validity.Valid)]
+    [TestCase(true, Validity.Unknown)]
+    public void An_unresolved_episode_is_repeated_and_other_pairs_do_not_make_up_for_it(bool hangsAgain, Validity validity)
+    {
+        var (search, sound, trials) = (Fuzz("catch-up/behind"), Plain with { OwnsClocks = false }, 0);
+
+        MemoryCluster.Sweep(
+            search, _ => sound with { HangsAfterPowerCut = hangsAgain || !WasUnresolved() }, sound.Measure(), (_, _) => ++trials == 12);
+
+        Assert.That((WasUnresolved(), search.Ledger.HasDecidedSubject), Is.EqualTo((true, true)));
+        Assert.That(search.Ledger.Decide(countsNeeds: true), Is.EqualTo(validity));
+
+        bool WasUnresolved() => search.Ledger.Entries.Any(entry => entry.Outcome is TrialOutcome.Unresolved);
+    }
+
+    [TestCase(1, Validity.Valid)]
+    [TestCase(int.MaxValue, Validity.Unknown)]
+    public void An_unresolved_trial_of_a_rule_is_repeated(int hangs, Validity validity)
+    {
+        var (search, sound) = (Rules("durable-vote"), Plain with { OwnsClocks = false });
+
+        MemoryCluster.Sweep(search, trial => sound with { HangsAfterPowerCut = trial < hangs }, sound.Measure());
+
+        Assert.That(search.Ledger.Entries.Select(entry => entry.Outcome), Has.Some.TypeOf<TrialOutcome.Unresolved>());
+        Assert.That(search.Ledger.Decide(countsNeeds: true), Is.EqualTo(validity));
+    }
+
+    [Test]
+    public void Pairs_of_earlier_nights_pass_nothing_and_are_tried_again_if_no_others_are_left()
+    {
+        var counted = Fuzz("catch-up/behind", Plain, trials: 1).Episodes.Tallies[0];
+        var all = counted.Accidents.SelectMany(
+            each => each.Steps.Select(step => $"{new Episode(counted.Activity, [new(each.Accident, step.Step)])}"));
+        var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1, all));
+        var before = search.Ledger.Decide(countsNeeds: true);
+
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
+
+        Assert.That((before, search.Ledger.Decide(countsNeeds: true)), Is.EqualTo((Validity.Unknown, Validity.Valid)));
+        Assert.That(search.Episodes.Tallies[0].TriedPairs, Is.Not.Empty);
+    }
+
+    [TestCase(0.5, Validity.Valid)]
+    [TestCase(1, Validity.Unknown)]
+    public void A_rule_that_is_seldom_built_is_tried_while_there_is_time(double elapsedShare, Validity validity)
+    {
+        var rule = new Rule("own", "", "") { Scenario = Claim };
+        var search = new RuleSearch(Three, [rule]);
+
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), elapsedShare: elapsedShare);
+
+        Assert.That(search.Ledger.Decide(countsNeeds: true), Is.EqualTo(validity));
+
+        static void Claim(RuleTrial trial)
+        {
+            trial.Observe(trial.Attempt == 10, "it happened");
+            trial.Control(true, "it works");
+        }
+    }
+
+    [Test]
+    public void An_activity_that_is_seldom_built_is_tried_while_there_is_time()
+    {
+        var attempts = 0;
+        var activity = Activity.All.Single(each => each.Id == "catch-up/behind");
+        var search = new EpisodeSearch([activity], seed: 1);
+
+        while (search.Next(isEnding: false) is { } batch)
+            search.Add(batch, [new(batch.Episodes.Single(), $"attempt {++attempts} was not built")], failure: null, isCutShort: false);
+
+        Assert.That(attempts, Is.EqualTo(30));
+    }
+
+    [Test]
+    public void An_obstacle_belongs_to_the_activity_whose_trial_met_it()
+    {
+        var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind", "catch-up/deposed"]), seed: 1));
+        var (first, second, missed) = (search.Next(0)!, search.Next(0)!, new Verdict(RuleOutcome.Situation, Validity.Unknown, "not built"));
+
+        first.Add(new(Verdict.Compose("run", [missed with { Facts = [new(RuleOutcome.ObstacleFact, "a field is missing")] }])));
+        second.Add(new(Verdict.Compose("run", [missed])));
+
+        Assert.That(search.Episodes.Tallies.Select(tally => tally.WhyNot), Is.All.EqualTo("not built"));
+        Assert.That(search.Episodes.Tallies.Select(tally => tally.Obstacle), Is.EquivalentTo(new[] { "a field is missing", null }));
+    }
+
+    [TestCase("plain", new string[0])]
+    [TestCase("no applied index", new[] { "whether each node applies all entries" })]
+    [TestCase("the length of the log", new[] { "whether an applied index goes back" })]
+    [TestCase("a constant digest", new[] { "whether the digests of the nodes agree" })]
+    [TestCase("no check of leaders", new[] { "whether a term has two leaders", QuorumCheck.NameForLeaders })]
+    public void A_check_that_a_habit_switches_off_is_named(string habit, string[] checks)
+    {
+        var system = habit switch
+        {
+            "no applied index" => Plain with { ReportsApplied = false },
+            "the length of the log" => Plain with { ReportsLogLength = true, HasDigests = false },
+            "a constant digest" => Plain with { FalseDigest = _ => "" },
+            "no check of leaders" => Plain with { ChecksOneLeader = false },
+            _ => Plain,
+        };
+        var search = Fuzz("catch-up/behind");
+
+        MemoryCluster.Sweep(search, _ => system, system.Measure(), (_, _) => true);
+
+        Assert.That(
+            search.Ledger.SkippedChecks().Select(each => each.Check.Check), Is.EquivalentTo([LastingAccidents.HeldLink, .. checks]));
+    }
+
+    [Test]
+    public void A_ledger_that_saw_nothing_is_not_valid() => Assert.That(
+        new[] { new Ledger([]), Rules("one-vote").Ledger, Fuzz("catch-up").Ledger }.Select(ledger => ledger.Decide(countsNeeds: false)),
+        Is.All.EqualTo(Validity.Unknown));
+
+    private static RuleSearch Rules(params string[] names) => new(Three, names.Select(name => Rule.Find(name)!));
+
+    private static FuzzSearch Fuzz(string activity) => new(Three, new EpisodeSearch(Activity.Select([activity]), seed: 1));
+
+    private static FuzzSearch Fuzz(string activity, MemorySystem system, int trials)
+    {
+        var search = Fuzz(activity);
+        MemoryCluster.Sweep(search, _ => system, Plain.Measure(), (_, _) => --trials == 0);
+        return search;
+    }
+}
