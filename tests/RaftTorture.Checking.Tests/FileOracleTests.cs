@@ -8,6 +8,7 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Checking.Tests.Oracle;
 using RaftTorture.Checking.Tests.Transactions;
 using RaftTorture.Checking.Transactions;
+using RaftTorture.TestKit;
 using static RaftTorture.Checking.Tests.Oracle.EdgeTrials;
 
 namespace RaftTorture.Checking.Tests;
@@ -38,6 +39,7 @@ internal sealed partial class FileOracleTests
             Is.EquivalentTo(new[] { "txn-append", "etcd", "bank-overdraft" }));
 
     [TestCaseSource(nameof(Models))]
+    [Slow, Smoke]
     public void A_file_gets_the_verdict_of_the_definition(string model)
     {
         var dice = new Dice(41);

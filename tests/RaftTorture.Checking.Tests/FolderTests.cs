@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Tests.Mutations;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Checking.Tests;
 
@@ -8,7 +9,7 @@ namespace RaftTorture.Checking.Tests;
 /// </summary>
 internal sealed class FolderTests
 {
-    [Test]
+    [Test, Slow, Smoke]
     public void No_folders_use_each_other_in_a_cycle()
     {
         var graph = GraphOf(CompiledJudge.Sources);

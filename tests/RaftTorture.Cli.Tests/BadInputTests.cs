@@ -1,3 +1,5 @@
+using RaftTorture.TestKit;
+
 namespace RaftTorture.Cli.Tests;
 
 /// <summary>What a person got wrong is said in a line that says what to do, and nothing is left behind.</summary>
@@ -115,6 +117,7 @@ public class BadInputTests
 
     [Test]
     [Platform("Linux", Reason = "runs a program that every Linux has")]
+    [Slow]
     public async Task A_run_that_fails_does_not_end_the_batch()
     {
         var answer = await Invocation.OfAsync(

@@ -29,7 +29,7 @@ public class CampaignTests
     [TearDown]
     public void Remove() => _folder.Delete(recursive: true);
 
-    [Test]
+    [Test, Slow]
     public async Task What_is_broken_is_found_once_each_however_the_campaign_is_cut()
     {
         var whole = await Invocation.OfAsync("campaign", In("plan.yaml"), "--out", In("whole"), "--trend", In("trend.jsonl"));

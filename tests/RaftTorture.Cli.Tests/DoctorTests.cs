@@ -41,6 +41,7 @@ public sealed class DoctorTests
 
     /// <summary>For real, but for nothing that any machine must have besides the SDK.</summary>
     [Test, UsesDockerEngine]
+    [Slow]
     public async Task Any_machine_has_the_local_world_and_the_answer_is_given_to_programs_too()
     {
         var answer = await Invocation.OfAsync("doctor", "--json", "--require", "local/partition");

@@ -100,7 +100,7 @@ public class SimulationCommandTests
         Assert.That(answer.Output, Does.Match(@"\| D01 \| 2 of 2 \| 100 % \| 0 of 0 \|").And.Contain("0 false alarms in 2 runs"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task The_kill_matrix_has_a_line_for_each_mutant_and_one_for_correct_nodes()
     {
         var answer = await Invocation.OfAsync("zoo", "--test-count", "1");

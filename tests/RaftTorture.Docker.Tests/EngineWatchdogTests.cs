@@ -3,6 +3,7 @@ using System.Text;
 using RaftTorture.Docker.Compose;
 using RaftTorture.Docker.Leftovers;
 using RaftTorture.Systems.Described;
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Docker.Tests;
@@ -16,7 +17,7 @@ public sealed class EngineWatchdogTests
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
     private static readonly CancellationToken None = CancellationToken.None;
 
-    [Test]
+    [Test, Slow]
     public async Task An_engine_that_never_answers_is_given_up()
     {
         await using var fake = new FakeEngine(_ => []) { HoldsConnections = true };
@@ -26,6 +27,7 @@ public sealed class EngineWatchdogTests
 
     [TestCase("")]
     [TestCase(HalfAnAnswer)]
+    [Slow]
     public async Task A_wait_without_a_limit_ends_with_the_engine_and_the_cleanup_does_not_wait_again(string answer)
     {
         var (fake, engine) = await FakeEngine.ConnectAsync(_ => Encoding.ASCII.GetBytes(answer), Timeout);
@@ -39,7 +41,7 @@ public sealed class EngineWatchdogTests
         Assert.That(fake.Requests.Select(each => each.Line), Has.None.StartsWith("DELETE"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Compose_is_not_waited_for_when_the_engine_has_stopped()
     {
         var (fake, engine) = await FakeEngine.ConnectAsync(_ => [], Timeout);
@@ -53,7 +55,7 @@ public sealed class EngineWatchdogTests
         await AssertLostAsync(project.RunAsync(engine, RunLabels.Create(), ["up"], None));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task While_the_engine_answers_a_container_may_run_on_but_a_download_may_not_stall()
     {
         var (fake, engine) = await FakeEngine.ConnectAsync(_ => Encoding.ASCII.GetBytes(HalfAnAnswer), Timeout);

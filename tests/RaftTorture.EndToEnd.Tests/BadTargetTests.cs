@@ -41,7 +41,7 @@ public sealed class BadTargetTests
         Assert.That(TortureRun.ProcessesWith(_folder.FullName), Is.Empty);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_crashes_when_it_starts_again_is_a_finding()
     {
         var file = Path.Combine(_folder.FullName, "target.yaml");

@@ -15,6 +15,7 @@ public sealed class InterruptedSimulationTests
     [TestCase(
         "explore --world figure8 --terms 9 --time-limit 100000", " states, depth ", "not searched completely, no invariant broke so far")]
     [SlowCase("points --world local", "start: ", "interrupted before there was a result")]
+    [Slow]
     public async Task What_was_played_so_far_is_told(string command, string result, string end)
     {
         var store = Directory.CreateTempSubdirectory("raft-torture-interrupted-");

@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers.Logs;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Tests.Fakes;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
@@ -67,7 +68,7 @@ public sealed class CommittedLogTests
         Assert.That(asked, Is.EqualTo(3));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Nodes_that_cannot_tell_cost_no_run()
     {
         var run = await _store.RunAsync(Store.Quick, new MemoryCluster { Tell = (_, _) => throw new InvalidOperationException("no such page") });

@@ -13,6 +13,7 @@ public sealed class RefusingNodeTests
     [TestCase(true, 5)]
     [TestCase(false, 5)]
     [TestCase(false, 1)]
+    [Slow]
     public async Task A_cluster_in_which_only_the_leader_serves_is_valid(bool reportsLeader, int clients)
     {
         using var store = new Store();
@@ -26,7 +27,7 @@ public sealed class RefusingNodeTests
         Assert.That(run.History.Where(e => e is { F: Functions.Write, Type: EventType.Invoke }).Select(e => e.Value), Is.Unique);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_follower_that_refuses_at_first_and_then_serves_stale_reads_is_found()
     {
         using var store = new Store();
@@ -59,6 +60,7 @@ public sealed class RefusingNodeTests
     [TestCase("register")]
     [TestCase("reads")]
     [TestCase("set")]
+    [Slow]
     public async Task A_cluster_that_reads_and_refuses_all_writes_has_not_recovered(string workload)
     {
         using var store = new Store();
@@ -72,7 +74,7 @@ public sealed class RefusingNodeTests
         Assert.That((LivenessOf(run).Validity, LivenessOf(run).Summary), Is.EqualTo((Validity.Invalid, summary)));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Reads_are_no_progress()
     {
         using var store = new Store();

@@ -4,6 +4,7 @@ using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Tests.Fakes;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
@@ -60,6 +61,7 @@ public sealed class RunFilesTests
 
     [TestCase("")]
     [TestCase("\n")]
+    [Slow]
     public async Task Half_a_line_at_the_end_of_the_faults_or_the_leaders_is_left_out_and_said_so(string end)
     {
         var run = await _store.RunAsync(Store.Quick with { Nemesis = ["kill"] }, new MemoryCluster());
@@ -82,6 +84,7 @@ public sealed class RunFilesTests
     [TestCase("results.json", "", ", line 1: damaged at byte 1")]
     [TestCase("results.json", "{\n  \"verdict\": 3\n}", ", line 2: damaged at byte 15 ($.verdict)")]
     [TestCase("results.json", "{\n  \"verdict\": {", ", line 2: damaged at byte 15 ($.verdict)")]
+    [Slow]
     public async Task A_damaged_file_is_named_with_the_line(string name, string content, string message)
     {
         await _store.RunAsync(Store.Quick, new MemoryCluster());

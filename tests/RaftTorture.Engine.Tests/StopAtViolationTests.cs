@@ -8,6 +8,7 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
@@ -63,7 +64,7 @@ public sealed class StopAtViolationTests
         Assert.That(watcher.Notices, Has.One.EqualTo("stopped at the first violation: n2 ended by itself with code 134"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_cannot_start_ends_the_run()
     {
         var (watcher, cluster) = (new Watcher(), new MemoryCluster { ExitsAtStart = true });

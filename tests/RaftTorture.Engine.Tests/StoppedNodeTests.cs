@@ -5,6 +5,7 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Generators;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
@@ -43,7 +44,7 @@ public sealed class StoppedNodeTests
         Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Valid), run.Verdict.Summary);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_gets_ready_only_after_a_partition_does_not_hold_up_its_heal()
     {
         var healed = new TaskCompletionSource();
@@ -89,6 +90,7 @@ public sealed class StoppedNodeTests
 
     [TestCase(false, Validity.Invalid)]
     [TestCase(true, Validity.Unknown)]
+    [Slow]
     public async Task A_node_that_exits_at_every_start_is_a_finding_unless_it_was_removed(bool isRemoved, Validity expected)
     {
         var cluster = new MemoryCluster { ExitsAtStart = true, ThrowOn = fault => fault is Fault.Grow };

@@ -7,6 +7,7 @@ using RaftTorture.Running.Tests.Fakes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
@@ -46,6 +47,7 @@ public sealed class TestRunTests
     }
 
     [TestCaseSource(nameof(Families))]
+    [Slow]
     public async Task A_family_without_effect_leaves_the_run_unknown_and_is_named(FaultFamily family)
     {
         var plan = Store.Quick with { World = "netns", Nemesis = [family.Name] };
@@ -56,7 +58,7 @@ public sealed class TestRunTests
         Assert.That(run.Verdict.Summary, Does.Contain("nothing changed"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_trigger_strikes_while_what_it_waits_for_goes_on_and_its_receipt_says_so()
     {
         var cluster = new MemoryCluster { Before = (_, _, deadline) => Task.Delay(5, deadline) };
@@ -80,6 +82,7 @@ public sealed class TestRunTests
 
     [TestCase("pause-kill")]
     [TestCase("partition-kill")]
+    [Slow]
     public async Task A_fault_sequence_that_has_to_wait_for_another_leader_in_vain_leaves_the_run_unknown(string sequence)
     {
         var run = await _store.RunAsync(Store.Quick with { Nemesis = [sequence] }, new MemoryCluster());
@@ -135,7 +138,7 @@ public sealed class TestRunTests
         Assert.That(result.Record.Verdict.Parts[0].Checker, Is.EqualTo(workload.Checker.Name));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Every_fault_is_healed_before_the_run_ends()
     {
         var cluster = new MemoryCluster();
@@ -197,7 +200,7 @@ public sealed class TestRunTests
         Assert.That(loaded.History, Is.EqualTo(run.History));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_whose_clients_never_come_back_breaks_liveness()
     {
         var cluster = new MemoryCluster { Before = (node, _, deadline) => node == "n3" ? Task.Delay(Timeout.Infinite, deadline) : Task.CompletedTask };
@@ -228,7 +231,7 @@ public sealed class TestRunTests
         }
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_never_answers_for_itself_breaks_liveness_though_clients_are_served_elsewhere()
     {
         var run = await _store.RunAsync(Store.Quick with { LivenessSeconds = 0.5 }, new MemoryCluster { LostNodes = ["n4"] });
@@ -271,7 +274,7 @@ public sealed class TestRunTests
         Assert.That(run.Claims.Single().Nodes, Is.EqualTo(new[] { "n2", "n3" }), "the old leader still claims to lead");
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Nodes_that_cannot_be_asked_who_leads_are_noted_once_and_cost_no_run()
     {
         var watcher = new Watcher();
@@ -281,7 +284,7 @@ public sealed class TestRunTests
         Assert.That(run.Verdict.Validity, Is.EqualTo(Validity.Valid), run.Verdict.Summary);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_poll_that_fails_when_the_run_ends_costs_no_run()
     {
         var watcher = new Watcher();

@@ -12,6 +12,7 @@ using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Schedules;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Engine.Tests;
 
@@ -26,7 +27,7 @@ public sealed class UntestedRunTests
     [TearDown]
     public void DropStore() => _store.Dispose();
 
-    [Test]
+    [Test, Slow]
     public async Task A_plan_that_names_no_nemesis_has_the_default_faults()
     {
         var cluster = new MemoryCluster();
@@ -73,7 +74,7 @@ public sealed class UntestedRunTests
         Assert.That(_store.CheckAgain().Verdict.Summary, Is.EqualTo(run.Verdict.Summary));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Nodes_that_never_report_their_status_are_not_said_to_have_caught_up()
     {
         var run = await _store.RunAsync(Store.Quick with { LivenessSeconds = 2 }, new MemoryCluster { IsDumb = true });

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
 
 namespace RaftTorture.Lockstep.Tests;
@@ -30,7 +31,7 @@ internal sealed class EpisodeOrderTests
         Assert.That(given.Select(episode => episode.Start.Tail).Distinct().Count(), Is.GreaterThan(10));
     }
 
-    [Test]
+    [Test, Slow]
     public void Every_drawn_episode_is_read_from_its_text()
     {
         var texts = Give(Activity.Any, episodes: 3000).ConvertAll(episode => $"{episode}");

@@ -15,10 +15,12 @@ internal sealed class EpisodeTableTests
 
     private static IEnumerable<TestCaseData> EachHabit => CorrectForEpisodes.Select(system => new TestCaseData(system.Name));
 
+    private static IEnumerable<TestCaseData> FirstHabitQuick => EachHabit.SlowAfter(quick: 1);
+
     private static IEnumerable<TestCaseData> EachAccident =>
         Accident.All.Where(accident => accident.Steps != StepKind.Move).Select(accident => new TestCaseData(accident.Name));
 
-    [TestCaseSource(nameof(EachHabit))]
+    [TestCaseSource(nameof(FirstHabitQuick))]
     public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 120);
 
     [TestCaseSource(nameof(EachHabit)), Slow]
@@ -35,7 +37,7 @@ internal sealed class EpisodeTableTests
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
 
-    [Test]
+    [Test, Slow]
     public void A_deposed_leader_drops_its_uncommitted_removal_before_majorities_must_serve()
     {
         var system = Plain with { HasOperator = true };

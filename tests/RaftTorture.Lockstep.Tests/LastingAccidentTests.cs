@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.TestKit;
 using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
 using static RaftTorture.Lockstep.Tests.MemorySystem;
 
@@ -27,6 +28,7 @@ internal sealed class LastingAccidentTests
     private static IEnumerable<string> Habits => CorrectForEpisodes.Select(system => system.Name);
 
     [TestCaseSource(nameof(Habits))]
+    [Slow]
     public void No_sound_habit_is_blamed(string habit)
     {
         var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
@@ -249,7 +251,7 @@ internal sealed class LastingAccidentTests
         Assert.That(Skipped(Operated with { CommandDelayMs = 100 }, "transfer/equal"), Does.Contain(TransferCheck.Name));
     }
 
-    [Test]
+    [Test, Slow]
     public void Only_a_stall_that_is_reported_waits_in_real_time([Values] bool isExcused)
     {
         var cluster = new MemoryCluster(Plain, nodes: 3, seed: 2);

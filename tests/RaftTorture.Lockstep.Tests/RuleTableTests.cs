@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Raft;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 using static RaftTorture.Lockstep.Tests.MemorySystem;
 
 namespace RaftTorture.Lockstep.Tests;
@@ -51,6 +52,7 @@ internal sealed class RuleTableTests
     private static IEnumerable<TestCaseData> EachBug => Bugs.Select(bug => new TestCaseData(bug.Rule, bug.Bug));
 
     [TestCaseSource(nameof(EachRule))]
+    [Slow, Smoke]
     public void A_rule_holds_with_every_habit_that_allows_its_situation(string rule)
     {
         var unexpected =
@@ -69,6 +71,7 @@ internal sealed class RuleTableTests
         Is.EqualTo(new[] { "a leader that ignores candidates" }));
 
     [TestCaseSource(nameof(EachBug))]
+    [Slow, Smoke]
     public void A_bug_fails_a_trial_of_its_rule_and_no_habit_makes_it_held(string rule, string bug)
     {
         var plant = Bugs.Single(each => (each.Rule, each.Bug) == (rule, bug)).Plant;
@@ -169,7 +172,7 @@ internal sealed class RuleTableTests
         Assert.That(outcome.State, Is.EqualTo(RuleState.Broken), outcome.Why);
     }
 
-    [Test]
+    [Test, Slow]
     public void A_status_that_lags_or_names_the_last_known_leader_breaks_no_rule()
     {
         MemorySystem[] systems =
@@ -303,7 +306,7 @@ internal sealed class RuleTableTests
         Assert.That((outcomes.Sound.State, outcomes.Broken.State), Is.EqualTo((RuleState.Held, RuleState.Broken)), $"{outcomes}");
     }
 
-    [Test]
+    [Test, Slow]
     public void The_wait_for_a_status_hides_no_wrong_vote_and_blames_no_right_one(
         [Values("one-vote", "durable-vote", "old-vote")] string name, [Values(40, 100, 150)] int gaugeMs)
     {

@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Lockstep.Tests;
 
@@ -106,7 +107,7 @@ internal sealed class SoundHabitTests
         Assert.That(trial.Conductor.All.SelectMany(node => node.UnansweredCommands), Is.Empty);
     }
 
-    [Test]
+    [Test, Slow]
     public void The_late_effect_of_a_removal_without_an_answer_is_no_finding()
     {
         // The leader looks again at about the time at which the operator stops waiting, and adds the node.
@@ -129,7 +130,7 @@ internal sealed class SoundHabitTests
         Assert.That(trials.Where(outcome => outcome.State != RuleState.Held).Select(outcome => outcome.Why), Is.Empty);
     }
 
-    [Test]
+    [Test, Slow]
     public void A_follower_that_is_late_to_redial_gets_its_higher_term_every_time()
     {
         var system = MemorySystem.LateToRedial;

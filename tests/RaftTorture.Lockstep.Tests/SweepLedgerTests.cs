@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.TestKit;
 using static RaftTorture.Lockstep.Tests.MemorySystem;
 
 namespace RaftTorture.Lockstep.Tests;
@@ -18,7 +19,7 @@ internal sealed class SweepLedgerTests
     ];
 
     /// <summary>Each trial has a drawn bug or none, so a rule or an activity fails in several ways, and also passes.</summary>
-    [Test]
+    [Test, Slow]
     public void Each_failure_of_any_trial_is_in_the_ledger_and_keeps_a_trial([Range(1, 6)] int seed, [Values] bool isFuzz)
     {
         var (random, verdicts) = (new Random(seed), new Dictionary<string, Verdict>());
@@ -89,6 +90,7 @@ internal sealed class SweepLedgerTests
     /// <summary>Without control of the clocks nobody is blamed for a hang.</summary>
     [TestCase(false, Validity.Valid)]
     [TestCase(true, Validity.Unknown)]
+    [Slow]
     public void An_unresolved_episode_is_repeated_and_other_pairs_do_not_make_up_for_it(bool hangsAgain, Validity validity)
     {
         var (search, sound, trials) = (Fuzz("catch-up/behind"), Plain with { OwnsClocks = false }, 0);

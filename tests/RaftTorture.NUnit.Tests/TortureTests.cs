@@ -31,7 +31,7 @@ public sealed class TortureTests
         RateHz = 50,
     };
 
-    [Test]
+    [Test, Slow, Smoke]
     public async Task A_raft_stays_linearizable_while_its_nodes_are_killed_and_parted() => Assert.That(await Torture.RunAsync(Raft(), Plan), Is.Valid);
 
     [Test]

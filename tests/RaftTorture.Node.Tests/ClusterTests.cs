@@ -1,4 +1,5 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests;
 
@@ -37,7 +38,7 @@ public class ClusterTests
             () => "the nodes do not agree on a leader");
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_follower_redirects_to_the_leader_with_its_address()
     {
         var leader = await LeaderAsync();
@@ -67,7 +68,7 @@ public class ClusterTests
             () => "the old leader does not follow");
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Without_a_majority_no_write_is_acknowledged()
     {
         var leader = await LeaderAsync();

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using RaftTorture.Kv;
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests;
 
@@ -121,7 +122,7 @@ public class SingleNodeTests
         Assert.That(await _node.SendAsync(Put("big", "small")), Is.EqualTo(new KvReply.Ok(null)));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Every_acknowledged_write_survives_a_kill_at_any_instant()
     {
         var dice = new Random(20_261_121);

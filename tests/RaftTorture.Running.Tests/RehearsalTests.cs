@@ -5,6 +5,7 @@ using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Tests.Fakes;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Running.Tests;
 
@@ -38,7 +39,7 @@ public sealed class RehearsalTests
         Assert.That(findings.Select(step => step.What), Has.Member("write, through n2, because n1 refuses"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task An_operation_that_every_node_refuses_is_wrong()
     {
         var findings = await PlayAsync(new MemoryCluster { Nodes = Three, Refuses = (_, operation) => operation.F == Functions.Cas });
@@ -59,6 +60,7 @@ public sealed class RehearsalTests
 
     [TestCase(false, StepMeaning.Unusable)]
     [TestCase(true, StepMeaning.ValueCameBack)]
+    [Slow]
     public async Task A_wrong_cas_is_blamed_on_the_description_unless_plain_values_come_back_too(bool comeBack, StepMeaning first)
     {
         var reads = 0;
@@ -97,7 +99,7 @@ public sealed class RehearsalTests
         Assert.That((await PlayAsync(cluster, limitMs)).Single(step => step.What == "leader").Words, Is.EqualTo(words));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_kill_that_does_nothing_is_wrong()
     {
         var findings = await PlayAsync(new MemoryCluster { Nodes = Three, HasIdleFaults = true });
@@ -124,7 +126,7 @@ public sealed class RehearsalTests
         Assert.That((await PlayAsync(cluster)).First(smokeTestStep => !smokeTestStep.IsRight).Words, Is.EqualTo("absent; it must be ok, 1-amber"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_write_that_may_have_been_done_is_not_done_again()
     {
         var writes = 0;
@@ -174,7 +176,7 @@ public sealed class RehearsalTests
             .StartsWith("the rule in line 7 takes '404 no leader' for absent, but the answer for an absent key is '404 no such key'"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task An_answer_without_a_rule_gets_one()
     {
         var cluster = new MemoryCluster { Nodes = Three, Refuses = (_, _) => true, AnswerOf = _ => new RawAnswer(404, "", RuleLine: null) };

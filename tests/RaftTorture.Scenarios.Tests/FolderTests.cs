@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using RaftTorture.Checking.Tests;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Scenarios.Tests;
 
@@ -9,7 +10,7 @@ public sealed class FolderTests
 {
     private const string ImplicitUsings = "global using System; global using System.Collections.Generic; global using System.Linq;";
 
-    [Test]
+    [Test, Slow, Smoke]
     public void No_folders_or_subfolders_use_each_other_in_a_cycle()
     {
         var graph = new FolderGraph(Compile(), path => string.Join('/', path[..^1]));

@@ -39,7 +39,7 @@ public static class BeyondSdk
     }
 }
 
-/// <summary>A test or fixture that only the full tier runs.</summary>
+/// <summary>A test or fixture that plain <c>dotnet test</c> skips.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class SlowAttribute : NUnitAttribute, IApplyToTest
 {
@@ -62,7 +62,7 @@ public sealed class SlowCaseAttribute : TestCaseAttribute
     }
 }
 
-/// <summary>An end-to-end test of a main path. The quick tier of <c>.ci/run</c> runs these after <c>dotnet test</c>.</summary>
+/// <summary>A test of a main path that is too slow for <c>dotnet test</c>, or needs more than the SDK. The quick tier runs it too.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SmokeAttribute : CategoryAttribute;
 

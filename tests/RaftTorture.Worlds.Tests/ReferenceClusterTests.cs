@@ -19,7 +19,7 @@ public sealed class ReferenceClusterTests
     [OneTimeSetUp]
     public async Task Ask() => _abilities = await NodeAbilities.AskAsync(NodeBinary.Locate());
 
-    [Test]
+    [Test, Slow]
     public async Task What_was_acknowledged_survives_the_death_of_every_node()
     {
         await using var world = await World.StartAsync(Real);
@@ -70,6 +70,7 @@ public sealed class ReferenceClusterTests
     /// <summary>.NET ignores the error, so the node must ask the kernel itself.</summary>
     [Test]
     [Platform("Linux", Reason = "seccomp")]
+    [Slow]
     public async Task A_node_whose_flush_fails_ends_and_acknowledges_nothing()
     {
         BeyondSdk.NeedMachine(WatchedProgram.WhyMissing is null, "x86-64");
@@ -82,7 +83,7 @@ public sealed class ReferenceClusterTests
         await ApplyAsync(world, strike.Heal);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_leader_that_is_cut_off_is_replaced_through_the_links_that_are_left()
     {
         await using var world = await World.StartAsync(Real);

@@ -1,6 +1,7 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Streaming;
 using RaftTorture.Checking.Tests.Oracle;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Checking.Tests.Streaming;
 
@@ -9,7 +10,7 @@ internal sealed class StreamingMemoryTests
 {
     private const int Processes = 20;
 
-    [Test]
+    [Test, Slow]
     public void A_million_operations_on_one_key_leave_no_more_than_a_thousand_do()
     {
         var few = Most(Feed(StreamingCheckers.Register(Value.Absent), seed: 1, operations: 1_000));

@@ -31,6 +31,7 @@ public class SlowClientTests
 
     [TestCase("POST /kv HTTP/1.1\r\nHost: n1\r\nX-Slow: ", "in the middle of a header")]
     [SlowCase("POST /kv HTTP/1.1\r\nHost: n1\r\nContent-Length: 100000\r\n\r\n{", "in the middle of a body")]
+    [Slow]
     public async Task Who_stops_half_way_is_hung_up_on_and_keeps_nobody_out(string half, string where)
     {
         var before = await _node.StatusAsync();

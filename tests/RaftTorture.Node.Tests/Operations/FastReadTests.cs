@@ -1,11 +1,12 @@
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests.Operations;
 
 /// <summary>Reads under a lease and by followers, on real nodes.</summary>
 public class FastReadTests
 {
-    [Test]
+    [Test, Slow]
     public async Task Every_node_reads_what_was_acknowledged_last()
     {
         using var cluster = await OperatedCluster.StartAsync("--follower-reads", "--read-mode", "lease");

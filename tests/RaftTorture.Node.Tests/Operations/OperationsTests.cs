@@ -14,7 +14,7 @@ public class OperationsTests
     [TearDown]
     public void Stop() => _cluster.Dispose();
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_joins_catches_up_by_a_snapshot_is_promoted_and_can_be_removed()
     {
         await _cluster.WriteAsync(120);
@@ -36,7 +36,7 @@ public class OperationsTests
     }
 
     // The leader itself gives up after one election timeout, and says so: an answer of ok was in time.
-    [Test]
+    [Test, Slow]
     public async Task Leadership_is_handed_to_whom_the_operator_says()
     {
         await _cluster.WriteAsync(3);
@@ -50,7 +50,7 @@ public class OperationsTests
         await _cluster.WriteAsync(1);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_whose_data_directory_was_wiped_is_refused_until_it_is_removed_and_added_again()
     {
         await _cluster.WriteAsync(60);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RaftTorture.Kv.Api;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Node.Tests.Options;
 
@@ -56,6 +57,7 @@ public class NodeSettingsTests
     /// <summary>Only the least time is looked at: that much a delay must cost on any machine.</summary>
     [TestCase("--fsync-delay-ms")]
     [TestCase("--apply-delay-ms")]
+    [Slow]
     public async Task A_write_takes_longer_on_a_slow_disk_and_on_a_slow_machine(string knob)
     {
         var node = await StartAsync(knob, "300", "--election-timeout-ms", "3000-6000", "--heartbeat-ms", "500");

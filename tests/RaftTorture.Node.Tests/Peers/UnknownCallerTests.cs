@@ -109,7 +109,7 @@ public class UnknownCallerTests
         await RefusedAsync("refused: frame");
     }
 
-    [Test]
+    [Test, Slow]
     public async Task Who_does_not_say_who_he_is_is_hung_up_on_and_keeps_nobody_out()
     {
         var silent = Enumerable.Range(0, 200).Select(_ => new PeerCaller(_node).Say(24, 0)).ToArray();

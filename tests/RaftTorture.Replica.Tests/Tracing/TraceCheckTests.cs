@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Raft;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Traces;
+using RaftTorture.TestKit;
 using static RaftTorture.Replica.Tests.Tracing.TracedCluster;
 using static RaftTorture.TestKit.Nodes;
 
@@ -11,7 +12,7 @@ namespace RaftTorture.Replica.Tests.Tracing;
 /// <summary>Traces held against Raft's guarantees: those of sound nodes pass in any order that messages allow, and a line that lies is found.</summary>
 public sealed partial class TraceCheckTests
 {
-    [Test]
+    [Test, Slow]
     public void Sound_nodes_are_never_accused_whatever_happened_and_whatever_their_clocks_say()
     {
         for (var seed = 1; seed <= TestSize.Cases(quick: 8, full: 30); seed++)

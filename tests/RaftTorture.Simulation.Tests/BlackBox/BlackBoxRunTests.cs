@@ -32,6 +32,7 @@ public sealed class BlackBoxRunTests
     [SlowCase("pause")]
     [SlowCase("kill", "pause")]
     [SlowCase("power", "packet")]
+    [Slow]
     public void The_schedule_makes_do_with_the_families_that_a_world_has(params string[] families)
     {
         var (verdict, history) = Run(Default with { Nemesis = ["paced", .. families], TimeLimitSeconds = 15 });
@@ -48,7 +49,7 @@ public sealed class BlackBoxRunTests
         Assert.That(served.Distinct().Count(), Is.GreaterThan(50));
     }
 
-    [Test]
+    [Test, Slow]
     public void A_seed_repeats_its_run()
     {
         var plan = Default with { TimeLimitSeconds = 5 };

@@ -95,7 +95,7 @@ public sealed class GuidedSearchTests
     }
 
     /// <summary>A promoted learner that refuses to vote: of 30,000 random runs, four find it.</summary>
-    [Test]
+    [Test, Slow]
     public void It_soon_finds_a_mutant_that_as_many_random_runs_do_not_find()
     {
         const int Most = 150;

@@ -21,6 +21,7 @@ public sealed class ExplorerTests
     }
 
     [TestCaseSource(nameof(Kills))]
+    [Slow]
     public void A_deep_mistake_is_found_by_its_shortest_story(Mutant mutant, string world, string invariant, int moves)
     {
         var found = Search(ModelBoundsCatalog.All.Single(each => each.Name == world), mutant.Hooks).Found;

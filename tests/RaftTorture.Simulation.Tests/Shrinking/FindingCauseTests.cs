@@ -18,6 +18,7 @@ public sealed class FindingCauseTests
     [SlowCase("C10", "received the pre-vote")]
     [SlowCase("D07", "the next flush of n1 fails")]
     [SlowCase("R10", "has all entries up to")]
+    [Slow]
     public void Without_it_the_run_is_saved_whatever_the_delays_after_it(string mutant, string expected)
     {
         var (run, hooks) = ShrunkRunOf(mutant);

@@ -25,6 +25,7 @@ public sealed class AskedReceiptTests
     private static TestCaseData Case(string name, Fault fault) => new TestCaseData(fault).SetArgDisplayNames(name);
 
     [TestCaseSource(nameof(Requests))]
+    [Slow]
     public async Task What_is_granted_and_its_heal_are_confirmed_by_what_the_nodes_say_of_themselves(Fault fault)
     {
         await using var world = await World.StartAsync();
@@ -85,7 +86,7 @@ public sealed class AskedReceiptTests
         Assert.That(back.Evidence, Does.Contain("n1 on promote n3: ok").And.Contain("but has applied"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_node_that_is_down_is_not_waited_for()
     {
         await using var world = await World.StartAsync();

@@ -1,3 +1,4 @@
+using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Faults;
 
@@ -24,7 +25,7 @@ public sealed class DownAndUpTests
         Assert.That(killed.Confirmed, Is.EqualTo(!answers), killed.Evidence);
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_kill_is_confirmed_although_the_engine_reports_the_end_seconds_later()
     {
         var node = new PaperNode { EndsAtOnce = false };

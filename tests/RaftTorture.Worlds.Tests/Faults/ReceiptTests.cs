@@ -43,6 +43,7 @@ public sealed class ReceiptTests
     }
 
     [TestCaseSource(nameof(Faults))]
+    [Slow, Smoke]
     public async Task A_fault_that_does_nothing_is_not_confirmed(Fault fault)
     {
         await using var world = await World.StartAsync(options => options with { FaultActuators = Broken });
@@ -51,6 +52,7 @@ public sealed class ReceiptTests
     }
 
     [TestCaseSource(nameof(FaultsHealedByLevers))]
+    [Slow]
     public async Task A_heal_that_does_nothing_is_not_confirmed(Fault fault)
     {
         var faultActuators = FaultActuators.Real;

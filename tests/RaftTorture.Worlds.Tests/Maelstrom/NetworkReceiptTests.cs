@@ -42,6 +42,7 @@ public sealed class NetworkReceiptTests
     }
 
     [TestCaseSource(nameof(IdleFaults))]
+    [Slow]
     public async Task What_does_nothing_is_not_confirmed_and_what_does_not_end_neither(Fault fault)
     {
         await using var network = NewNetwork();

@@ -45,6 +45,7 @@ public sealed class ClockInjectorTests
     }
 
     [TestCaseSource(nameof(Faults))]
+    [Slow]
     public async Task A_lever_that_does_nothing_is_not_confirmed(Fault fault)
     {
         await using var node = await LoneNode.StartAsync();

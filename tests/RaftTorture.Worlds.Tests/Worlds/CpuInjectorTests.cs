@@ -13,6 +13,7 @@ public sealed class CpuInjectorTests
 {
     [TestCase(5)]
     [TestCase(30)]
+    [Slow]
     public async Task A_starved_node_is_seen_to_be_stopped_most_of_the_time_and_to_answer_later_until_it_is_released(int percent)
     {
         await using var node = await LoneNode.StartAsync();

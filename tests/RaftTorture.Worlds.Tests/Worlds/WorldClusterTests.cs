@@ -146,7 +146,7 @@ public sealed class WorldClusterTests
             Throws.TypeOf<ClusterException>().With.Message.Contains("n2").And.Message.Contains("code 3").And.Message.Contains("made of cheese"));
     }
 
-    [Test]
+    [Test, Slow]
     public async Task A_cluster_without_a_leader_is_given_up()
     {
         await using var story = new WorldStory(nodes: 1, patience: TimeSpan.FromSeconds(4), arguments: [FakeNode.Follows]);

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Tests.Oracle;
+using RaftTorture.TestKit;
 
 namespace RaftTorture.Checking.Tests.Objects.Registers;
 
@@ -7,7 +8,7 @@ internal sealed class DifferentialFuzzTests
 {
     private static readonly int Histories = Fuzz.Histories(always: TestSize.Cases(quick: 10_000, full: 50_000), onDemand: 1_000_000);
 
-    [Test]
+    [Test, Slow]
     public void No_engine_contradicts_the_definition_and_each_decides_what_it_is_for()
     {
         TestContext.Out.WriteLine($"{Histories} histories, {Fuzz.Repeat(Fuzz.Seed)}");
