@@ -60,7 +60,18 @@ public sealed class ClientRouterTests
         (string, Completion)[] round = [.. Nodes.Select(node => (node, Served))];
 
         Assert.That(Choices(RouterAfter("n3", [.. round, .. round, ("n1", Refused)])), Is.EqualTo("n1 n1 n1 n1 n1 n1"));
-        Assert.That(RouterAfter("n3", [.. round, ("n1", Refused), .. round]).StaysHome, Is.False);
+        Assert.That(RouterAfter("n3", [.. round, ("n1", Refused), .. round]).StaysHome(isWrite: true), Is.False);
+    }
+
+    [Test]
+    public void Reads_go_to_the_leader_if_followers_forward_only_writes()
+    {
+        var router = RouterAfter("n3", [.. Nodes.Concat(Nodes).Select(node => (node, Served))]);
+        var read = HistoryEventFactory.Invocation(default, new ProcessId(0), "n1", new(Functions.Read, "k", Value.Absent));
+
+        router.Saw(new CompletedOperation(read, read, Refused, null) { Home = "n1" });
+
+        Assert.That((Choices(router, isWrite: false), Choices(router)), Is.EqualTo(("n3 n3 n1 n3 n3 n1", "n1 n1 n1 n1 n1 n1")));
     }
 
     private static ClientRouter RouterAfter(string? leader, params (string Node, Completion Completion)[] writes)

@@ -19,7 +19,9 @@ internal sealed class ClientRouter(IReadOnlyList<string> nodes, Func<string, str
     /// <summary>A node that refuses still gets one in so many operations of its clients. It may begin to serve, rightly or not.</summary>
     private const int HomeOneIn = 3;
 
-    /// <summary>How often every node must serve a write, without a refusal by any, to show that followers serve too.</summary>
+    /// <summary>
+    /// How often every node must serve a read or a write, without a refusal by any, to show that followers serve those too.
+    /// </summary>
     private const int RoundsWithoutRefusal = 2;
 
     /// <summary>A node that has not answered for this long gets no clients of other nodes, or all would hang in requests to it.</summary>
@@ -27,22 +29,21 @@ internal sealed class ClientRouter(IReadOnlyList<string> nodes, Func<string, str
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, NodeState> _nodes = nodes.ToDictionary(node => node, _ => new NodeState());
-    private readonly HashSet<string> _servedInRound = [];
-    private volatile bool _staysHome = staysHome;
-    private int _rounds, _searches;
+    private readonly Rounds _readRounds = new(nodes.Count), _writeRounds = new(nodes.Count);
+    private int _searches;
     private long _nextSearchNs;
 
     /// <summary>
-    /// Whether clients keep to their home nodes for the rest of the run. They do once every node has been seen to serve writes, itself
-    /// or by a redirect. A refusal then is the effect of a fault, and the node must get over it.
+    /// Whether clients keep their reads or their writes at their home nodes for the rest of the run. They do once every node has been seen
+    /// to serve those, itself or by a redirect. A refusal then is the effect of a fault, and the node must get over it.
     /// </summary>
-    public bool StaysHome => _staysHome;
+    public bool StaysHome(bool isWrite) => staysHome || RoundsOf(isWrite).AreComplete;
 
     /// <summary>The node for the next operation of a client.</summary>
     /// <param name="startNs">How long the client needs to open a connection to another node. Searches are at least that far apart.</param>
     public string Choose(string home, bool isWrite, long nowNs, long startNs = 0)
     {
-        if (_staysHome)
+        if (StaysHome(isWrite))
             return home;
         lock (_gate)
         {
@@ -73,8 +74,6 @@ internal sealed class ClientRouter(IReadOnlyList<string> nodes, Func<string, str
     /// <summary>Called before an operation is sent.</summary>
     public void Sending(string node, long nowNs)
     {
-        if (_staysHome)
-            return;
         lock (_gate)
             _nodes[node].WaitingSinceNs ??= nowNs;
     }
@@ -82,8 +81,6 @@ internal sealed class ClientRouter(IReadOnlyList<string> nodes, Func<string, str
     /// <summary>Called when an operation has ended.</summary>
     public void Saw(CompletedOperation operation)
     {
-        if (_staysHome)
-            return;
         var (node, completion) = (operation.Invocation.Node!, operation.Completion);
         var isRefusal = completion.IsRefusal && !operation.IsTimedOut;
         lock (_gate)
@@ -93,15 +90,35 @@ internal sealed class ClientRouter(IReadOnlyList<string> nodes, Func<string, str
             state.ServedNs = completion is Completion.Unknown || completion.IsRefusal ? null : operation.Completed.TimeNs;
             state.Refuses = isRefusal || (state.Refuses && state.ServedNs is null);
             if (isRefusal)
-            {
-                _rounds = 0;
-                _servedInRound.Clear();
-            }
-            else if (operation.IsWrite && completion is Completion.Ok && _servedInRound.Add(node) && _servedInRound.Count == nodes.Count)
-            {
-                _staysHome = ++_rounds >= RoundsWithoutRefusal;
-                _servedInRound.Clear();
-            }
+                RoundsOf(operation.IsWrite).Restart();
+            else if (completion is Completion.Ok)
+                RoundsOf(operation.IsWrite).Add(node);
+        }
+    }
+
+    private Rounds RoundsOf(bool isWrite) => isWrite ? _writeRounds : _readRounds;
+
+    /// <summary>Counts how often every node has served one kind of operation since the last refusal.</summary>
+    private sealed class Rounds(int nodes)
+    {
+        private readonly HashSet<string> _served = [];
+        private volatile bool _areComplete;
+        private int _count;
+
+        public bool AreComplete => _areComplete;
+
+        public void Restart()
+        {
+            _count = 0;
+            _served.Clear();
+        }
+
+        public void Add(string node)
+        {
+            if (!_served.Add(node) || _served.Count < nodes)
+                return;
+            _areComplete |= ++_count >= RoundsWithoutRefusal;
+            _served.Clear();
         }
     }
 

@@ -121,7 +121,7 @@ internal sealed class ClientsServedCheck(IEnumerable<string> nodes, ClientRouter
 
     /// <summary>Whether a write has succeeded. Valid too if the workload has none, and unknown if the answers do not say.</summary>
     public Validity Writes => _hasWritten || !_hasWrites ? Validity.Valid
-        : _hasFailedWrite && !_hasUnreadableWrite && (router.StaysHome || _untried.IsEmpty) ? Validity.Invalid
+        : _hasFailedWrite && !_hasUnreadableWrite && (router.StaysHome(isWrite: true) || _untried.IsEmpty) ? Validity.Invalid
         : Validity.Unknown;
 
     /// <summary>The error of the last operation since then that did not succeed; null if there was none.</summary>
@@ -154,7 +154,7 @@ internal sealed class ClientsServedCheck(IEnumerable<string> nodes, ClientRouter
             var isUnreadable = operation.Completion is Completion.Unknown { IsUnreadable: true };
             _hasWritten |= operation.IsWrite && isOk;
             _hasUnreadableWrite |= operation.IsWrite && isUnreadable;
-            if (isOk || isUnreadable || (!router.StaysHome && !operation.IsTimedOut))
+            if (isOk || isUnreadable || (!router.StaysHome(operation.IsWrite) && !operation.IsTimedOut))
                 _unserved = _unserved.Remove(operation.Home);
             if (_unserved.IsEmpty && Writes == Validity.Valid)
                 _allServed.TrySetResult();
