@@ -50,7 +50,8 @@ public sealed record CampaignSummary(
     /// missing, or a system had no run. Running out of time before the last seed does not count: there are always more seeds.
     /// </summary>
     public Validity Validity =>
-        Answer?.HasUnexpected ?? Systems.Any(system => !system.IsControl && system.Invalid > 0) ? Validity.Invalid
+        Answer is not null ? (Answer.Validity == Validity.Valid && MissingShards.Count > 0 ? Validity.Unknown : Answer.Validity)
+        : Systems.Any(system => !system.IsControl && system.Invalid > 0) ? Validity.Invalid
         : Reservations.Any() ? Validity.Unknown
         : Validity.Valid;
 

@@ -111,6 +111,14 @@ public sealed class ValidationAnswer
     /// <summary>The situations of all paced runs, each as often as it was listed.</summary>
     public IEnumerable<SituationCoverage> Situations => ResultsOf(Method.Run).SelectMany(result => result.Coverage ?? []);
 
+    /// <summary>The worst verdict of the methods' ledgers. It is not valid if nothing was tested.</summary>
+    public Validity Validity => Enum.GetValues<Method>().Select(method => _ledger[method].Decide(PolicyOf(method)))
+        .Append(FailedCheck is null && HasTested ? Validity.Valid : Validity.Unknown).Max();
+
+    /// <summary>What checks have seen that Raft does not forbid. It does not change the verdict.</summary>
+    public IEnumerable<string> CheckWarnings =>
+        new Ledger(MainMethods.SelectMany(method => _ledger[method].Entries)).Warnings.Select(warning => warning.Describe());
+
     /// <summary>
     /// The reasons for an unknown verdict. As in <c>rules</c> and <c>fuzz</c>, what needs something that is missing does not count.
     /// </summary>
@@ -120,9 +128,10 @@ public sealed class ValidationAnswer
         {
             if (FailedCheck is { } check)
                 return [$"the check of the description has failed: {check.Sentence}"];
-            var reasons = GapMethods.Where(method => !_expected.Gaps.ContainsKey(NameOf(method)))
-                .Select(method => WhyUndecided(method, _ledger.UnexpectedGaps(method))).OfType<string>().ToList();
-            return reasons.Count > 0 || MainMethods.Any(method => _ledger[method].HasDecidedSubject) ? reasons : ["nothing was tested"];
+            var reasons = GapMethods
+                .Where(method => _ledger[method].Decide(PolicyOf(method) with { IsExpectedFinding = _ => true }) != Validity.Valid)
+                .Select(WhyUndecided).ToList();
+            return reasons.Count > 0 || HasTested ? reasons : ["nothing was tested"];
         }
     }
 
@@ -198,7 +207,9 @@ public sealed class ValidationAnswer
                 $"{Count(ResultsOf(Method.Run).Count(result => result.Validity == Validity.Valid), "run")} valid",
             ];
             var leftOut = LeftOut.Any() ? $"; left out: {string.Join(", ", LeftOut.Select(each => each.Method.Word()))}" : "";
-            return $"{findings}{(expected > 0 ? $" besides {expected} expected" : "")}; {string.Join(", ", tested)}{leftOut}";
+            findings += expected > 0 ? $" besides {expected} expected" : "";
+            findings += UnresolvedTrials.Count(each => each.IsOpen) is > 0 and var open ? $", {Count(open, "test")} inconclusive" : "";
+            return $"{findings}; {string.Join(", ", tested)}{leftOut}";
         }
     }
 
@@ -227,6 +238,8 @@ public sealed class ValidationAnswer
         }
     }
 
+    private bool HasTested => MainMethods.Any(method => _ledger[method].HasDecidedSubject);
+
     /// <summary>The methods without which a validation is not valid.</summary>
     private static Method[] MainMethods => [Method.Rules, Method.Fuzz, Method.Run];
 
@@ -237,7 +250,7 @@ public sealed class ValidationAnswer
     public static IEnumerable<string> GapNames =>
     [
         .. GapMethods.Select(NameOf), .. Rule.All.Select(rule => rule.Name), .. Activity.Names,
-        .. Activity.All.Select(activity => activity.Id),
+        .. Activity.All.Select(activity => activity.Id), .. Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id),
     ];
 
     public static string Count(long number, string one, string? many = null) => $"{number:N0} {(number == 1 ? one : many ?? $"{one}s")}";
@@ -272,7 +285,10 @@ public sealed class ValidationAnswer
     private bool IsOpen(string gap)
     {
         if (GapMethods.Where(method => NameOf(method) == gap).ToList() is [var method])
-            return WhyUndecided(method, _ledger[method].OpenSubjects()) is not null;
+            return _ledger[method].Decide(new VerdictPolicy { IsExpectedFinding = _ => true, NeedsResult = NeedsResult(method) })
+                != Validity.Valid;
+        if (Waivers.All.Any(waiver => waiver.Check.Id == gap))
+            return !HasCompleted(gap);
         var open = _ledger[Method.Rules].OpenSubjects(countsNeeds: true).Concat(_ledger[Method.Fuzz].OpenSubjects(countsNeeds: true));
         return open.Any(IsNamed) || !Rules.Concat(Activities).Select(item => item.Name).Any(IsNamed);
 
@@ -309,11 +325,34 @@ public sealed class ValidationAnswer
         }),
     ];
 
-    /// <summary>Null unless a method has an open subject, or has no pass although it could have run.</summary>
-    /// <param name="open">Its open subjects that count.</param>
-    private string? WhyUndecided(Method method, IEnumerable<string> open)
+    /// <summary>
+    /// What the target file excuses of a method. Points never leave the verdict unknown, because they only fill spare time.
+    /// </summary>
+    private VerdictPolicy PolicyOf(Method method)
     {
-        var (ledger, name, subjects) = (_ledger[method], method.Word(), open.ToList());
+        var isExcused = !GapMethods.Contains(method) || _expected.Gaps.ContainsKey(NameOf(method));
+        return new()
+        {
+            IsExpectedFinding = id => _ledger.WhyExpected(id) is not null,
+            IsExpectedGap = gap => isExcused || _ledger.IsExpectedGap(gap) || HasCompleted(gap),
+            NeedsResult = !isExcused && NeedsResult(method),
+        };
+    }
+
+    private bool HasCompleted(string check) => MainMethods.Any(method => _ledger[method].HasCompleted(check));
+
+    /// <summary>A method whose prerequisites are missing need not pass, unless that leaves all of lockstep untested.</summary>
+    private bool NeedsResult(Method method)
+    {
+        var isPlanned = _results[method].Any() || (_shard == Shard.Whole && _plan.Methods!.Contains(method));
+        var hasLockstep = _ledger[Method.Rules].HasDecidedSubject || _ledger[Method.Fuzz].HasDecidedSubject;
+        return method != Method.Check && isPlanned && !(_ledger[method].NeedsAll && (hasLockstep || method == Method.Run));
+    }
+
+    /// <summary>Explains why the ledger of a method is neither valid nor invalid.</summary>
+    private string WhyUndecided(Method method)
+    {
+        var (ledger, name, subjects) = (_ledger[method], method.Word(), _ledger.UnexpectedGaps(method).ToList());
         if (subjects.SelectMany(ledger.UnresolvedOf).FirstOrDefault() is { Outcome: TrialOutcome.Unresolved doubt } entry)
             return method == Method.Check ? doubt.Why : $"{name} has a test{Of(entry.Subject)} with no clear result: {doubt.Why}";
         if (subjects.Count > 0)
@@ -325,11 +364,11 @@ public sealed class ValidationAnswer
                 : $"{name} has not tested {names}{(subjects is [_] ? "," : $"; {first.Name}")} because {first.Why}";
         }
 
-        if (method == Method.Check || ledger.HasDecidedSubject || ledger.NeedsAll)
-            return null;
+        if (ledger.AbandonedChecks.FirstOrDefault(each => !PolicyOf(method).IsExpectedGap(each.AbandonedCheck!)) is { } abandoned)
+            return $"{Ledger.Describe(abandoned)}. To accept that, list '{abandoned.AbandonedCheck}' under 'gaps' of 'expected'";
         if (_results[method].ToList() is not [var result, ..] results)
-            return _shard == Shard.Whole && _plan.Methods!.Contains(method) ? $"{name} has not run, because the time was up" : null;
-        return IsLeftOut(result) ? $"{name} could not run: {result.Sentence}"
+            return $"{name} has not run, because the time was up";
+        return IsLeftOut(result) ? $"{name} could not run: {result.Sentence}. To accept that, list '{name}' under 'gaps' of 'expected'"
             : $"{name} has passed nothing in {Count(results.Count, "attempt")}: {result.Sentence}";
 
         static string Of(string subject) => subject == Ledger.WholeMethod ? "" : $" of {subject}";

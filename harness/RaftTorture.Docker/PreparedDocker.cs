@@ -139,6 +139,7 @@ public sealed class PreparedDocker : IAsyncDisposable
                 Data = images.Data ?? DataLayout.Default,
                 AttacksData = images.Settings is not null && abilities.HasAny(WorldAbilities.DataFaults),
                 DiskImages = HelperSpec.Disks,
+                DiskBytes = (long)images.System.DiskSizeMib << 20,
                 FiltersBridge = plan.LatencyMs > 0
                     || NemesisCatalog.Kinds(plan).Any(kind => kind is FaultKind.Partition or FaultKind.Packet),
                 Notices = [.. images.Notices, .. _helper.Notice is { } notice ? [notice] : Array.Empty<string>(), .. swept],

@@ -42,11 +42,32 @@ public sealed class Ledger
     public IEnumerable<string> OpenSubjects(bool countsNeeds = false) => _bySubject.Select(same => same.Key).Where(subject =>
         UnresolvedOf(subject).Any() || (subject != WholeMethod && !IsDecided(subject) && (countsNeeds || !HasNeed(subject))));
 
+    /// <summary>For each check that was abandoned and never ran to its end, the first waiver that abandoned it.</summary>
+    public IEnumerable<TrialOutcome.Skipped> AbandonedChecks => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Skipped>()
+        .Where(skipped => skipped.AbandonedCheck is { } check && !HasCompleted(check)).DistinctBy(skipped => skipped.AbandonedCheck);
+
+    /// <summary>The first warning of each check.</summary>
+    public IEnumerable<TrialOutcome.Warned> Warnings =>
+        Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Warned>().DistinctBy(warning => warning.Check);
+
+    /// <summary>Says why an entry of <see cref="AbandonedChecks"/> makes the verdict unknown.</summary>
+    public static string Describe(TrialOutcome.Skipped abandoned) =>
+        $"the check '{abandoned.AbandonedCheck}' ({abandoned.Check}) was abandoned every time, because {abandoned.Why}";
+
     /// <summary>The verdict if no failure and no gap is expected.</summary>
     /// <inheritdoc cref="OpenSubjects" path="/param"/>
-    public Validity Decide(bool countsNeeds) => Failures.Any() ? Validity.Invalid
-        : HasDecidedSubject && !OpenSubjects(countsNeeds).Any() ? Validity.Valid
-        : Validity.Unknown;
+    public Validity Decide(bool countsNeeds) => Decide(new VerdictPolicy { CountsNeeds = countsNeeds });
+
+    /// <summary>The verdict of <c>rules</c>, of <c>fuzz</c>, and of each method of <c>validate</c>.</summary>
+    internal Validity Decide(VerdictPolicy policy)
+    {
+        if (Failures.Any(failure => !policy.IsExpectedFinding(failure.Id)))
+            return Validity.Invalid;
+        var gaps = OpenSubjects(policy.CountsNeeds).Concat(AbandonedChecks.Select(skipped => skipped.AbandonedCheck!));
+        return (HasDecidedSubject || !policy.NeedsResult) && gaps.All(policy.IsExpectedGap) ? Validity.Valid : Validity.Unknown;
+    }
+
+    public bool HasCompleted(string check) => Entries.Any(entry => entry.Outcome is TrialOutcome.Checked done && done.Check == check);
 
     /// <summary>Whether a subject has passed, a rule in each of its cases, or has a failure that answers its question.</summary>
     public bool IsDecided(string subject)
@@ -77,6 +98,21 @@ public sealed class Ledger
     private bool HasNeed(string subject) => _bySubject[subject].Any(entry => entry.Outcome is TrialOutcome.Needs);
 }
 
+/// <summary>What the user accepts without it changing the verdict of a <see cref="Ledger"/>.</summary>
+internal sealed record VerdictPolicy
+{
+    /// <summary>Whether a rule or an activity with a missing prerequisite makes the verdict unknown.</summary>
+    public bool CountsNeeds { get; init; }
+
+    /// <summary>Whether at least one rule, activity or run must be decided.</summary>
+    public bool NeedsResult { get; init; } = true;
+
+    public Func<string, bool> IsExpectedFinding { get; init; } = _ => false;
+
+    /// <summary>Takes the name of a rule, an activity or a check.</summary>
+    public Func<string, bool> IsExpectedGap { get; init; } = _ => false;
+}
+
 /// <summary>What one trial, episode or run has shown.</summary>
 /// <param name="Subject">The rule, the activity, or <see cref="Ledger.WholeMethod"/>.</param>
 public sealed record LedgerEntry(string Subject, TrialOutcome Outcome)
@@ -90,18 +126,45 @@ public sealed record LedgerEntry(string Subject, TrialOutcome Outcome)
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]
 [JsonDerivedType(typeof(Passed), "passed"), JsonDerivedType(typeof(Skipped), "skipped"), JsonDerivedType(typeof(Missed), "missed")]
 [JsonDerivedType(typeof(Needs), "needs"), JsonDerivedType(typeof(Unresolved), "unresolved"), JsonDerivedType(typeof(Failed), "failed")]
+[JsonDerivedType(typeof(Checked), "checked"), JsonDerivedType(typeof(Warned), "warned")]
 public abstract record TrialOutcome
 {
     private TrialOutcome()
     {
     }
 
+    /// <summary>Adds to a warning the command that reproduces it.</summary>
+    internal TrialOutcome WithCommand(string command) => this is Warned warning ? warning with { Command = command } : this;
+
     /// <param name="CountsForSubject">False for an episode without an accident, and for the replay of a known finding.</param>
     public sealed record Passed(bool CountsForSubject = true) : TrialOutcome;
 
     /// <summary>A check that did not run in a trial, or that the audit gave up. It stands beside the entry of that trial.</summary>
-    /// <param name="Check">Such as "whether each majority serves".</param>
-    public sealed record Skipped(string Check, string Why) : TrialOutcome;
+    /// <param name="Check">Such as "whether each majority accepts writes".</param>
+    public sealed record Skipped(string Check, string Why) : TrialOutcome
+    {
+        /// <summary>The id of the waiver; null in files of earlier versions.</summary>
+        public string? Waiver { get; init; }
+
+        /// <summary>The id of the check if it was applicable and was given up; otherwise null.</summary>
+        public string? AbandonedCheck { get; init; }
+    }
+
+    /// <summary>A check has run to its end without a violation.</summary>
+    /// <param name="Check">Its id.</param>
+    public sealed record Checked(string Check) : TrialOutcome;
+
+    /// <summary>A check has seen something that Raft does not forbid, but that hurts users. It does not change the verdict.</summary>
+    /// <param name="Check">Its id.</param>
+    public sealed record Warned(string Check, string Message) : TrialOutcome
+    {
+        /// <summary>The command and the flag that reproduce it; null if it is the only test.</summary>
+        public string? Command { get; init; }
+
+        public string Describe() =>
+            $"{Message}. {(Command is null ? "" : $"`{Command}` reproduces it. ")}"
+            + $"To fail on this, add '{Check}' to 'fail-on' in the target file.";
+    }
 
     /// <summary>The situation was not built, or the step never came. Nothing was learned.</summary>
     public sealed record Missed(string Why) : TrialOutcome;

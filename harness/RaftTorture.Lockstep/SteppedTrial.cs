@@ -1,8 +1,8 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Faults;
-using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep;
 
@@ -12,25 +12,29 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 {
     private readonly bool _mustMeasure = !known.IsMeasured, _wereOthersWhole = known is { IsMeasured: true, IsNeverWhole: false };
     private Verdict? _finding;
-    private string? _whyNotWhole;
-    private bool _isCalibrated, _isWhole, _isFirstStartDisturbed;
+    private bool _isFirstStartDisturbed;
 
     public Conductor Conductor { get; } = new(cluster, plan, known);
 
     /// <summary>Whether each move gets the lines that nodes have logged because of it. That takes time.</summary>
     public virtual bool KeepsLogLines => true;
 
-    /// <summary>The checks that habits have switched off, and those that the audit of the last scenario has given up.</summary>
-    public IEnumerable<TrialOutcome.Skipped> SkippedChecks => Audit.SkippedByHabits(Conductor, _isWhole).Union(Conductor.SkippedChecks);
+    /// <summary>Null until the trial has ended.</summary>
+    public TrialResult? Result { get; private set; }
+
+    /// <summary>Whether no search collects its outcomes, so that its own verdict must say if a check was always abandoned.</summary>
+    public bool IsStandalone { get; init; }
+
+    /// <summary>What the checks have completed, waived or warned of on this cluster.</summary>
+    public virtual IEnumerable<TrialOutcome> CheckOutcomes => Conductor.Checks.Outcomes;
+
+    public IEnumerable<TrialOutcome.Skipped> SkippedChecks => CheckOutcomes.OfType<TrialOutcome.Skipped>();
 
     /// <summary>Whether the situation was built, with the evidence or the reason; null until that is known.</summary>
-    protected Verdict? Situation { get; set; }
+    protected TrialResult? Situation { get; set; }
 
     /// <summary>Whether the situation is so far built that a failure is charged to it.</summary>
     protected bool HasBegun { get; set; }
-
-    /// <summary>Whether the cluster was seen to need exactly a majority, or another one was, and this one lists all as voters.</summary>
-    protected bool DoAllVote => _isWhole || (_wereOthersWhole && Conductor.All.All(node => node.BeganAsVoter));
 
     /// <summary>Starts the last node while the cluster is founded; null if that starts like the others.</summary>
     protected virtual Action? StartLast => null;
@@ -39,40 +43,47 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     /// Whether a stall is a failure. A cluster that has never served is probably described wrongly, and in one that is not whole a majority
     /// may lack the votes. Stopped processes disturb the timers of a sound one.
     /// </summary>
-    private bool CanBlame => (_isWhole || (_isFirstStartDisturbed && _wereOthersWhole)) && cluster.Abilities.OwnsClocks;
-
-    /// <summary>The verdict of a trial that cannot test its rule, because that needs something that is missing.</summary>
-    public static Verdict Untestable(string need) => NotBuilt(need) with { Facts = [RuleOutcome.Untestable] };
+    private bool CanBlame => (Conductor is { IsCalibrated: true, QuorumProblem: null } || (_isFirstStartDisturbed && _wereOthersWhole))
+        && cluster.Abilities.OwnsClocks;
 
     /// <summary>What the trial needs and is known to be missing before a node has started; null for nothing.</summary>
     public abstract string? WhyUntestable();
 
     /// <summary>Null if it has failed or passed, or has ended before its scenario. A cluster that never serves has shown nothing.</summary>
     public string? WhyUnresolved(TrialEnd end) =>
-        _isFirstStartDisturbed && !_isCalibrated && end is { WhyStopped: null, Verdict.Validity: Validity.Unknown } ? end.Verdict.Summary
-        : Conductor.HasBegunScenario ? RuleOutcome.WhyUnresolved(end.Verdict, isCutShort: end.WhyStopped is not null) : null;
+        _isFirstStartDisturbed && !Conductor.IsCalibrated && end is { WhyStopped: null, Verdict.Validity: Validity.Unknown }
+            ? end.Verdict.Summary
+        : Conductor.HasBegunScenario ? RuleOutcome.WhyUnresolved(end.Verdict, Result, isCutShort: end.WhyStopped is not null) : null;
 
-    /// <summary>What is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
-    /// <param name="unread">A sentence for each answer or field that could not be read.</param>
-    public IEnumerable<Verdict> Verdicts(string clockMethod, params string[] unread)
+    /// <summary>Ends the trial without starting a node, because it needs something that is missing.</summary>
+    public Verdict Skip(string need) => (Result = TrialResult.Untestable(need)).ToVerdict();
+
+    /// <summary>Sets the <see cref="Result"/> from what is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
+    /// <param name="obstacles">A sentence for each answer or field that could not be read, and for other problems of the nodes.</param>
+    /// <returns>The parts of the run's verdict that only the trial knows.</returns>
+    public IEnumerable<Verdict> Finish(string clockMethod, params string[] obstacles)
     {
-        var situation = Situation ?? NotBuilt($"the trial ended while it waited for {Conductor.Awaited}");
-        if (!_isCalibrated && cluster.Nodes.UsesIoUring)
-            situation = situation with { Summary = $"the nodes use io_uring, whose timers stay in real time: {situation.Summary}" };
-        KeyValuePair<string, string>[] facts =
+        var (c, result) = (Conductor, Situation ?? NotSetUp($"the trial ended while it waited for {Conductor.Awaited}"));
+        if (!c.IsCalibrated && cluster.Nodes.UsesIoUring)
+            result = result with { Summary = $"the nodes use io_uring, whose timers stay in real time: {result.Summary}" };
+        var abandoned = new Ledger(CheckOutcomes.Select(outcome => new LedgerEntry("", outcome))).AbandonedChecks.FirstOrDefault();
+        if (IsStandalone && result.IsSetUp && abandoned is not null)
+            result = NotSetUp(Ledger.Describe(abandoned));
+        var majority = cluster.Abilities.Voters < c.All.Length ? null : (c.QuorumProblem?.Text ?? c.Habits.MajorityProblem);
+        Result = result with
+        {
+            HasReachedTest = HasBegun,
+            WhyUnresolved = c.IsCalibrated ? c.WhyUnresolved : null,
+            Obstacles = [.. obstacles.Concat([c.Habits.LeaderProblem, majority]).OfType<string>()],
+        };
+        KeyValuePair<string, string>[] notes =
         [
-            .. HasBegun ? [RuleOutcome.Reached] : Array.Empty<KeyValuePair<string, string>>(),
             new(RuleOutcome.Clocks, clockMethod),
-            new(RuleOutcome.Times, Conductor.Habits.Times),
+            new(RuleOutcome.Times, c.Habits.Times),
             .. SkippedChecks.Select(each => KeyValuePair.Create(RuleOutcome.NotChecked, $"{each.Check}, because {each.Why}")),
-            .. Conductor.WhyUnresolved is { } why ? [new(RuleOutcome.UnresolvedFact, why)] : Array.Empty<KeyValuePair<string, string>>(),
+            .. CheckOutcomes.OfType<TrialOutcome.Warned>().Select(each => KeyValuePair.Create(RuleOutcome.Warning, each.Describe())),
         ];
-        var habits = Conductor.Habits;
-        var majority = cluster.Abilities.Voters < Conductor.All.Length ? null : _whyNotWhole ?? habits.MajorityProblem;
-        var obstacles = unread.Concat([habits.LeaderProblem, majority]).OfType<string>()
-            .Select(obstacle => KeyValuePair.Create(RuleOutcome.ObstacleFact, obstacle));
-        situation = situation with { Facts = [.. situation.Facts, .. _isCalibrated ? facts : [], .. obstacles] };
-        return new[] { situation, _finding }.OfType<Verdict>();
+        return new[] { Result.ToVerdict(c.IsCalibrated ? notes : []), _finding }.OfType<Verdict>();
     }
 
     /// <param name="measured">Called as soon as the habits are known, so that other trials can begin.</param>
@@ -81,38 +92,32 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         try
         {
             StartAll();
-            if (_mustMeasure)
-                Calibration.Measure(Conductor);
-            _whyNotWhole = Conductor.Habits.MajorityProblem ?? (_mustMeasure ? null : Calibration.AwaitWhole(Conductor));
-            (_isWhole, _isCalibrated) = (_whyNotWhole is null, true);
-            if (_isFirstStartDisturbed && !_isWhole && (_mustMeasure || _wereOthersWhole))
+            if (_mustMeasure && ClockDriftControl.Measure(Conductor) is { } drift)
+            {
+                Situation = NotSetUp(drift);
+                return;
+            }
+
+            Calibration.Finish(Conductor, hasMeasured: _mustMeasure);
+            if (_isFirstStartDisturbed && Conductor.QuorumProblem is not null && (_mustMeasure || _wereOthersWhole))
                 Conductor.WhyUnresolved = "after the fault at the first start, the cluster did not commit with exactly a majority";
             measured?.Invoke(Conductor.Habits);
             Play();
             _finding = new Verdict(LivenessVerdict.Name, Validity.Valid, "the cluster served again when all traffic was delivered");
         }
-        catch (TwoLeadersException claim)
-        {
-            if (IsLasting(claim))
-                Note(new FindingException(RuleOutcome.Elections, claim.Message));
-            else
-                Situation = NotBuilt(Conductor.Habits.TermProblem!);
-        }
-        catch (AppliedFellException fall)
-        {
-            if (IsLasting(fall))
-                Note(new FindingException(RuleOutcome.Replicas, fall.Message) { Symptom = Symptoms.AppliedFalls });
-            else
-                Situation = NotBuilt($"the applied index in the status of {fall.Node} dips for a moment, so it cannot show that it falls");
-        }
         catch (FindingException finding)
         {
-            Note(finding);
+            Conductor.Checks.Suspend();
+            Conductor.Watcher = null;
+            if (finding.FindDoubt?.Invoke() is { } doubt)
+                Situation = NotSetUp(doubt);
+            else
+                Note(finding);
         }
         catch (RestartFailedException failed)
         {
             HasBegun = false;
-            Situation = NotBuilt(failed.Message) with { Facts = [RuleOutcome.NoRestart] };
+            Situation = NotSetUp(failed.Message) with { HasFailedRestart = true };
             if (failed.Hanging is { } node)
             {
                 if (!CanBlame || Conductor.All.Any(each => each.IsLeaving))
@@ -124,8 +129,6 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             Conductor.Habits = Conductor.Habits with { FailsAfterPowerCut = Conductor.Habits.FailsAfterPowerCut || failed.IsAfterPowerCut };
         }
     }
-
-    protected static Verdict NotBuilt(string why) => new(RuleOutcome.Situation, Validity.Unknown, why);
 
     /// <summary>Builds the situation in a cluster that serves, audits it, and sets <see cref="Situation"/>.</summary>
     protected abstract void Play();
@@ -155,123 +158,19 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         KeyValuePair<string, string>[] facts = finding.Symptom is { } symptom ? [new(Symptoms.Fact, symptom)] : [];
         if (finding.Check != LivenessVerdict.Name)
         {
-            Situation = HasBegun ? new Verdict(RuleOutcome.Situation, Validity.Valid, "built") : NotBuilt("a finding came first");
+            Situation = HasBegun ? new(IsSetUp: true, "built") : NotSetUp("a finding came first");
             _finding = new Verdict(finding.Check, Validity.Invalid, finding.Message) { Facts = facts };
             return;
         }
 
-        var serves = finding.Symptom is Symptoms.StuckCommand or Symptoms.FalseTransfer;
+        // A check with a title of its own says what is wrong, so no rule is to blame.
+        var hasTitle = ClusterChecks.Find(finding.Symptom) is not null;
+        var serves = hasTitle || finding.Symptom is Symptoms.StuckCommand or Symptoms.FalseTransfer;
         var why = serves ? finding.Message : WithConnections(finding.Message);
-        HasBegun &= serves || !Conductor.NeverReconnected;
-        Situation = NotBuilt(why);
+        HasBegun &= !hasTitle && (serves || !Conductor.NeverReconnected);
+        Situation = NotSetUp(why);
         _finding = new Verdict(LivenessVerdict.Name, CanBlame ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
     }
-
-    /// <summary>
-    /// Role and term of a status may each lag behind the other. So the second leader gets time, and hears nobody. It must keep its role
-    /// for two heartbeats, and its term for as long as its role.
-    /// </summary>
-    private bool IsLasting(TwoLeadersException claim)
-    {
-        var (c, node, habits) = (Conductor, claim.Later, Conductor.Habits);
-        c.Habits = habits with { HasTerms = false }; // That ends the check which has thrown.
-        (c.Quorums.IsOn, c.Watcher) = (false, null);
-        var (heartbeatNs, ledNs) = (Math.Min(habits.HeartbeatNs, habits.ElectionNs / 8), 0L);
-        for (; ledNs < Habits.LongestTimeout * habits.ElectionNs && node.ClaimsToLead && node.Term == claim.Term; ledNs += heartbeatNs)
-            c.Tick(node, heartbeatNs);
-        var isLasting = ledNs > (2 * heartbeatNs) + habits.StatusLagNs && node.Term == claim.Term;
-        var problem = $"the role or the term in the status of {node} lags, so it cannot show who leads a term";
-        c.Habits = isLasting ? habits : habits with { HasTerms = false, StatusLagNs = 0, TermProblem = problem };
-        return isLasting;
-    }
-
-    /// <summary>The node gets two heartbeats to finish what it does, and hears nobody.</summary>
-    private bool IsLasting(AppliedFellException fall)
-    {
-        var (c, node) = (Conductor, fall.Node);
-        (c.WatchesApplied, c.Quorums.IsOn, c.Watcher, node.IsAway) = (false, false, null, false);
-        c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
-        c.Tick(node, c.Habits.HeartbeatNs);
-        c.Tick(node, c.Habits.HeartbeatNs);
-        var isLasting = c.Cluster.AskRole(node.Name)?.Applied is > 0 and var applied && applied < fall.Before;
-        c.Habits = c.Habits with { AppliedOnlyRises = isLasting };
-        return isLasting;
-    }
-}
-
-/// <summary>The nodes do what no correct Raft does.</summary>
-/// <param name="check">The part of the verdict that says so.</param>
-internal sealed class FindingException(string check, string message) : Exception(message)
-{
-    public string Check => check;
-
-    /// <summary>One of <see cref="Symptoms"/>; null if the check has only one.</summary>
-    public string? Symptom { get; init; }
-}
-
-/// <summary>The kinds of findings that one check tells apart. A verdict has its own as a fact.</summary>
-public static class Symptoms
-{
-    public const string Fact = "symptom";
-
-    public const string Behind = "a node stays behind", NoLeader = "no leader", NoService = "a leader does not serve";
-
-    public const string Members = "lists of members differ";
-
-    public const string StuckCommand = "a command no longer works", AppliedFalls = "an applied index goes back";
-
-    public const string MinorityCommit = "a write without a majority", MinorityLeader = "a leader without a majority";
-
-    public const string FalseTransfer = "a failed transfer reports success";
-
-    /// <summary>The history is not linearizable, or digests differ. One mistake may show as either.</summary>
-    public const string State = "wrong state";
-
-    /// <summary>The beginning of a value that only a replica has which has applied entries twice. See <see cref="Chains"/>.</summary>
-    public const string DecoyPrefix = "decoy";
-
-    /// <summary>The part of an invalid trial's verdict with the worst harm; the verdict itself if it is such a part.</summary>
-    public static Verdict FailedPart(Verdict trial) =>
-        trial.Checker == "run" ? trial.Parts.Where(part => part.Validity == Validity.Invalid).MinBy(HarmOf) ?? trial : trial;
-
-    /// <summary>The same; null if a node has ended and nothing worse was seen. Its end also stalls the cluster.</summary>
-    public static Verdict? WrongPart(Verdict trial) => FailedPart(trial) is var part && HarmOf(part) != Harm.NodeEnds ? part : null;
-
-    /// <param name="part">An invalid part of the verdict of a run or a trial.</param>
-    public static Harm HarmOf(Verdict part) => part.Checker switch
-    {
-        RuleOutcome.Elections or StatusVerdict.Name => Harm.TwoLeaders,
-        ProcessesVerdict.Name or LogsVerdict.Name or RuleOutcome.Restart => Harm.NodeEnds,
-        LivenessVerdict.Name or LivenessVerdict.ProgressName or AvailabilityVerdict.Name or "stats" => Harm.Stall,
-        ResourcesVerdict.Name => Harm.Other,
-        _ => Harm.WrongData,
-    };
-
-    /// <summary>One of the above, or else the name of the check that an invalid trial has failed.</summary>
-    public static string Find(Verdict trial) => FailedPart(trial) switch
-    {
-        var part when part.Facts.FirstOrDefault(fact => fact.Key == Fact).Value is { } symptom => symptom,
-        { Checker: "linearizable" or RuleOutcome.Replicas } => State,
-        var part => part.Checker,
-    };
-}
-
-/// <summary>Two nodes have reported to lead the same term.</summary>
-internal sealed class TwoLeadersException(Member earlier, Member later, long term)
-    : Exception($"{earlier} and {later} both lead term {term}")
-{
-    public Member Later => later;
-
-    public long Term => term;
-}
-
-/// <summary>A node has reported a lower applied index than before, without a restart.</summary>
-internal sealed class AppliedFellException(Member node, long before, long after)
-    : Exception($"the applied index of {node} went back from {before} to {after} while it ran")
-{
-    public Member Node => node;
-
-    public long Before => before;
 }
 
 /// <summary>A node did not become ready after a restart. It is a finding only if the node has ended, or hangs.</summary>

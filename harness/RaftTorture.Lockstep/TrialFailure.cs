@@ -75,6 +75,7 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         (Symptoms.MinorityCommit, _) => "minority-commit",
         (Symptoms.MinorityLeader, _) => "minority-leader",
         (Symptoms.FalseTransfer, _) => "false-transfer",
+        var (symptom, _) when ClusterChecks.Find(symptom) is { Title: not null } => symptom,
         (RuleOutcome.Elections, _) => episode is { HasRestart: true } ? "forgotten-vote" : "second-vote",
         (_, { Class: ViolationClass.DuplicateApply }) => "applied-twice",
         (_, { FirstImpossible: var answer }) when IsDecoy(answer.Observed ?? answer.Value) => "applied-twice",

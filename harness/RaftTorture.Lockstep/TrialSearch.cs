@@ -34,4 +34,8 @@ internal sealed record SweepTrial(string Name, Plan Plan, Func<ILockstepCluster,
 }
 
 /// <param name="WhyStopped">Why the sweep has cut the trial short; null if it has not.</param>
-internal sealed record TrialEnd(Verdict Verdict, string? WhyStopped = null, double Seconds = 0);
+internal sealed record TrialEnd(Verdict Verdict, string? WhyStopped = null, double Seconds = 0)
+{
+    /// <summary>Null if the cluster was never made, or did not start.</summary>
+    public TrialResult? Result { get; init; }
+}

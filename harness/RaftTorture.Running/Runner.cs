@@ -310,7 +310,10 @@ internal sealed class Runner : IDisposable
 
         // The final reads come after the restart, where they also show that every acknowledged write was durable.
         var keys = FinalReadsCheck.KeysOf(workload, history);
-        _replicas = new ReplicaCheck(_cluster, workload, exam, RunAsync, _livenessLimit, _initialDigests);
+        _replicas = new ReplicaCheck(_cluster, workload, exam, RunAsync, _livenessLimit, _initialDigests)
+        {
+            Witnesses = _journal.Directory.ReadChecks()?.Witnesses ?? [],
+        };
         await _replicas.ExamineAsync("at the end", keys, interrupt);
         if (_watch is not null && _replicas.Verdict is { Validity: Validity.Invalid } difference)
             await _watch.StopAsync(difference);

@@ -14,6 +14,8 @@ namespace RaftTorture.Systems;
 /// <param name="Make">Creates the system for a run. Also called once before the run, only to query its properties.</param>
 public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Make)
 {
+    internal const int DefaultDiskSizeMib = 512;
+
     /// <summary>The available options.</summary>
     public ImmutableArray<SystemOption> Options { get; init; } = [];
 
@@ -22,6 +24,9 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
 
     /// <summary>What a run with a plan demands of the logs and resources of the nodes.</summary>
     public Func<Plan, NodeChecks> Checks { get; init; } = _ => new NodeChecks();
+
+    /// <summary>The size of the disk that each node gets for power cuts and disk faults.</summary>
+    internal int DiskSizeMib { get; init; } = DefaultDiskSizeMib;
 
     /// <summary>Faults besides those that the system has itself.</summary>
     internal ImmutableArray<CustomFault> Faults { get; init; } = [];

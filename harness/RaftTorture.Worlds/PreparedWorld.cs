@@ -30,6 +30,7 @@ public sealed record PreparedWorld(string Node, Func<FaultKind, string?> WhyUnsu
             var system = factory.Make(context);
             var options = WorldClusterOptions.Of(plan, runDirectory, abilities) with
             {
+                DiskSizeMib = factory.DiskSizeMib,
                 OtherVersion = factory.Other?.Make(context),
                 Faults = factory.Faults,
                 IsForExperiments = factory.IsForExperiments,

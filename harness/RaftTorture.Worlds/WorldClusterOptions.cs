@@ -27,6 +27,9 @@ internal sealed record WorldClusterOptions
     /// <summary>Each node gets <c>nodes/ID/node.log</c> here.</summary>
     public required string RunDirectory { get; init; }
 
+    /// <inheritdoc cref="Systems.SystemFactory.DiskSizeMib"/>
+    public int DiskSizeMib { get; init; } = Systems.SystemFactory.DefaultDiskSizeMib;
+
     /// <summary>The available faults.</summary>
     public required WorldAbilities Abilities { get; init; }
 

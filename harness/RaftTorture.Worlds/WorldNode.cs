@@ -124,12 +124,13 @@ internal sealed class WorldNode : IWorldNode, IDisposable
         Process is { } process ? (await _kernel.AskAsync(new LookAtProcess(process.ServerPid), cancellation)).IsStopped : null;
 
     /// <summary>What it uses now; null if it is down, or if its machine does not answer.</summary>
-    public async Task<ResourceSample?> SampleAsync(long nowNs, CancellationToken cancellation)
+    public async Task<ResourceSample?> SampleAsync(long nowNs, bool isTraced, CancellationToken cancellation)
     {
         try
         {
             return Process is { IsAlive: true } process
-                ? (await _kernel.AskAsync(new MeasureUsage(process.Pid, process.DataPath), cancellation)).ToSample(nowNs, Id)
+                ? (await _kernel.AskAsync(new MeasureUsage(process.Pid, process.DataPath) { IsTracer = isTraced }, cancellation))
+                    .ToSample(nowNs, Id)
                 : null;
         }
         catch (KernelException)

@@ -182,6 +182,48 @@ public class ValidationVerdictTests : ValidationFixture
             Does.Contain("Not checked whether each majority serves: in 9 tests, because the voters changed"));
     }
 
+    [TestCase(Validity.Unknown)]
+    [TestCase(Validity.Unknown, "rules")]
+    [TestCase(Validity.Valid, "rules", "fuzz")]
+    public async Task A_validation_without_lockstep_is_unknown_unless_the_gaps_list_it(Validity validity, params string[] gaps)
+    {
+        Campaign = Campaign with { Expected = Expectations.None with { Gaps = gaps.ToDictionary(gap => gap, _ => "no namespaces") } };
+
+        var outcome = await PlayAsync(each => each.Method is Method.Rules or Method.Fuzz ? MethodRun.LeftOut(each, "needs Linux") : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(validity));
+    }
+
+    [TestCase(false, false, Validity.Unknown)]
+    [TestCase(true, false, Validity.Valid)]
+    [TestCase(false, true, Validity.Valid)]
+    public async Task An_abandoned_check_must_complete_in_some_method_or_be_a_gap(bool completesInRules, bool isGap, Validity validity)
+    {
+        string[] gaps = isGap ? ["digests"] : [];
+        Campaign = Campaign with { Expected = Expectations.None with { Gaps = gaps.ToDictionary(gap => gap, _ => "per node") } };
+        var abandoned = new LedgerEntry(Hit.Name, new Skipped("whether digests agree", "they differ") { AbandonedCheck = "digests" });
+
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Fuzz => With(each, [], new(Hit.Name, new Passed()), abandoned),
+            Method.Rules when completesInRules => With(each, [], new(Held.Name, new Passed()), new(Held.Name, new Checked("digests"))),
+            _ => null,
+        });
+
+        Assert.That(outcome.Validity, Is.EqualTo(validity));
+    }
+
+    [Test]
+    public async Task A_warning_is_reported_and_leaves_the_verdict_valid()
+    {
+        var warning = new LedgerEntry(Hit.Name, new Warned("dead-connection", "n2 stayed at index 7"));
+
+        var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? With(each, [], new(Hit.Name, new Passed()), warning) : null);
+
+        Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(FileOf(outcome, "summary.md"), Does.Contain("n2 stayed at index 7"));
+    }
+
     [TestCase(Validity.Valid, "install")]
     [TestCase(Validity.Invalid, "install", "handover")]
     public async Task An_id_of_an_earlier_version_excuses_one_of_the_places_that_it_named(Validity validity, params string[] places)

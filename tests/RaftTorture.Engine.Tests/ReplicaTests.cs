@@ -64,6 +64,20 @@ public sealed class ReplicaTests
         Assert.That(verdict.Summary, Does.EndWith("at the end, all at position 7; digests of n4: xyz; of n1, n2, n3, n5: abc"));
     }
 
+    [Test]
+    public async Task A_node_without_state_is_a_finding_unless_the_target_file_names_it_as_a_witness()
+    {
+        StateDigest[] initial = [new("n1", "1", "empty"), new("n4", "1", "empty")];
+        MemoryCluster Cluster() => new() { Digest = node => new(node, "7", node == "n4" ? "empty" : "abc") };
+
+        var (unnamed, named, other) =
+            (await ExamineAsync(Cluster(), initial), await ExamineAsync(Cluster(), initial, ["n4"]),
+                await ExamineAsync(Cluster(), initial, ["n3"]));
+
+        Assert.That((unnamed.Validity, named.Validity, other.Validity), Is.EqualTo((Validity.Invalid, Validity.Valid, Validity.Invalid)));
+        Assert.That(unnamed.Summary, Does.Contain("witnesses: [n4]"));
+    }
+
     [TestCase("abc", "abc", "abc", "it did not change with the writes")]
     [TestCase("empty", "other", "xyz", "it differed between the nodes before the load")]
     public async Task A_digest_that_does_not_work_examines_and_blames_nobody(string first, string firstOfN4, string lastOfN4, string why)
@@ -162,14 +176,17 @@ public sealed class ReplicaTests
         Does.StartWith("only the state that clients are served from was read"));
 
     /// <summary>No node is made the leader.</summary>
-    private static async Task<Verdict> ExamineAsync(MemoryCluster cluster, StateDigest[]? initial = null)
+    private static async Task<Verdict> ExamineAsync(MemoryCluster cluster, StateDigest[]? initial = null, string[]? witnesses = null)
     {
         var workload = WorkloadCatalog.Create(Paced, new ReadableTestData(1));
         await cluster.StartAsync(CancellationToken.None);
         await using IClient client = cluster.OpenClient(new(0), "n1");
         await client.InvokeAsync(new(Functions.Write, "k", Checking.Histories.Value.Of("v")), CancellationToken.None);
         var exam = ScheduleCatalog.Create(Paced).Start(workload, new(cluster.TellsStatus)).Exam!;
-        var check = new ReplicaCheck(cluster, workload, exam, _ => Task.CompletedTask, TimeSpan.FromMilliseconds(200), initial ?? []);
+        var check = new ReplicaCheck(cluster, workload, exam, _ => Task.CompletedTask, TimeSpan.FromMilliseconds(200), initial ?? [])
+        {
+            Witnesses = witnesses ?? [],
+        };
         await check.ExamineAsync("at the end", ["k"], CancellationToken.None);
         return check.Verdict!;
     }

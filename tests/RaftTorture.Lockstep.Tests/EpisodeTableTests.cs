@@ -108,11 +108,11 @@ internal sealed class EpisodeTableTests
     {
         var blind = Plain with { HasVisibleFlushes = false, UsesIoUring = true };
 
-        Assert.That(Skipped(blind), Has.One.Contains("disk calls of catch-up").And.One.Contains("io_uring"));
+        Assert.That(Skipped(blind), Is.EquivalentTo([Waivers.DiskFaultMissed.Id, Waivers.IoUring.Id]));
         Assert.That(Skipped(Plain), Is.Empty);
 
-        static IEnumerable<string> Skipped(MemorySystem system) =>
-            Play(system, "catch-up/behind").Trial.Outcomes.Single().SkippedChecks.Select(each => each.Check);
+        static IEnumerable<string?> Skipped(MemorySystem system) =>
+            Play(system, "catch-up/behind").Trial.SkippedChecks.Select(each => each.Waiver);
     }
 
     [Test]
@@ -319,7 +319,7 @@ internal sealed class EpisodeTableTests
         var (verdict, trial, _) = Play(Operated with { JoinsOnlyWithAllMembers = true }, walk, Operated);
 
         Assert.That((verdict.Validity, trial.WhyUnresolved(new TrialEnd(verdict))), Is.EqualTo((Validity.Unknown, (string?)null)));
-        Assert.That(trial.SkippedChecks.Select(each => each.Check), Has.One.Contains("while another is out"));
+        Assert.That(trial.SkippedChecks.Select(each => each.Why), Has.One.Contains("while another is out"));
     }
 
     [Test]
@@ -352,8 +352,10 @@ internal sealed class EpisodeTableTests
     {
         var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
 
-        var search = Search(system, system, Activity.Any, episodes);
+        var (search, ledger) = SearchWithLedger(system, system, Activity.Any, episodes);
 
+        Assert.That(ledger.Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Unresolved>(), Is.Empty);
+        Assert.That(ledger.AbandonedChecks, Is.Empty);
         Assert.That(search.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
         var unbuilt = search.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
         string[] lacking = system.ListsLearnersAsVoters ? ["members/promote"]
@@ -379,17 +381,22 @@ internal sealed class EpisodeTableTests
     /// <summary>Runs the trials of a sweep, until a finding is shrunk or so many episodes have ended.</summary>
     /// <param name="measured">The same system without its bug.</param>
     internal static EpisodeSearch Search(
+        MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null) =>
+        SearchWithLedger(system, measured, activity, episodes, given).Search;
+
+    private static (EpisodeSearch Search, Ledger Ledger) SearchWithLedger(
         MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null)
     {
         var (search, trials) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), 0);
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"], StopAtViolation = true };
-        MemoryCluster.Sweep(new FuzzSearch(plan, search), _ => system, measured.Measure(), (trial, _) =>
+        var fuzz = new FuzzSearch(plan, search);
+        MemoryCluster.Sweep(fuzz, _ => system, measured.Measure(), (trial, _) =>
         {
             Assert.That(++trials, Is.LessThan(episodes + 50), "the trials end without episodes");
             given?.AddRange(trial.CompletePlan(trial.Plan).Episodes!.Value.Select(Episode.Parse));
             return !IsWanted();
         });
-        return search;
+        return (search, fuzz.Ledger);
 
         bool IsWanted() => search.Findings.Count == 0 ? search.Episodes < episodes : !search.Findings.Any(finding => finding.IsDone);
     }

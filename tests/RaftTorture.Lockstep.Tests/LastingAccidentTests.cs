@@ -151,7 +151,7 @@ internal sealed class LastingAccidentTests
 
     [Test]
     public void Without_pre_votes_one_end_of_a_held_link_is_left_out() => Assert.That(
-        Skipped(Plain, "catch-up/behind: hold-both at message 1"), Is.EqualTo([LastingAccidents.HeldLink]));
+        Skipped(Plain, "catch-up/behind: hold-both at message 1"), Is.EqualTo([Waivers.PartialPartition.Id]));
 
     [TestCase("install-snapshot/deposed", Validity.Valid)]
     [TestCase("install-snapshot/deposed tail=300", Validity.Invalid)]
@@ -180,7 +180,7 @@ internal sealed class LastingAccidentTests
     [TestCase("E10", "walk/four", "of its 3 peers")]
     public void A_write_without_bytes_from_a_majority_is_found_although_it_is_never_lost(string mutant, string episode, string heard)
     {
-        var (verdict, _, _) = Play(Operated.With(mutant), episode, Operated);
+        var (verdict, _, _) = Play(Operated.With(mutant), episode);
 
         Assert.That(TrialFailure.AllIn(verdict, null).Select(each => each.Id), Is.EqualTo(["minority-commit"]));
         Assert.That(verdict.Summary, Does.Contain(heard));
@@ -196,28 +196,28 @@ internal sealed class LastingAccidentTests
     }
 
     [Test]
-    public void Majorities_are_not_checked_if_no_cluster_was_seen_to_need_one()
+    public void The_quorum_check_is_abandoned_if_some_nodes_may_have_no_vote()
     {
         var (verdict, trial, _) =
             Play(Operated.With("C03"), Operated.Measure() with { MajorityProblem = "any" }, [Episode.Parse("walk/three")], 2);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
-        Assert.That(trial.SkippedChecks.Select(each => each.Check), Does.Contain(QuorumCheck.Name));
+        Assert.That(trial.SkippedChecks.Select(each => each.AbandonedCheck), Does.Contain(QuorumCheck.Definition.Id));
     }
 
     [Test]
     public void A_system_with_smaller_quorums_can_switch_the_check_off() => Assert.That(
-        Skipped(Operated.With("E10") with { ChecksMajority = false }, "walk/four"), Does.Contain(QuorumCheck.Name));
+        Skipped(Operated.With("E10") with { ChecksMajority = false }, "walk/four"), Does.Contain(Waivers.QuorumOff.Id));
 
     [Test]
     public void Without_that_check_a_held_link_is_named_as_not_judged() => Assert.That(
         Skipped(Operated with { ChecksMajority = false }, "catch-up/behind: hold-both at message 1"),
-        Does.Contain(LastingAccidents.HeldLink));
+        Does.Contain(Waivers.PartialPartition.Id));
 
     [Test]
     public void The_checks_that_need_terms_are_named_without_them() => Assert.That(
         Skipped(Operated with { ChecksOneLeader = false }, "transfer/equal"),
-        Is.SupersetOf([QuorumCheck.NameForLeaders, TransferCheck.Name]));
+        Does.Contain(Waivers.NoTerms.Id));
 
     [TestCase("transfer/equal", new[] { "false-transfer" })]
     [TestCase("transfer/equal: lost at message 1", new string[0])]
@@ -247,8 +247,8 @@ internal sealed class LastingAccidentTests
     {
         var careless = Operated with { LosesTransferToRequests = true, IgnoresSuccessor = true };
 
-        Assert.That(Skipped(careless, "transfer/equal"), Does.Contain(TransferCheck.Name));
-        Assert.That(Skipped(Operated with { CommandDelayMs = 100 }, "transfer/equal"), Does.Contain(TransferCheck.Name));
+        Assert.That(Skipped(careless, "transfer/equal"), Does.Contain(Waivers.SuccessorIgnored.Id));
+        Assert.That(Skipped(Operated with { CommandDelayMs = 100 }, "transfer/equal"), Does.Contain(Waivers.TransferIsAsync.Id));
     }
 
     [Test, Slow]
@@ -275,6 +275,6 @@ internal sealed class LastingAccidentTests
         Assert.That(c.WhyUnresolved, Does.EndWith("they served after all nodes had been connected"));
     }
 
-    private static IEnumerable<string> Skipped(MemorySystem system, string episode) =>
-        Play(system, episode).Trial.Outcomes.Single().SkippedChecks.Select(each => each.Check);
+    private static IEnumerable<string?> Skipped(MemorySystem system, string episode) =>
+        Play(system, episode).Trial.SkippedChecks.Select(each => each.Waiver);
 }

@@ -6,6 +6,7 @@ using RaftTorture.Checking.Models;
 using RaftTorture.Raft;
 using RaftTorture.Replica.Wire;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Simulation.Nodes;
@@ -23,11 +24,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     private readonly List<HistoryEvent> _history = [];
     private readonly Dictionary<Request, HistoryEvent> _invocations = [];
     private readonly Dictionary<(string Node, string Command), long> _pauseEndsMs = [];
+    private readonly List<string> _exits = [];
     private (Request Request, bool WasLeader)? _slow;
     private string? _crash, _starting;
     private int _step, _removals, _transfers;
     private int? _bufferBytes;
-    private bool _hasCutPower;
+    private bool _hasCutPower, _areWallClocksSynchronized;
 
     public MemoryCluster(MemorySystem system, int nodes, ulong seed)
     {
@@ -49,12 +51,16 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public int HalfOpenConnections => _connections.Count(connection => connection.ClosedBy.Count == 1);
 
-    public LockstepAbilities Abilities =>
-        new(_system.ReportsRoles, WhyNoRestart: null, _system.CanCutPower ? null : "that needs root", _system.OwnsClocks, 300, Voters: null)
+    public LockstepAbilities Abilities => field ??=
+        new(_system.ReportsRoles, WhyNoRestart: null, _system.CanCutPower ? null : "that needs root",
+            _system.OwnsClocks, 300, _system.Voters)
         {
             MaxValueBytes = _system.MaxValueBytes,
             ChecksOneLeader = _system.ChecksOneLeader,
             ChecksMajority = _system.ChecksMajority,
+            ChecksSuccessor = _system.ChecksSuccessor,
+            FailOn = _system.FailOn is { } check ? [check] : [],
+            Bounds = _system.MaxOpenFiles is { } max ? new Dictionary<string, int> { ["open-files"] = max } : [],
             HasCas = _system.HasCas,
             CanSnapshot = _system.HasOperator,
             CanTransfer = _system.HasOperator,
@@ -86,7 +92,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
             var trial = next.Create(cluster, habits);
             var verdict = cluster.Run(trial);
             habits = habits.Merge(habits, trial.Conductor.Habits);
-            next.Add(new TrialEnd(verdict, Seconds: cluster.ElapsedNs / 1e9));
+            next.Add(new TrialEnd(verdict, Seconds: cluster.ElapsedNs / 1e9) { Result = trial.Result });
             if (isOver?.Invoke(next, verdict) is true)
                 return;
         }
@@ -96,7 +102,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public Verdict Run(SteppedTrial trial)
     {
         if (trial.WhyUntestable() is { } missing)
-            return Verdict.Compose("run", [SteppedTrial.Untestable(missing)]);
+            return Verdict.Compose("run", [trial.Skip(missing)]);
         try
         {
             trial.Run();
@@ -105,10 +111,14 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         {
             _crash = crash.Message;
         }
+        catch (OperationCanceledException) when (_exits is [var node, ..])
+        {
+            _crash = $"{node} exited";
+        }
 
         var history = ModelCatalog.Create("register").Check(_history, CheckLimits.None).UnknownIfUntested();
         var processes = ProcessesVerdict.Of(_crash is null ? [] : [new NodeExit("", Code: 1, _crash)]);
-        return Verdict.Compose("run", [history, .. trial.Verdicts("in memory"), processes]);
+        return Verdict.Compose("run", [history, .. trial.Finish("in memory"), processes]);
     }
 
     public void Tick(string node, long ns) => Step(() => _nodes[node].Tick(ns));
@@ -130,6 +140,36 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public bool HasEnded(string node) => _nodes[node].HasEnded;
 
+    public long ServerId(string node) => _system.RestartsAsCandidate ? _nodes[node].Replica.Term.Value : 0;
+
+    public IReadOnlyList<(int Connection, string Node, string Peer)> FindTcpTimeouts() =>
+    [
+        .. from connection in _connections
+           where _system.HasTcpKeepalive && !connection.ClosedBy.Contains(connection.Opener)
+           select (connection.Id, connection.Opener, connection.Peer),
+    ];
+
+    public void SynchronizeWallClocks() => _areWallClocksSynchronized = !_system.IgnoresWallClock;
+
+    public IReadOnlyList<ResourceSample> SampleResources() =>
+        [.. _nodes.Values.Select(node => new ResourceSample(ElapsedNs, node.Name, null, null, node.OpenFiles))];
+
+    public void NoteExit(string node, bool isAllowed)
+    {
+        CloseAll(node);
+        if (!isAllowed)
+            _exits.Add(node);
+    }
+
+    public string ExcuseExit(string node, bool isExcused = true)
+    {
+        if (isExcused)
+            _exits.Remove(node);
+        else
+            _exits.Add(node);
+        return $"{node} exited";
+    }
+
     public void ReleaseDiskCall(string node) => Step(_nodes[node].ReleaseFlush);
 
     /// <remarks>Fails the test if the burst overtakes another of its connection: a sound system may rely on the order of TCP.</remarks>
@@ -145,6 +185,12 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         if (connection.ClosedBy.Contains(burst.To) || burst.IsEnd || !_nodes[burst.To].IsUp)
         {
             Cut(burst.Connection, burst.IsEnd ? burst.To : burst.From);
+            return false;
+        }
+
+        if (!_areWallClocksSynchronized && _nodes[burst.From].NowMs - _nodes[burst.To].NowMs > _system.MaxClockSkewMs)
+        {
+            _nodes[burst.To].Exit();
             return false;
         }
 
@@ -293,7 +339,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         return true;
     }
 
-    public void AllowExit(string node) => _nodes[node].MayExit = true;
+    public void AllowExit(string node, bool isAllowed = true) => _nodes[node].MayExit = isAllowed;
 
     public void Wipe(string node)
     {
@@ -318,13 +364,15 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     }
 
     public IReadOnlyList<(string Node, string Position, string Value)> ReadDigests() => _system.HasDigests
-        ? [.. _nodes.Values.Select(node => (node.Name, $"{node.Replica.AppliedIndex}", node.Digest))]
+        ? [.. _nodes.Values.Where(node => node.IsUp).Select(node => (node.Name, $"{node.Replica.AppliedIndex}", node.Digest))]
         : [];
 
     public void Record(LockstepMove move)
     {
         if (move.Kind == MoveKind.Sentence)
             Story.Add(move.Text!);
+        if (_exits.Count > 0)
+            throw new OperationCanceledException();
     }
 
     public void Complete(Request request, Completion completion)
@@ -365,8 +413,8 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         burst.Add(output.WrittenSpan.ToArray(), bytes);
     }
 
-    private bool GoesAstray() =>
-        (_system.IgnoresSuccessor && ++_transfers % 3 == 0) || (_system.LosesTransferToRequests && _invocations.Count > 0);
+    private bool GoesAstray() => _system.PicksSuccessor
+        || (_system.IgnoresSuccessor && ++_transfers % 3 == 0) || (_system.LosesTransferToRequests && _invocations.Count > 0);
 
     private void Step(Action action)
     {

@@ -28,7 +28,8 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     private MemoryDisk _disk = new();
     private ReplicaStorage _storage = null!;
     private long _ns, _replicaMs, _startedMs, _requests, _applied, _term, _lostEntries, _deafUntilMs;
-    private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll;
+    private bool _holdsFlushes, _isHanging, _isDying, _isOpening, _joins, _listsAll, _isWedged, _wasAskedToVote, _hasHeardNewLeader;
+    private long _askedMs = long.MinValue / 2, _stalledMs;
     private long? _unansweredTransferMs;
     private NodeId? _lastKnownLeader;
     private string[] _forgotten = [];
@@ -44,7 +45,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public Incarnation Incarnation => _storage.Incarnation;
 
-    public string Digest => system.FalseDigest?.Invoke(Name) ?? $"{Replica.DataHash - (ulong)_lostEntries:x}";
+    public string Digest => Name == system.Witness ? "empty"
+        : system.FalseDigest?.Invoke(Name) ?? $"{Replica.DataHash - (ulong)_lostEntries:x}{(system.DigestHasNodeName ? Name : "")}";
+
+    public int OpenFiles { get; private set; }
 
     public bool Leads => Replica.Role == Role.Leader;
 
@@ -56,11 +60,13 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     private RoleReport CurrentReport => new(
         system.ReportsLastKnownLeader ? _lastKnownLeader == id
-        : Leads || (system.ElectsItselfAfterPowerCut && HasLostPower && Replica.Role == Role.Candidate),
+        : Leads || (system.ClaimsToLeadAtNewTerm && _hasHeardNewLeader)
+            || (system.ElectsItselfAfterPowerCut && HasLostPower && Replica.Role == Role.Candidate),
         system.TermGaugeMs > 0 ? _term : Replica.Term.Value,
         !system.ReportsApplied ? null
         : system.ReportsLogLength ? Replica.LastIndex.Value
         : system.ApplyEveryMs > 0 ? _applied
+        : system.AppliedDipsAtVote && _wasAskedToVote ? Replica.AppliedIndex.Value - 1
         : Replica.AppliedIndex.Value - (system.FallsBackAsCandidate && Replica.Role == Role.Candidate ? 1 : 0),
         Snapshot: Replica.SnapshotIndex.Value);
 
@@ -96,6 +102,15 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     /// <remarks>Only flushes are held here, so each fault hits that. A short write is completed at once.</remarks>
     public void FailDisk(DiskFault fault)
     {
+        if (system.WedgesAfterDiskError && Leads && fault != DiskFault.None)
+        {
+            (FailedDiskCall, _isWedged) = (HeldDiskCall, true);
+            foreach (var (request, _) in _asked.Values)
+                cluster.Complete(request, new Completion.Unknown("the log has failed"));
+            ReleaseFlush();
+            return;
+        }
+
         _disk.IsFull = fault == DiskFault.Full;
         if (fault == DiskFault.None)
             return;
@@ -113,7 +128,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         _accepted.Clear();
         _polled.ForEach(each => cluster.Complete(each.Command, new Completion.Unknown("connection reset")));
         _polled.Clear();
-        HasLostPower |= tail is not null;
+        (HasLostPower, _isWedged, OpenFiles) = (HasLostPower || tail is not null, false, 0);
         (IsUp, HasEnded, MayExit, FailedDiskCall, _disk.IsFull) = (false, false, false, null, false);
         _storage.Dispose();
         var isTorn = tail is PowerTail.Head or PowerTail.Rest or PowerTail.Gap && !_disk.IsDurable("");
@@ -138,6 +153,10 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public void Tick(long ns)
     {
+        (_wasAskedToVote, _hasHeardNewLeader) = (_wasAskedToVote && ns == 0, _hasHeardNewLeader && ns == 0);
+        _stalledMs = _isHanging ? _stalledMs + (ns / 1_000_000) : 0;
+        if (_stalledMs > system.ExitsAfterDiskStallMs || (IsUp && system.ExitsWhenRemoved && cluster.Leader?.Members?.Has(Name) is false))
+            Exit();
         do
         {
             var (slice, before) = (Math.Min(ns, SliceMs * 1_000_000L * system.Slowdown), NowMs);
@@ -154,11 +173,23 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     {
         var before = NowMs;
         _ns += ns;
-        _replicaMs += (NowMs - before) * (system.StepsDownLate && !Leads ? 10 : 1);
+        if (!(system.SleepsWithoutRequests && !Leads && _lastKnownLeader is not null && NowMs - _askedMs > 2000))
+            _replicaMs += (NowMs - before) * (system.StepsDownLate && !Leads ? 10 : 1);
+    }
+
+    /// <summary>Ends the process as by a call of <c>exit</c>.</summary>
+    public void Exit()
+    {
+        var mayExit = MayExit;
+        Stop(tail: null);
+        HasEnded = true;
+        cluster.NoteExit(Name, mayExit);
     }
 
     public void Receive(Message message, Incarnation sender)
     {
+        _wasAskedToVote |= message is Message.RequestVote;
+        _hasHeardNewLeader |= message is Message.AppendEntries && message.Term > Replica.Term && !Leads;
         if (system.IsDeafAfterRefusal && message is Message.RequestVote candidate && candidate.LastLogIndex < Replica.LastIndex)
             _deafUntilMs = NowMs + 700;
         if (NowMs < _deafUntilMs || (system.HangsInLoneTransfer && NowMs - _unansweredTransferMs > 600))
@@ -185,6 +216,13 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public void Ask(Request request)
     {
         var (number, operation) = (++_requests, request.Operation);
+        (_askedMs, OpenFiles) = (NowMs, OpenFiles + 1);
+        if (_isWedged || (Name == system.Witness && operation.F != Commands.Transfer))
+        {
+            cluster.Complete(request, new Completion.Fail("refused"));
+            return;
+        }
+
         _asked[number] = (request, NowMs);
         if (operation.F == Commands.Transfer && Leads)
             _unansweredTransferMs = NowMs;
@@ -248,7 +286,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     void IOutbox.Answer(long requestId, ClientAnswer answer)
     {
-        if (!_asked.Remove(requestId, out var asked))
+        if (!_asked.Remove(requestId, out var asked) || (system.ForgetsRequestsWhenDeposed && !Leads && asked.SinceMs < NowMs))
             return;
         var isRead = asked.Request.Operation.F == Functions.Read;
         Completion completion = answer switch
@@ -313,6 +351,11 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
             Poll(due.Command);
         if (IsUp && Leads && (system.DemotesAfterMs ?? system.RemovesAfterMs) is { } silenceMs)
             ManageMembers(silenceMs);
+        if (IsUp && Leads && Name == system.Witness && _asked.Count == 0)
+            Ask(new Request(Name, new(Commands.Transfer,
+                $"{members.Where(peer => peer != id).ElementAt((int)_requests % 2)}", Value.Absent)));
+        if (IsUp && Leads && Replica.Configuration.Voters.Any(voter => $"{voter}" == system.NonVoter))
+            Change(new MembershipChange.Demote(members.First(each => $"{each}" == system.NonVoter)));
         if (IsDue(system.StatusGaugeMs))
             Gauges = CurrentReport;
         if (IsDue(system.TermGaugeMs))

@@ -202,6 +202,49 @@ internal sealed record MemorySystem(string Name)
 
     public bool ReportsLogLength { get; init; }
 
+    /// <summary>This node holds no state and refuses clients. If it is elected, it transfers the leadership at once.</summary>
+    public string? Witness { get; init; }
+
+    /// <summary>The leader makes this node a learner.</summary>
+    public string? NonVoter { get; init; }
+
+    /// <summary>The field <c>voters</c> of a target file.</summary>
+    public int? Voters { get; init; }
+
+    /// <summary>A follower that knows a leader stops its election timer, unless a client has asked it in the last two seconds.</summary>
+    public bool SleepsWithoutRequests { get; init; }
+
+    public int? ExitsAfterDiskStallMs { get; init; }
+
+    public bool ExitsWhenRemoved { get; init; }
+
+    /// <summary>A node exits at a message from a peer whose wall clock is further ahead.</summary>
+    public int? MaxClockSkewMs { get; init; }
+
+    /// <summary>A transfer goes to another node than the one that was named.</summary>
+    public bool PicksSuccessor { get; init; }
+
+    public bool ChecksSuccessor { get; init; } = true;
+
+    /// <summary>A supervisor replaces the server process of each candidate.</summary>
+    public bool RestartsAsCandidate { get; init; }
+
+    /// <summary>From a request for its vote until its next tick, the status of a node has an applied index that is one too low.</summary>
+    public bool AppliedDipsAtVote { get; init; }
+
+    /// <summary>From the first entries of a new leader until its next tick, the status of a follower says that it leads.</summary>
+    public bool ClaimsToLeadAtNewTerm { get; init; }
+
+    public bool DigestHasNodeName { get; init; }
+
+    public bool HasTcpKeepalive { get; init; }
+
+    /// <summary>A bound under <c>resources</c>. A node has a file open for each request since its start.</summary>
+    public int? MaxOpenFiles { get; init; }
+
+    /// <summary>An entry of <c>fail-on</c>.</summary>
+    public string? FailOn { get; init; }
+
     public ReplicaHooks Hooks { get; init; } = ReplicaHooks.None;
 
     /// <summary>A bug that the replica's hooks cannot express: a node takes such replies of an earlier term for current ones.</summary>
@@ -260,6 +303,15 @@ internal sealed record MemorySystem(string Name)
 
     /// <summary>Another one: a node hears nobody for an election timeout after a candidate with a shorter log has asked it.</summary>
     public bool IsDeafAfterRefusal { get; init; }
+
+    /// <summary>Another one: after a disk error a leader refuses all requests, and keeps sending heartbeats.</summary>
+    public bool WedgesAfterDiskError { get; init; }
+
+    /// <summary>Another one: a leader that steps down never answers its open requests.</summary>
+    public bool ForgetsRequestsWhenDeposed { get; init; }
+
+    /// <summary>Another one: <see cref="MaxClockSkewMs"/> compares monotonic clocks, which nobody can synchronize.</summary>
+    public bool IgnoresWallClock { get; init; }
 
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 

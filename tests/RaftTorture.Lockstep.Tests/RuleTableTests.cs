@@ -115,7 +115,7 @@ internal sealed class RuleTableTests
         MemoryCluster.Sweep(search, _ => system, system.Measure());
 
         Assert.That(search.Tallies[0].Outcome, Has.Property("State").EqualTo(RuleState.Held).And.Property("Why").Not.Contains("failed"));
-        Assert.That(search.Ledger.SkippedChecks().Select(each => each.Check.Check), Does.Contain(DiskMoves.FailedFlush));
+        Assert.That(search.Ledger.SkippedChecks().Select(each => each.Check.Waiver), Does.Contain(Waivers.DiskFaultMissed.Id));
     }
 
     [Test]

@@ -32,7 +32,7 @@ internal sealed class SoundHabitTests
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(trial.Conductor.All.Select(node => node.Membership), Has.One.EqualTo(Membership.Removed));
-        Assert.That(trial.Outcomes[0].SkippedChecks, Does.Contain(new TrialOutcome.Skipped(Audit.EachLeader, Audit.VoterDropped)));
+        Assert.That(trial.SkippedChecks.Select(each => each.Waiver), Does.Contain(Waivers.NotElected.Id));
         Assert.That(trial.Outcomes, Has.Count.EqualTo(1));
     }
 
@@ -49,7 +49,7 @@ internal sealed class SoundHabitTests
         c.Elapse([leader, followers[0]], elections: 5, () => cluster.VotersInLog(followers[0].Name) == 2);
 
         Assert.That(c.TryAwaitService(followers), Is.Null);
-        Assert.That(c.SkippedChecks.Select(each => each.Check), Is.EqualTo([Audit.EachMajority]));
+        Assert.That(c.Checks.Outcomes.OfType<TrialOutcome.Skipped>().Select(each => each.Waiver), Is.EqualTo([Waivers.VotersChanging.Id]));
     }
 
     [Test]
@@ -61,7 +61,7 @@ internal sealed class SoundHabitTests
         Calibration.AwaitWhole(c);
         var leader = c.Stabilize();
         var followers = c.Others(leader);
-        c.Quorums.IsOn = true;
+        (c.IsCalibrated, c.RunsEpisodes) = (true, true);
         c.Elapse([leader, .. followers[..3]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 4);
         c.Elapse([leader, .. followers[..2]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 3);
 

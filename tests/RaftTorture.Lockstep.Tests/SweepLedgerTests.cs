@@ -50,14 +50,13 @@ internal sealed class SweepLedgerTests
         var search = Rules("up-to-date");
         SweepTrial[] trials = [search.Next(elapsedShare: 1)!, search.Next(elapsedShare: 1)!];
 
-        trials[0].Add(new(Failing(new("liveness", Validity.Invalid, "no leader") { Facts = [new(Symptoms.Fact, Symptoms.NoLeader)] })));
-        trials[1].Add(new(Failing(new("linearizable", Validity.Invalid, "a write is lost"))));
+        trials[0].Add(Failing(new("liveness", Validity.Invalid, "no leader") { Facts = [new(Symptoms.Fact, Symptoms.NoLeader)] }));
+        trials[1].Add(Failing(new("linearizable", Validity.Invalid, "a write is lost")));
 
         Assert.That(search.Ledger.Failures.Select(failure => failure.Id), Is.EqualTo(["up-to-date-stall", "up-to-date"]));
         Assert.That(search.KeptTrials, Is.EquivalentTo(trials.Select(trial => trial.Name)));
 
-        static Verdict Failing(Verdict part) =>
-            Verdict.Compose("run", [new(RuleOutcome.Situation, Validity.Valid, "built") { Facts = [RuleOutcome.Reached] }, part]);
+        static TrialEnd Failing(Verdict part) => EndOf(new(IsSetUp: true, "built") { HasReachedTest = true }, part);
     }
 
     [Test]
@@ -166,20 +165,20 @@ internal sealed class SweepLedgerTests
     public void An_obstacle_belongs_to_the_activity_whose_trial_met_it()
     {
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind", "catch-up/deposed"]), seed: 1));
-        var (first, second, missed) = (search.Next(0)!, search.Next(0)!, new Verdict(RuleOutcome.Situation, Validity.Unknown, "not built"));
+        var (first, second, missed) = (search.Next(0)!, search.Next(0)!, TrialResult.NotSetUp("not built"));
 
-        first.Add(new(Verdict.Compose("run", [missed with { Facts = [new(RuleOutcome.ObstacleFact, "a field is missing")] }])));
-        second.Add(new(Verdict.Compose("run", [missed])));
+        first.Add(EndOf(missed with { Obstacles = ["a field is missing"] }));
+        second.Add(EndOf(missed));
 
         Assert.That(search.Episodes.Tallies.Select(tally => tally.WhyNot), Is.All.EqualTo("not built"));
         Assert.That(search.Episodes.Tallies.Select(tally => tally.Obstacle), Is.EquivalentTo(new[] { "a field is missing", null }));
     }
 
     [TestCase("plain", new string[0])]
-    [TestCase("no applied index", new[] { "whether each node applies all entries" })]
-    [TestCase("the length of the log", new[] { "whether an applied index goes back" })]
-    [TestCase("a constant digest", new[] { "whether the digests of the nodes agree" })]
-    [TestCase("no check of leaders", new[] { "whether a term has two leaders", QuorumCheck.NameForLeaders })]
+    [TestCase("no applied index", new[] { "no-applied-index" })]
+    [TestCase("the length of the log", new[] { "applied-may-fall" })]
+    [TestCase("a constant digest", new[] { "digest-constant" })]
+    [TestCase("no check of leaders", new[] { "no-terms" })]
     public void A_check_that_a_habit_switches_off_is_named(string habit, string[] checks)
     {
         var system = habit switch
@@ -195,13 +194,17 @@ internal sealed class SweepLedgerTests
         MemoryCluster.Sweep(search, _ => system, system.Measure(), (_, _) => true);
 
         Assert.That(
-            search.Ledger.SkippedChecks().Select(each => each.Check.Check), Is.EquivalentTo([LastingAccidents.HeldLink, .. checks]));
+            search.Ledger.SkippedChecks().Select(each => each.Check.Waiver),
+            Is.EquivalentTo([Waivers.PartialPartition.Id, Waivers.ExitAfterDiskFault.Id, .. checks]));
     }
 
     [Test]
     public void A_ledger_that_saw_nothing_is_not_valid() => Assert.That(
         new[] { new Ledger([]), Rules("one-vote").Ledger, Fuzz("catch-up").Ledger }.Select(ledger => ledger.Decide(countsNeeds: false)),
         Is.All.EqualTo(Validity.Unknown));
+
+    private static TrialEnd EndOf(TrialResult result, params Verdict[] parts) =>
+        new(Verdict.Compose("run", [result.ToVerdict(), .. parts])) { Result = result };
 
     private static RuleSearch Rules(params string[] names) => new(Three, names.Select(name => Rule.Find(name)!));
 

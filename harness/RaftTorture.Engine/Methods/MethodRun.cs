@@ -86,9 +86,10 @@ public sealed class MethodRun
         var isLate = isRun && record.ToOverload() != Overload.None;
         Sighting[] doubtful = [.. sightings.Where(seen => isLate && !each.IsRepeat && seen.Harm == Harm.Stall)];
         Sighting[] certain = [.. sightings.Except(doubtful)];
-        var doubt = doubtful is [var stall, ..] ? $"the machine was overloaded. {stall.Story[^1]}"
+        var doubt = doubtful is [_, ..] ? LivenessVerdict.Overloaded(verdict.Parts.First(IsStall).Summary)
             : !isRun && !record.Moves.Any(move => move.Kind == MoveKind.Scenario) ? null
-            : RuleOutcome.WhyUnresolved(verdict, isCutShort) ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
+            : RuleOutcome.WhyUnresolved(verdict, TrialResult.Read(verdict), isCutShort)
+                ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
         var isComplete = each.Known is null && !isCutShort && verdict.Parts.All(part => part.Validity != Validity.Unknown);
         List<TrialOutcome> outcomes =
             [.. certain.Select(seen => new TrialOutcome.Failed(seen.Id, seen.Harm) { DecidesSubject = isComplete })];
@@ -109,6 +110,8 @@ public sealed class MethodRun
                 Nodes = isRun ? record.Plan.Nodes.Length : null,
             },
         };
+
+        static bool IsStall(Verdict part) => part.Validity == Validity.Invalid && Symptoms.HarmOf(part) == Harm.Stall;
 
         static string? WhyNoProgress(Verdict run) =>
             run.Parts.FirstOrDefault(part => part is { Checker: LivenessVerdict.ProgressName, Validity: Validity.Unknown })?.Summary;

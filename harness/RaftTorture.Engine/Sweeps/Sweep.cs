@@ -171,8 +171,15 @@ public abstract class Sweep
         var verdict = Conclude(ledger);
         var skipped = ledger.SkippedChecks()
             .Select(each => $"{each.Check.Check}, {ValidationAnswer.Count(each.Count, "time")}, because {each.Check.Why}");
-        KeyValuePair<string, string>[] facts = skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : [];
-        return verdict with { Validity = ledger.Decide(countsNeeds: AreNamed), Facts = [.. verdict.Facts, .. facts] };
+        KeyValuePair<string, string>[] facts =
+        [
+            .. skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : Array.Empty<KeyValuePair<string, string>>(),
+            .. ledger.Warnings.Select(warning => KeyValuePair.Create(RuleOutcome.Warning, warning.Describe())),
+        ];
+        var validity = ledger.Decide(countsNeeds: AreNamed);
+        if (validity == Validity.Unknown && ledger.AbandonedChecks.FirstOrDefault() is { } abandoned)
+            verdict = verdict with { Summary = $"{verdict.Summary}; {Ledger.Describe(abandoned)}" };
+        return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. facts] };
     }
 
     private SweepTrial? TakeNext()
@@ -199,7 +206,7 @@ public abstract class Sweep
 
     private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
     {
-        var known = Habits;
+        var (known, stepped) = (Habits, (SteppedTrial?)null);
         var run = Template with
         {
             Plan = trial.Plan,
@@ -207,7 +214,7 @@ public abstract class Sweep
             Observe = _ => new NoObserver(),
             WritesReport = validity => validity == Validity.Invalid && Template.WritesReport(validity),
             Warn = _trials == 0 && !known.IsMeasured ? Template.Warn : _ => { },
-            Schedule = new LockstepSchedule(trial.Name, cluster => trial.Create(cluster, known))
+            Schedule = new LockstepSchedule(trial.Name, cluster => stepped = trial.Create(cluster, known))
             {
                 Learned = Learn,
                 CompletePlan = trial.CompletePlan,
@@ -222,8 +229,8 @@ public abstract class Sweep
                 _failedMeasurements += Habits.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
             }
 
-            var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9);
-            var outcome = RuleOutcome.From(end.Verdict, rule: null);
+            var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9) { Result = stepped?.Result };
+            var outcome = RuleOutcome.From(end.Verdict, end.Result, rule: null);
             _whyUnmeasured = Habits.IsMeasured ? null : RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
             _kept[trial.Name] = result;

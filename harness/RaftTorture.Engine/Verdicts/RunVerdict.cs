@@ -57,7 +57,8 @@ internal static class RunVerdict
             isTrial ? null : new StatsChecker { MinOkPercent = plan.MinOk ?? StatsChecker.DefaultMinOkPercent }.Check(history, limits),
             plan.Availability == 0 || lost is not null ? null : AvailabilityVerdict.Of(plan.Availability, history),
             schedule.Judge(evidence.Receipts),
-            .. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history)),
+            .. evidence.Witnessed.Select(part => ReplicaCheck.WithViolation(part, seen, history))
+                .Select(part => RepeatedError.AddTo(part, plan.Nodes, NodeLogs.Read(directory, plan.Nodes, checks?.ClockStartNs ?? 0))),
             .. lost?.Checker == RunEvidence.Store ? [] : CheckNodes(plan, checks, directory), // Their data may be on the full disk.
             checks is null ? null : StatusVerdict.Check(checks, directory.ReadStatuses(), history, evidence.Receipts),
             logHint is { HasDiverged: true } && mustAgree ? logHint.Log with { Validity = Validity.Invalid } : logHint?.Log,
@@ -189,6 +190,7 @@ internal static class RunVerdict
         .. earlier.Parts.Where(part => part.Checker is ProcessesVerdict.Name or LivenessVerdict.ProgressName or LivenessVerdict.Name
             or ReplicaCheck.Name or StreamingCheckers.VerdictName or MessageNetwork.VerdictName or RunEvidence.Hosts or RunEvidence.Store
             or RunEvidence.Description or RuleOutcome.Situation or RuleOutcome.Elections or RuleOutcome.Restart
+            || (part.Checker == ResourcesVerdict.Name && RuleOutcome.SituationOf(earlier) is not null)
             || part.Checker.StartsWith(CustomPrefix, StringComparison.Ordinal)),
     ];
 

@@ -29,6 +29,7 @@ internal sealed class Timekeeper : IDisposable
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
     private readonly string _data;
     private Socket? _connection;
+    private long _wallShiftNs;
 
     /// <param name="data">The directory in which disk calls may fail, as the program sees it and without links; empty for none.</param>
     public Timekeeper(string data = "")
@@ -46,6 +47,7 @@ internal sealed class Timekeeper : IDisposable
         HoldDisk,
         ReleaseDiskCall,
         FailDisk,
+        MoveWallClock,
     }
 
     /// <inheritdoc cref="Request"/>
@@ -98,6 +100,14 @@ internal sealed class Timekeeper : IDisposable
     /// Moves the clock. Timers that are due fire with the next <see cref="Advance"/>, after the program has come to rest.
     /// </summary>
     public void Jump(long ns) => Ask(Request.Jump, ns);
+
+    /// <summary>Sets the wall clock so far ahead of where it would be. The monotonic clock stays.</summary>
+    public void ShiftWallClock(long ns)
+    {
+        if (ns != _wallShiftNs)
+            Ask(Request.MoveWallClock, ns - _wallShiftNs);
+        _wallShiftNs = ns;
+    }
 
     /// <summary>Makes disk calls wait, or lets them go on. A thread that waits there is at rest.</summary>
     public void HoldDisk(DiskHold hold) => Ask(Request.HoldDisk, (long)hold);

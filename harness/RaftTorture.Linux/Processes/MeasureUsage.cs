@@ -16,11 +16,14 @@ internal sealed record MeasureUsage(int Pid, string DataPath) : KernelRequest<Us
     private static readonly EnumerationOptions AllFiles =
         new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
 
+    /// <summary>Whether the process is the tracer of lockstep, which keeps files open for each thread and is no part of the node.</summary>
+    public bool IsTracer { get; init; }
+
     protected override Task<Usage> PerformAsync(KernelServices services, CancellationToken cancellation) => Task.FromResult(Measure());
 
     public Usage Measure()
     {
-        var processes = ProcessTree.Descendants(Pid).Prepend(Pid).ToList();
+        var processes = ProcessTree.Descendants(Pid).Concat(IsTracer ? [] : [Pid]).ToList();
         return new Usage(
             processes.Max(pid => Try(() => ResidentBytes(pid))),
             Try(() => new DirectoryInfo(DataPath).EnumerateFiles("*", AllFiles).Sum(file => Try(() => file.Length) ?? 0)),

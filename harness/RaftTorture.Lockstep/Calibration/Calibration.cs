@@ -17,8 +17,8 @@ internal static class Calibration
     public static void Measure(Conductor c)
     {
         var hasHeartbeats = MeasureSteps(c);
-        var whyNotWhole = AwaitWhole(c);
-        c.Habits = c.Habits with { MajorityProblem = whyNotWhole };
+        var problem = AwaitWhole(c);
+        c.Habits = c.Habits with { MajorityProblem = problem?.Text, IsQuorumTooSmall = problem is { IsTooSmall: true } };
         if (!hasHeartbeats)
             MeasureSteps(c); // A follower that has not joined yet gets none.
 
@@ -41,20 +41,31 @@ internal static class Calibration
         }
 
         MeasureReconnect(c);
+        MeasureLeadership(c);
         MeasureDigests(c);
         c.Stabilize();
         Voters.AwaitReturn(c); // Nodes were silent during the measurements.
         var listsMembers = c.All.Count(node => c.Cluster.AskMembers(node.Name) is not null) > 1;
-        c.Habits = c.Habits with { AreMembersComparable = listsMembers && Audit.FindDifferentMembers(c, c.All) is null };
+        var doDiffer = listsMembers && MemberListCheck.FindDifference(c, c.All) is not null;
+        c.Habits = c.Habits with { AreMembersComparable = listsMembers && !doDiffer, DoMembersDiffer = doDiffer };
         if (c.Abilities is { ReportsLeader: true, OwnsClocks: true })
             ElectionMeasurement.MeasureStability(c);
+    }
+
+    /// <summary>Prepares a cluster for its scenario. The checks that need the calibration begin here.</summary>
+    /// <param name="hasMeasured">Whether <see cref="Measure"/> has run on this cluster, and not on an earlier one.</param>
+    public static void Finish(Conductor c, bool hasMeasured)
+    {
+        c.QuorumProblem = c.Habits.MajorityProblem is { } known ? new(known, c.Habits.IsQuorumTooSmall)
+            : hasMeasured ? null : AwaitWhole(c);
+        c.IsCalibrated = true;
     }
 
     /// <summary>
     /// Waits until the leader commits with any majority, and not with less. Until then some nodes may still be joining, or have no vote.
     /// </summary>
     /// <returns>Null, or what was seen instead, as with a bug in the counting, or with a node that only stands by.</returns>
-    public static string? AwaitWhole(Conductor c)
+    public static QuorumProblem? AwaitWhole(Conductor c)
     {
         for (var (waitedNs, pauseNs) = (0L, c.Habits.ElectionNs); ; waitedNs += pauseNs, pauseNs *= 2)
         {
@@ -63,8 +74,8 @@ internal static class Calibration
             var (problem, doAllCount) = TryMajorities(c, leader);
             var isOver = waitedNs > Math.Max(MaxPromotionNs, 15 * c.Habits.ElectionNs) || c.Abilities.Voters < c.All.Length;
             if (problem is null || doAllCount || isOver)
-                return problem;
-            c.Awaited = $"a write to need exactly a majority ({problem})";
+                return problem is { IsTooSmall: true } && MayHaveNonVoters(c, leader) ? problem with { IsTooSmall = false } : problem;
+            c.Awaited = $"a write to need exactly a majority ({problem.Text})";
             var tickNs = Math.Max(c.Habits.TickNs, c.Habits.ElectionNs / 10);
             for (var ns = 0L; ns < pauseNs; ns += tickNs)
             {
@@ -73,6 +84,20 @@ internal static class Calibration
                 c.Flow(c.All);
             }
         }
+    }
+
+    /// <summary>Whether the leader lists fewer voters than nodes, or a fault at the first start may have kept one from joining.</summary>
+    private static bool MayHaveNonVoters(Conductor c, Member leader) =>
+        c.WasDisturbed || c.Cluster.AskMembers(leader.Name)?.Voters.Union([leader.Name]).Count() < c.All.Length;
+
+    /// <summary>Finds the nodes that do not stay the leader even without faults, such as witnesses and nodes of low priority.</summary>
+    private static void MeasureLeadership(Conductor c)
+    {
+        if (c is not { Abilities: { ReportsLeader: true, OwnsClocks: true }, Habits.IsNeverWhole: false, WasDisturbed: false })
+            return;
+        var nonLeaders = c.All.Where(node => !node.HasLed && !c.TryMakeLeader(node) && !c.TryMakeLeader(node))
+            .Select(node => node.Name).ToList();
+        c.Habits = c.Habits with { NonLeaders = [.. nonLeaders] };
     }
 
     /// <summary>Measures the times of a cluster that serves, and guesses that of an election from them.</summary>
@@ -88,17 +113,17 @@ internal static class Calibration
     }
 
     /// <returns>Also whether any few followers are enough, and fewer are not. All of them vote then, so waiting changes nothing.</returns>
-    private static (string? Problem, bool DoAllCount) TryMajorities(Conductor c, Member leader)
+    private static (QuorumProblem? Problem, bool DoAllCount) TryMajorities(Conductor c, Member leader)
     {
         var (followers, needed) = (c.Others(leader), c.All.Length / 2);
         if (Groups(needed - 1).Take(needed > 1 ? followers.Length : 1).FirstOrDefault(CommitsAtOnce) is { } few)
         {
             var doAllCount = needed == 2 && Groups(1).All(CommitsAtOnce) && !CommitsAtOnce([]);
-            return ($"the majority is too small: {leader} acknowledged a write that had reached {Share(few)}", doAllCount);
+            return (new($"the majority is too small: {leader} acknowledged a write that had reached {Share(few)}", true), doAllCount);
         }
 
         return Groups(needed).FirstOrDefault(group => !CommitsWith(group)) is { } group
-            ? ($"{leader} did not commit a write with {Names(group)}, which makes {Share(group)}", false)
+            ? (new($"{leader} did not commit a write with {Names(group)}, which makes {Share(group)}", IsTooSmall: false), false)
             : (null, true);
 
         string Share(Member[] reached) => $"{reached.Length + 1} of {c.All.Length} nodes";
@@ -230,13 +255,16 @@ internal static class Calibration
             digests.AddRange(c.Cluster.ReadDigests());
         }
 
+        string[] witnesses =
+            [.. c.Habits.NonLeaders.Where(node => digests.Where(e => e.Node == node).DistinctBy(e => e.Value).Count() <= 1)];
+        digests.RemoveAll(each => witnesses.Contains(each.Node));
         var states = digests.Where(each => each.Node == leader.Name).Distinct().ToList();
         var problem =
-            states.Count < 2 || states.DistinctBy(each => each.Value).Count() < states.Count ? "it does not change with each write"
+            states.Count < 2 || states.DistinctBy(each => each.Value).Count() < states.Count ? Waivers.DigestConstant.Reason
             : digests.GroupBy(each => each.Position).Any(same => same.DistinctBy(each => each.Value).Count() > 1)
-                ? "it differs at one position although nothing has disturbed the cluster"
+                ? DigestCheck.DiffersWithoutFault
             : null;
-        c.Habits = c.Habits with { HasDigests = problem is null, DigestProblem = problem };
+        c.Habits = c.Habits with { HasDigests = problem is null, DigestProblem = problem, Witnesses = [.. witnesses] };
     }
 
     /// <summary>Whether a write that reaches no follower leaves the applied index alone. The length of a log may rightly go back.</summary>
@@ -283,3 +311,7 @@ internal static class Calibration
         c.Habits = c.Habits with { LeaderIgnoresCandidates = leader.Leads && leader.Term == term };
     }
 }
+
+/// <summary>What shows that a write does not need exactly a majority of the nodes.</summary>
+/// <param name="IsTooSmall">Whether fewer were enough, and nothing indicates that some nodes have no vote.</param>
+internal sealed record QuorumProblem(string Text, bool IsTooSmall);

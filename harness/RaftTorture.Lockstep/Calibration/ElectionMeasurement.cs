@@ -78,7 +78,8 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
     private static ElectionMeasurement MeasureWithout(Conductor c, Member leader)
     {
         var (term, rest, isPrompt) = (leader.Term, c.Others(leader), false);
-        var (deadline, write) = (new Deadline(c) { WaitsInRealTime = !c.StatusLag.IsAwaited }, new ProbeWrite(c));
+        var deadline = new Deadline(c) { WaitsInRealTime = !c.StatusLag.IsAwaited };
+        var write = new ProbeWrite(c, deadline);
         var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
         var seen = rest.ToDictionary(node => node, node => (node.Term, ClockNs: -1L));
         c.Awaited = $"{Names(rest)} to elect a leader";

@@ -73,6 +73,18 @@ internal sealed record Habits
     /// <summary>What shows that a write does not need exactly a majority; null if it does.</summary>
     public string? MajorityProblem { get; init; }
 
+    /// <inheritdoc cref="QuorumProblem" path="/param[@name='IsTooSmall']"/>
+    public bool IsQuorumTooSmall { get; init; }
+
+    /// <summary>The nodes that do not stay the leader even without faults.</summary>
+    public ImmutableSortedSet<string> NonLeaders { get; init; } = [];
+
+    /// <summary>Those of them that hold no state.</summary>
+    public ImmutableSortedSet<string> Witnesses { get; init; } = [];
+
+    /// <summary>The ids of the checks that have warned. Later tests do not wait for the same warning again.</summary>
+    public ImmutableSortedSet<string> Warnings { get; init; } = [];
+
     /// <summary>Whether the cluster was never seen to need exactly a majority for a write, so that nobody waits for that.</summary>
     public bool IsNeverWhole => MajorityProblem is not null;
 
@@ -91,6 +103,9 @@ internal sealed record Habits
 
     /// <summary>Whether several nodes list the members, and agree on them while nothing happens.</summary>
     public bool AreMembersComparable { get; init; }
+
+    /// <summary>Whether the lists differ even then.</summary>
+    public bool DoMembersDiffer { get; init; }
 
     /// <summary>Whether followers forward writes; null before that was tried. Only for a system that reports no roles.</summary>
     public bool? FollowersForward { get; init; }
@@ -170,6 +185,7 @@ internal sealed record Habits
         ListsCommittedRemovals = ListsCommittedRemovals || after.ListsCommittedRemovals,
         DropsVoters = DropsVoters || after.DropsVoters,
         ShrinksToOne = ShrinksToOne ?? after.ShrinksToOne,
+        Warnings = Warnings.Union(after.Warnings),
     };
 
     /// <summary>What a later sweep of the same system can begin with. What has failed is tried anew.</summary>

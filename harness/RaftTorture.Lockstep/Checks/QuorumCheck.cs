@@ -2,11 +2,10 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a new leader, or an acknowledged write, without bytes from a majority.</summary>
 /// <remarks>Any byte counts as a vote or an acknowledgement. So this misses some mistakes, and needs to know no protocol.</remarks>
-internal sealed class QuorumCheck(Conductor c)
+internal sealed class QuorumCheck(Conductor c) : IClusterCheck
 {
-    /// <summary>The names of the check, and of the half that needs terms, for when they are skipped.</summary>
-    public const string Name = "whether each new leader and each write has bytes from a majority",
-        NameForLeaders = "whether each new leader has bytes from a majority";
+    public static readonly CheckDefinition Definition =
+        new("quorum", "whether each new leader and each write has bytes from a majority") { Create = c => new QuorumCheck(c) };
 
     /// <summary>The last delivery on each link: its number, and the receiver's clock.</summary>
     private readonly Dictionary<(string From, string To), (long Number, long ClockNs)> _heard = [];
@@ -19,31 +18,53 @@ internal sealed class QuorumCheck(Conductor c)
 
     private long _deliveries;
 
-    /// <summary>While it is off, it only takes notes.</summary>
-    public bool IsOn { get; set; }
+    public static bool IsSwitchedOff(Conductor c) => !c.Abilities.ChecksMajority || c.Abilities.Voters < c.All.Length;
 
-    public void NoteDelivery(Burst burst)
+    /// <summary>
+    /// Whether all nodes are taken to vote. A quorum that was too small in the calibration is a reason to check, not an excuse.
+    /// </summary>
+    /// <remarks>Rules check only in that case, and accept half of an even number, because their own scenario tests those.</remarks>
+    public static bool IsOn(Conductor c) => c.IsCalibrated && !IsSwitchedOff(c) && c.QuorumProblem switch
     {
-        if (burst.Bytes > 0)
-            _heard[(burst.From, burst.To)] = (++_deliveries, c.Named(burst.To).ClockNs);
-    }
+        { IsTooSmall: true } => c.RunsEpisodes || c.All.Length % 2 == 1,
+        null => c.RunsEpisodes,
+        _ => c.RunsEpisodes && !c.Habits.IsNeverWhole && c.All.All(node => node.BeganAsVoter),
+    };
 
-    public void NoteRequest(Request request)
+    public void Observe(ClusterEvent clusterEvent)
     {
-        if (IsOn && request.IsWrite)
-            _writes[request] = _deliveries;
+        switch (clusterEvent)
+        {
+            case ClusterEvent.Delivered({ Bytes: > 0 } burst):
+                _heard[(burst.From, burst.To)] = (++_deliveries, c.Named(burst.To).ClockNs);
+                break;
+            case ClusterEvent.RequestSent({ IsWrite: true } request) when IsOn(c):
+                _writes[request] = _deliveries;
+                break;
+            case ClusterEvent.RequestAnswered(var request):
+                CheckAnswer(request);
+                break;
+            case ClusterEvent.StatusRead(var node, var report, var isNewLeader) when IsOn(c):
+                CheckRole(node, report, isNewLeader);
+                break;
+            case ClusterEvent.CaughtUp when IsOn(c):
+                c.Checks.Complete(Definition);
+                break;
+        }
     }
 
     /// <summary>A write may be forwarded or redirected, so any node may be the one that has heard the majority.</summary>
     /// <exception cref="FindingException">The write has succeeded, and none has.</exception>
-    public void CheckAnswer(Request request)
+    private void CheckAnswer(Request request)
     {
-        if (!_writes.Remove(request, out var sentAt) || !request.IsOk || !IsOn)
+        if (!_writes.Remove(request, out var sentAt) || !request.IsOk)
             return;
         if (MayBeMajority(c.Named(request.Node), 1 + c.All.Max(node => HeardBy(node).Length)))
             return;
         var message = $"{request.Node} acknowledged a write of {request.Operation.Key} without a majority: since the request, "
             + $"it has received bytes from {Describe(HeardBy(c.Named(request.Node)))}";
+        if (c.QuorumProblem is { IsTooSmall: true })
+            message += ". That also happened without faults. If some nodes have no vote by design, set 'voters' in the target file";
         throw new FindingException(RuleOutcome.Replicas, message) { Symptom = Symptoms.MinorityCommit };
 
         Member[] HeardBy(Member node) => Senders(node, heard => heard.Number > sentAt);
@@ -52,11 +73,11 @@ internal sealed class QuorumCheck(Conductor c)
     /// <summary>The votes of a term come after the node has reported a lower one. That report may lag by half an election time.</summary>
     /// <param name="isNewLeader">Whether no node was seen to lead this term before.</param>
     /// <exception cref="FindingException">It leads, and has not heard a majority since then.</exception>
-    public void CheckRole(Member node, RoleReport report, bool isNewLeader)
+    private void CheckRole(Member node, RoleReport report, bool isNewLeader)
     {
         // A node may report no term while it starts, and its last durable one while a flush hangs.
         var isKnown = _terms.TryGetValue(node, out var known);
-        if (!IsOn || report.Term < Math.Max(1, known.Term) || (!isNewLeader && c.Cluster.Nodes.HeldDiskCall(node.Name) is not null))
+        if (report.Term < Math.Max(1, known.Term) || (!isNewLeader && c.Cluster.Nodes.HeldDiskCall(node.Name) is not null))
             return;
         var lowerNs = isKnown && report.Term > known.Term ? known.SeenNs : known.LowerNs;
         _terms[node] = (report.Term, node.ClockNs, lowerNs);
@@ -85,7 +106,10 @@ internal sealed class QuorumCheck(Conductor c)
             return true;
 
         // A system may drop silent voters. The node is then at most one such change ahead of the others, whose lists say how far that is.
-        return c.All.Any(each => each.WasSilent || each.MayBeDropped) && c.Others(node).Any(IsAllowedBy);
+        if (!c.All.Any(each => each.WasSilent || each.MayBeDropped) || !c.Others(node).Any(IsAllowedBy))
+            return false;
+        c.Checks.Waive(Waivers.QuorumShrank);
+        return true;
 
         // A missing list does not say how many were dropped, so it rules out only a node that acts alone.
         bool IsAllowedBy(Member peer)

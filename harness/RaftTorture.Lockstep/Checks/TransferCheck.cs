@@ -7,45 +7,67 @@ namespace RaftTorture.Lockstep;
 /// A sound leader may answer when it steps down, and a fault may still cost the successor its election. So only the first transfer of an
 /// episode is judged, and only if nothing but clients and short delays has come in its way.
 /// </remarks>
-internal sealed class TransferCheck(Conductor c)
+internal sealed class TransferCheck(Conductor c) : IClusterCheck
 {
-    /// <summary>The name of the check, for when it is skipped.</summary>
-    public const string Name = "whether a transfer that reports success has its successor lead";
+    public static readonly CheckDefinition Definition =
+        new("named-successor", "whether a transfer that reports success has its successor lead") { Create = c => new TransferCheck(c) };
 
     private Transfer? _open, _lost;
     private bool _isCalm;
 
-    /// <summary>Whether a fault would still matter.</summary>
-    public bool IsWatching => _isCalm || _open is not null;
+    public void Observe(ClusterEvent clusterEvent)
+    {
+        switch (clusterEvent)
+        {
+            case ClusterEvent.ActivityStarted:
+                (_open, _lost, _isCalm) = (null, null, c.Habits.HasTerms && c.Abilities.ChecksSuccessor);
+                break;
+            case ClusterEvent.Disrupted or ClusterEvent.NodeStopping:
+            case ClusterEvent.TimePassed when (_isCalm || _open is not null) && IsDelayed():
+                NoteFault();
+                break;
+            case ClusterEvent.CommandSent(var command, var node, var member):
+                NoteCommand(command, node, member);
+                break;
+            case ClusterEvent.RequestSent({ IsWrite: true } write)
+                when _open is { Command.IsOk: true } open && open.Successor.Term > open.Term:
+                open.LateWrites.Add(write);
+                break;
+            case ClusterEvent.StepEnded:
+                AfterStep();
+                break;
+            case ClusterEvent.ActivityEnded:
+                AwaitEnd();
+                break;
+            case ClusterEvent.StateVerified:
+                Require();
+                break;
+        }
+    }
 
-    public void BeginEpisode() => (_open, _lost, _isCalm) = (null, null, c.Habits.HasTerms);
+    private void NoteFault() => (_open, _isCalm) = (null, false);
 
-    /// <summary>A connection or a node has ended, a burst or a disk call has waited for long, or an election was forced.</summary>
-    public void NoteFault() => (_open, _isCalm) = (null, false);
+    /// <summary>Whether a message has waited for long, or a node is away or waits for its disk.</summary>
+    private bool IsDelayed() => c.Cluster.Nodes.Held.Any(burst => burst.WaitedNs > c.Habits.ElectionNs / 4)
+        || c.All.Any(node => !node.IsPresent || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
 
-    /// <summary>Called when a node has got a command of the operator.</summary>
-    public void NoteCommand(Request command, Member node, Member member)
+    private void NoteCommand(Request command, Member node, Member member)
     {
         var isJudged = _isCalm && command.Operation.F == Commands.Transfer && node.Leads;
         NoteFault();
         if (isJudged && command.IsOk)
-            c.Skip(Name, "the leader answers before it has heard from any node");
+            c.Checks.Waive(Waivers.TransferIsAsync);
         else if (isJudged)
             _open = new(command, node, member, node.Term);
     }
 
-    /// <summary>Called when a node has got the request of a client.</summary>
-    public void NoteRequest(Request request)
-    {
-        if (_open is { Command.IsOk: true } open && request.IsWrite && open.Successor.Term > open.Term)
-            open.LateWrites.Add(request);
-    }
-
-    public void AfterStep()
+    private void AfterStep()
     {
         if (_open is not { } open)
             return;
         open.HasCampaigned |= open.Successor.Term > open.Term && c.Others(open.Successor).All(node => node.Term <= open.Term);
+        if (open.Successor.ClaimsToLead)
+            c.Checks.Complete(Definition);
         if (open.Successor.ClaimsToLead || open.Command is { IsOpen: false, IsOk: false })
             _open = null;
         else if (open.LateWrites.Exists(write => write.IsOk) && open.Leader.Leads && open.Leader.Term == open.Term)
@@ -55,7 +77,7 @@ internal sealed class TransferCheck(Conductor c)
     }
 
     /// <summary>Gives the transfer the time to end. The transfers of the audit are not judged.</summary>
-    public void EndEpisode()
+    private void AwaitEnd()
     {
         if (_open is not null)
             c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer) + Habits.LongestTimeout, () => _open is null);
@@ -65,13 +87,13 @@ internal sealed class TransferCheck(Conductor c)
 
     /// <summary>Called in a healthy cluster. A command may only make the leader step down, so a control comes before the finding.</summary>
     /// <exception cref="FindingException">The transfer has reported a success that it did not have.</exception>
-    public void Require()
+    private void Require()
     {
         if (_lost is not { Command.IsOk: true } lost)
             return;
         if (!CommandMoves.ChoosesSuccessor(c))
         {
-            c.Skip(Name, "undisturbed transfers do not always reach their successor either");
+            c.Checks.Waive(Waivers.SuccessorIgnored);
             return;
         }
 
@@ -84,7 +106,7 @@ internal sealed class TransferCheck(Conductor c)
     private Transfer? UnlessRefused(Transfer? lost)
     {
         if (lost is { HasCampaigned: true, Command.IsOk: true })
-            c.Skip(Name, "a successor campaigned and lost, which sound voters may cause");
+            c.Checks.Waive(Waivers.SuccessorLost);
         return lost is { HasCampaigned: true } ? null : lost;
     }
 

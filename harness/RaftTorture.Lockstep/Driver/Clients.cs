@@ -18,10 +18,15 @@ internal sealed class Clients(Conductor conductor, long seed)
     public const string UnreadKey = "unread";
 
     private readonly List<Request> _open = [];
+    private Request? _incomplete;
     private SeededRandom _random = new SeededRandom(seed).Fork("lockstep");
 
     /// <summary>How many writes were sent.</summary>
     public int Writes { get; private set; }
+
+    /// <summary>The reads and writes that a node has received in full, and has not answered.</summary>
+    public IEnumerable<Request> Unanswered =>
+        _open.Where(request => request.IsOpen && request != _incomplete && (request.IsWrite || request.Operation.F == Functions.Read));
 
     /// <summary>The last command of the operator; null before the first.</summary>
     public Request? LastCommand { get; private set; }
@@ -101,7 +106,7 @@ internal sealed class Clients(Conductor conductor, long seed)
         var operation = new Operation(command, member.Name, Value.Absent);
         node.IsReportOld = true;
         var request = LastCommand = Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
-        conductor.Transfers.NoteCommand(request, node, member);
+        conductor.Checks.Publish(new ClusterEvent.CommandSent(request, node, member));
         return request;
     }
 
@@ -109,7 +114,7 @@ internal sealed class Clients(Conductor conductor, long seed)
     public bool FinishSlowWrite(Request request)
     {
         Cluster.Record(new LockstepMove(MoveKind.Request, request.Node) { Text = $"last byte of {Describe(request.Operation)}" });
-        var wasWaiting = false;
+        (var wasWaiting, _incomplete) = (false, null);
         conductor.Step(() => wasWaiting = Cluster.FinishSlowRequest());
         return wasWaiting;
     }
@@ -136,7 +141,7 @@ internal sealed class Clients(Conductor conductor, long seed)
                 : $"; the last answer was an error of {request.Node} to a {request.Operation.F}{ErrorOf(request)}";
             var text = $"{Describe(request.Operation)}: {AnswerOf(request)}";
             Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node) { Text = text });
-            conductor.Quorums.CheckAnswer(request);
+            conductor.Checks.Publish(new ClusterEvent.RequestAnswered(request));
         }
     }
 
@@ -144,8 +149,12 @@ internal sealed class Clients(Conductor conductor, long seed)
 
     private static string Describe(Operation operation) => $"{operation.F} {operation.Key}";
 
-    private Request Send(Member node, Operation operation, bool isSlow) =>
-        Open(node, [operation], () => [Cluster.Send(node.Name, operation, isSlow)])[0];
+    private Request Send(Member node, Operation operation, bool isSlow)
+    {
+        var request = Open(node, [operation], () => [Cluster.Send(node.Name, operation, isSlow)])[0];
+        _incomplete = isSlow ? request : _incomplete;
+        return request;
+    }
 
     private Request[] Open(Member node, Operation[] operations, Func<Request[]> send)
     {
@@ -156,8 +165,8 @@ internal sealed class Clients(Conductor conductor, long seed)
         conductor.Step(() =>
         {
             _open.AddRange(requests = send());
-            Array.ForEach(requests, conductor.Quorums.NoteRequest);
-            Array.ForEach(requests, conductor.Transfers.NoteRequest);
+            foreach (var request in requests)
+                conductor.Checks.Publish(new ClusterEvent.RequestSent(request));
         });
         return requests;
     }

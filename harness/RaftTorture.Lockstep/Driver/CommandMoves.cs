@@ -2,7 +2,7 @@ using static RaftTorture.Lockstep.Habits;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>Asks a healthy cluster for a transfer or a snapshot: to learn whether that works, and later to demand that it does.</summary>
+/// <summary>Asks a healthy cluster for a transfer or a snapshot: to learn whether that works, and how long it takes.</summary>
 internal static class CommandMoves
 {
     /// <summary>A node may accept a command, and carry it out so much later.</summary>
@@ -17,7 +17,9 @@ internal static class CommandMoves
         for (var attempt = 0; attempt < maxAttempts && !HasRepeated() && attempt - successes.Count < maxFailures; attempt++)
         {
             var (leader, ns) = (c.Stabilize(), 0L);
-            var node = successes is not [var first, ..] ? c.Others(leader)[attempt % 2] : first.Asked == leader ? first.Node : first.Asked;
+            var node = successes is not [var first, ..] ? c.FollowersOf(leader)[attempt % 2]
+                : first.Asked == leader ? first.Node
+                : first.Asked;
             if (TryOnce(c, command, leader, node, Math.Max(MaxDelayNs, (long)(LongestTimeout * c.Habits.ElectionNs)), Tick))
                 successes.Add((command == Commands.Snapshot ? node : leader, node, ns));
 
@@ -31,39 +33,8 @@ internal static class CommandMoves
         long? longestNs = HasRepeated() ? successes.Max(each => each.Ns) : null;
         c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(command, longestNs) };
 
-        bool HasRepeated() => successes.DistinctBy(each => (each.Asked, each.Node)).Count() < successes.Count;
-    }
-
-    /// <summary>Repeats a command that has worked undisturbed until it works again. Nothing is demanded of any other.</summary>
-    /// <param name="node">The node that is to take a snapshot; or the successor that is tried first, and then every second time.</param>
-    /// <exception cref="FindingException">It never does.</exception>
-    public static void Require(Conductor c, string command, Member node)
-    {
-        var excuse = c.Habits.CommandNs.GetValueOrDefault(command) is null ? "it has not worked twice at one node without any fault"
-            : c.All.Any(each => each.Membership != Membership.Voter) ? Audit.VoterDropped
-            : null;
-        if (excuse is not null)
-        {
-            c.Skip($"whether '{command}' works again after a fault", excuse);
-            return;
-        }
-
-        var limitNs = (long)(c.Habits.ElectionsFor(command) * c.Habits.ElectionNs);
-        var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = Math.Max(2 * MaxDelayNs, 6 * limitNs) };
-        for (var attempt = 0; ; attempt++)
-        {
-            var leader = c.AwaitService(c.All);
-            var others = c.Others(leader);
-            var target = command == Commands.Snapshot || (node != leader && attempt % 2 == 0) ? node : others[attempt / 2 % others.Length];
-            if (TryOnce(c, command, leader, target, limitNs, until => deadline.Tick(c.All, Failure, until)))
-                break;
-
-            string Failure() => $"'{command}' worked before the faults, and has had no effect at "
-                + $"{(command == Commands.Snapshot ? node : leader)} in {attempt + 1} attempts{Clients.ErrorOf(c.Clients.LastCommand)}";
-        }
-
-        if (command == Commands.Transfer)
-            c.Say($"The leader hands over, and {c.AwaitService(c.All)} acknowledges a write.");
+        bool HasRepeated() =>
+            successes.DistinctBy(each => (each.Asked, c.Abilities.ChecksSuccessor ? each.Node : null)).Count() < successes.Count;
     }
 
     /// <summary>Whether transfers in a row each make their successor the next leader. A random choice passes once in 1,000 times.</summary>
@@ -81,6 +52,10 @@ internal static class CommandMoves
         void Tick(Func<bool> until) => c.Elapse(c.All, (double)c.Habits.TickNs / c.Habits.ElectionNs, until);
     }
 
+    /// <summary>Whether the named successor leads, or any other node if the system picks the successor itself.</summary>
+    public static bool HasTransferred(Conductor c, Member leader, Member successor) =>
+        successor.Leads || (!c.Abilities.ChecksSuccessor && c.Others(leader).Any(node => node.Leads));
+
     /// <summary>Whether a node has the snapshot for which a command has asked.</summary>
     /// <param name="before">The index of its snapshot before that.</param>
     public static bool HasSnapshot(Member node, Request? command, long? before)
@@ -94,7 +69,7 @@ internal static class CommandMoves
         c.Habits.CommandNs.GetValueOrDefault(Commands.Snapshot, 0) is null && c.Others().All(node => node.LastReport.Snapshot == 0);
 
     /// <param name="tick">Lets a tick pass for all nodes, and ends early if its argument says so.</param>
-    private static bool TryOnce(Conductor c, string command, Member leader, Member node, long limitNs, Action<Func<bool>> tick)
+    public static bool TryOnce(Conductor c, string command, Member leader, Member node, long limitNs, Action<Func<bool>> tick)
     {
         c.Awaited = $"the effect of '{command}'";
 
@@ -113,6 +88,6 @@ internal static class CommandMoves
 
         bool IsRefused() => request is { IsOpen: false, IsOk: false };
 
-        bool IsDone() => command == Commands.Snapshot ? HasSnapshot(node, request, before) : node.Leads;
+        bool IsDone() => command == Commands.Snapshot ? HasSnapshot(node, request, before) : HasTransferred(c, leader, node);
     }
 }

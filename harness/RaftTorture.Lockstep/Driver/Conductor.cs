@@ -5,7 +5,7 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>
 /// Moves a cluster one step at a time. Nothing is delivered and no time passes unless a move says so. It knows sizes, roles and the
-/// clients' answers, but never what a message means.
+/// clients' answers, but never what a message means. It judges nothing, and publishes what happens to the <see cref="Checks"/>.
 /// </summary>
 /// <remarks>The larger moves are <see cref="ElectionMoves"/>, <see cref="WriteMoves"/>, <see cref="Service"/>.</remarks>
 internal sealed class Conductor
@@ -31,7 +31,7 @@ internal sealed class Conductor
         All = [.. plan.Nodes.Select(name => new Member(name, AskRole))];
         Clients = new Clients(this, plan.Seed);
         (Chains, StatusLag) = (new Chains(this), new StatusLag(this));
-        (Links, Quorums, Transfers) = (new LinkFaults(this), new QuorumCheck(this), new TransferCheck(this));
+        (Links, Supervisor, Checks) = (new LinkFaults(this), new Supervisor(this), new ClusterChecks(this));
     }
 
     public ILockstepCluster Cluster { get; }
@@ -44,9 +44,9 @@ internal sealed class Conductor
 
     public LinkFaults Links { get; }
 
-    public QuorumCheck Quorums { get; }
+    public Supervisor Supervisor { get; }
 
-    public TransferCheck Transfers { get; }
+    public ClusterChecks Checks { get; }
 
     public StatusLag StatusLag { get; }
 
@@ -76,8 +76,11 @@ internal sealed class Conductor
     /// <summary>Whether an unresolved episode will be run again by itself, so that this trial can leave a doubt to that one.</summary>
     public bool IsSearching { get; set; }
 
-    /// <summary>Whether an applied index that goes back ends the trial.</summary>
-    public bool WatchesApplied { get; set; }
+    /// <summary>Whether the cluster has served, and its timing is known.</summary>
+    public bool IsCalibrated { get; set; }
+
+    /// <summary>Null if this cluster was seen to need exactly a majority for a write.</summary>
+    public QuorumProblem? QuorumProblem { get; set; }
 
     /// <summary>Whether an accident has happened to this cluster.</summary>
     public bool WasDisturbed { get; set; }
@@ -87,9 +90,6 @@ internal sealed class Conductor
 
     public bool HasBegunScenario { get; private set; }
 
-    /// <summary>The checks that were given up since the scenario began.</summary>
-    public List<TrialOutcome.Skipped> SkippedChecks { get; } = [];
-
     /// <summary>Why nobody knows whether the cluster is right, although nothing has failed; null if there is no such doubt.</summary>
     public string? WhyUnresolved { get; set; }
 
@@ -97,6 +97,9 @@ internal sealed class Conductor
 
     /// <summary>How long a healthy cluster may take to serve, in the time of the nodes and also in real time.</summary>
     public long LivenessNs { get; }
+
+    /// <summary>The same on the nodes' clocks, for a system whose election timeout may be long.</summary>
+    public long StallLimitNs => Math.Max(LivenessNs, 15 * Habits.ElectionNs);
 
     /// <summary>What the current move waits for, as in "n2 to win an election".</summary>
     public string Awaited { get; set; } = "the cluster to start";
@@ -115,6 +118,12 @@ internal sealed class Conductor
     /// <summary>Without those that are wiped.</summary>
     public Member[] Others(params Member[] nodes) => [.. All.Except(nodes).Where(node => !node.IsWiped)];
 
+    /// <summary>The other nodes. Those that never lead come last, so that they get the roles which need no election.</summary>
+    public Member[] FollowersOf(Member leader) => [.. Others(leader).OrderBy(node => Habits.NonLeaders.Contains(node.Name))];
+
+    /// <summary>The first node that was seen to lead a term; null for none.</summary>
+    public Member? LeaderOf(long term) => _leaders.GetValueOrDefault(term);
+
     public Member Named(string name) => All.First(node => node.Name == name);
 
     /// <summary>Adds a sentence about the moves since the last one to the story.</summary>
@@ -124,16 +133,14 @@ internal sealed class Conductor
         IsAtDecisiveStep = false;
     }
 
-    /// <summary>Notes that a check was given up. The result names it as not tested.</summary>
-    public void Skip(string check, string why) => SkippedChecks.Add(new(check, why));
-
     /// <summary>Marks the start of a scenario. The nodes' clocks count from here.</summary>
     public void BeginScenario()
     {
         foreach (var node in All)
             (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot, node.WasReplaced) = (0, 0, 0, false, false);
         (EarlierWrites, HasBegunScenario) = (Clients.Writes, true);
-        SkippedChecks.Clear();
+        Checks.Reset();
+        Checks.Publish(new ClusterEvent.ScenarioStarted());
         foreach (var burst in Held)
             burst.SentAtNs = 0;
         Cluster.Record(new LockstepMove(MoveKind.Scenario));
@@ -158,7 +165,7 @@ internal sealed class Conductor
         foreach (var burst in _trickling.Where(burst => burst.To == node.Name && burst.Bytes > 1 && Held.Contains(burst)))
             Release(burst, 1);
         PassTime(node, ns ?? Habits.TickNs, MoveKind.Tick);
-        var sent = Step(() => Cluster.Nodes.Tick(node.Name, ns ?? Habits.TickNs));
+        var sent = Step(() => Supervisor.Tick(node, ns ?? Habits.TickNs));
         node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0 || Habits.StatusLagNs > 0;
         node.IsReportOld |= All.All(peer => peer == node || peer.WasReplaced); // The only voter elects itself without a message.
         if (!node.LastReport.Leads && sent.Any(burst => burst.From == node.Name && burst.Bytes > 0))
@@ -217,7 +224,7 @@ internal sealed class Conductor
         receiver.CausalNs = Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0);
         receiver.IsReportOld = true;
         Record(MoveKind.Release, burst, Math.Min(bytes, before));
-        Quorums.NoteDelivery(burst);
+        Checks.Publish(new ClusterEvent.Delivered(burst));
         Step(() => hasArrived = Cluster.Nodes.Release(burst, bytes));
         var arrived = hasArrived ? before - (Held.Contains(burst) ? burst.Bytes : 0) : 0;
         receiver.CountReceived(burst.From, arrived);
@@ -322,6 +329,8 @@ internal sealed class Conductor
             Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
             node.IsReportOld = true;
         }
+
+        Supervisor.RestartExited();
     }
 
     /// <summary>Connects the nodes that are away, and lets go of all flushes and bursts that are held back.</summary>
@@ -333,6 +342,7 @@ internal sealed class Conductor
         foreach (var node in away)
             node.IsAway = false;
         Lose([.. Waiting(away, All).Union(Waiting(All, away))]);
+        wasHeld |= Supervisor.RestartExited();
         AllowFlushes();
         Unpark();
         CloseHalfOpen();
@@ -376,7 +386,8 @@ internal sealed class Conductor
         Cluster.Wipe(node.Name);
         Links.Forget(node);
         (node.LastReport, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
-        (node.IsWiped, node.IsAway, node.HighestApplied) = (true, false, null);
+        (node.IsWiped, node.IsAway) = (true, false);
+        Supervisor.Forget(node);
         StopHanging(node);
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
         Lose([.. Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
@@ -409,6 +420,7 @@ internal sealed class Conductor
     public Burst[] Step(Action step)
     {
         step();
+        Supervisor.NoteExits();
         Watcher?.AfterStep();
         Clients.TakeAnswers();
         Burst[] sent = [.. Held.Where(burst => burst.SentAtNs is null)];
@@ -420,7 +432,7 @@ internal sealed class Conductor
             Links.NoteSent(burst);
         }
 
-        Transfers.AfterStep();
+        Checks.Publish(new ClusterEvent.StepEnded());
         return sent;
     }
 
@@ -450,7 +462,7 @@ internal sealed class Conductor
             var receiver = Named(burst.To);
             (receiver.CausalNs, receiver.IsReportOld) = (Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0), true);
             Record(MoveKind.Release, burst, burst.Bytes);
-            Quorums.NoteDelivery(burst);
+            Checks.Publish(new ClusterEvent.Delivered(burst));
         }
 
         Burst[] arrived = [];
@@ -473,12 +485,13 @@ internal sealed class Conductor
 
     private (NodeStop Stop, string How) End(Member node, PowerTail? tail)
     {
-        Transfers.NoteFault();
+        Checks.Publish(new ClusterEvent.NodeStopping(node));
+        Supervisor.Forget(node);
         HasCutPower = CutsPower && tail is not null;
         var how = HasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
         Awaited = $"{node} to start again";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
-        (node.LastReport, node.HighestApplied, node.HasDiskFailed) = (node.LastReport with { Leads = false }, null, false);
+        (node.LastReport, node.HasDiskFailed) = (node.LastReport with { Leads = false }, false);
         StopHanging(node);
         foreach (var leader in All.Where(each => each.LastReport.Leads))
             leader.Miss(node.Name); // It may wait for a while before it connects again.
@@ -520,8 +533,8 @@ internal sealed class Conductor
     {
         if (node.IsLeaving)
             Cluster.AllowExit(node.Name); // An election may restart a voter whose removal is open.
+        Checks.Publish(new ClusterEvent.NodeStarted(node));
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
-        node.HighestApplied = null;
         AskRole(node);
         foreach (var each in All)
             each.ReconnectTicks = ReconnectTicks;
@@ -539,7 +552,7 @@ internal sealed class Conductor
     {
         node.ReconnectTicks = ReconnectTicks;
         node.Miss(burst.PeerOf(node.Name));
-        Transfers.NoteFault();
+        Checks.Publish(new ClusterEvent.Disrupted());
         _hasLostConnection |= !burst.IsDatagram;
         Step(() => Cluster.Nodes.Cut(burst.Connection, node.Name));
     }
@@ -551,6 +564,7 @@ internal sealed class Conductor
         node.CausalNs += ns;
         node.ClockNs += ns;
         NoteSilence(node, ns);
+        Checks.Publish(new ClusterEvent.TimePassed(node));
     }
 
     /// <summary>A peer is silent if the moves have kept it from being heard, and time has passed for the node since then.</summary>
@@ -559,12 +573,9 @@ internal sealed class Conductor
         foreach (var burst in Held.Where(burst => burst.From == node.Name || burst.To == node.Name))
         {
             node.Miss(burst.PeerOf(node.Name));
-            if ((burst.WaitedNs += ns) > Habits.ElectionNs / 4)
-                Transfers.NoteFault();
+            burst.WaitedNs += ns;
         }
 
-        if (Transfers.IsWatching && All.Any(each => !each.IsPresent || Cluster.Nodes.HeldDiskCall(each.Name) is not null))
-            Transfers.NoteFault();
         foreach (var peer in All.Where(peer => peer != node))
         {
             if (Cluster.Nodes.HeldDiskCall(peer.Name) is not null)
@@ -573,8 +584,6 @@ internal sealed class Conductor
         }
     }
 
-    /// <exception cref="TwoLeadersException">Another node has led this term.</exception>
-    /// <exception cref="AppliedFellException">It has reported a higher applied index before.</exception>
     private void AskRole(Member node)
     {
         var isDown = node.HasDiskFailed && Cluster.Nodes.HasEnded(node.Name);
@@ -588,18 +597,8 @@ internal sealed class Conductor
         node.IsClaimDoubtful = report.Leads && last.Leads && (node.IsClaimDoubtful || (HasTerms && report.Term != last.Term));
         node.LastReport = report;
         node.HasSentSnapshot |= report.SendsSnapshot;
-        var counts = report.Leads && !node.IsClaimDoubtful && HasTerms;
-        var isNewLeader = counts && _leaders.TryAdd(report.Term, node);
-        if (counts && _leaders[report.Term] != node)
-            throw new TwoLeadersException(_leaders[report.Term], node, report.Term);
-        Quorums.CheckRole(node, report, isNewLeader);
-
-        // A node may report 0, or anything else, while it replaces its state by a snapshot.
-        if (!WatchesApplied || !Habits.AppliedOnlyRises || node.IsLeaving || report.Applied is not (> 0 and var applied))
-            return;
-        if (applied < node.HighestApplied && !node.HasDiskFailed && Cluster.Nodes.HeldDiskCall(node.Name) is null)
-            throw new AppliedFellException(node, node.HighestApplied.Value, applied);
-        node.HighestApplied = Math.Max(applied, node.HighestApplied ?? 0);
+        var isNewLeader = report.Leads && !node.IsClaimDoubtful && HasTerms && _leaders.TryAdd(report.Term, node);
+        Checks.Publish(new ClusterEvent.StatusRead(node, report, isNewLeader));
     }
 }
 

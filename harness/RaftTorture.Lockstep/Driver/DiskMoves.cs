@@ -5,9 +5,6 @@ namespace RaftTorture.Lockstep;
 /// <summary>The moves that make a disk fail. The node may then end or stop working, so it must be restarted before the audit.</summary>
 internal static class DiskMoves
 {
-    /// <summary>The name of a check that may be skipped.</summary>
-    public const string FailedFlush = "what a node does after a failed flush";
-
     /// <summary>Makes the disk of a node fail. It takes no step of the conductor, so a watcher may call it.</summary>
     public static void FailDisk(this Conductor c, Member node, DiskFault fault)
     {

@@ -184,7 +184,7 @@ internal static class ElectionMoves
         if (leader != node && c.Abilities.CanTransfer)
         {
             var transfer = c.Clients.Operate(leader, Commands.Transfer, node);
-            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), () => node.Leads);
+            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), () => CommandMoves.HasTransferred(c, leader, node));
             leader = c.Stabilize();
             c.Clients.Abandon(transfer);
         }

@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -52,6 +53,15 @@ internal interface ISteppedNodes
 
     /// <summary>Whether a step has found that the node's process is gone.</summary>
     bool HasEnded(string node);
+
+    /// <summary>Identifies the process that serves a node's clients. It changes if a supervisor within the node restarts that.</summary>
+    long ServerId(string node);
+
+    /// <summary>The ends of open connections between nodes that have TCP keepalive or <c>TCP_USER_TIMEOUT</c>.</summary>
+    IReadOnlyList<(int Connection, string Node, string Peer)> FindTcpTimeouts();
+
+    /// <summary>From now on, keeps all wall clocks within <see cref="Supervisor.MaxClockSkewNs"/> of the one that is ahead.</summary>
+    void SynchronizeWallClocks();
 }
 
 /// <summary>What a <see cref="Conductor"/> acts on: the stepped nodes, their clients and their processes.</summary>
@@ -115,7 +125,16 @@ internal interface ILockstepCluster
     bool AwaitStart(string node, Action tick);
 
     /// <summary>Until its next start it is no finding if the node ends, as it may when it is removed or its disk fails.</summary>
-    void AllowExit(string node);
+    /// <param name="isAllowed">False takes that back.</param>
+    void AllowExit(string node, bool isAllowed = true);
+
+    /// <summary>Accepts an exit that has just happened.</summary>
+    /// <param name="isExcused">False takes that back.</param>
+    /// <returns>What happened, with the end of the node's log.</returns>
+    string ExcuseExit(string node, bool isExcused = true);
+
+    /// <summary>What each running node uses now.</summary>
+    IReadOnlyList<ResourceSample> SampleResources();
 
     /// <summary>Kills a removed node, and empties its disk.</summary>
     void Wipe(string node);
@@ -195,6 +214,21 @@ internal sealed record LockstepAbilities(
 
     /// <summary>False if the target file switches off <c>majority</c>.</summary>
     public bool ChecksMajority { get; init; } = true;
+
+    /// <summary>False if the target file switches off <c>named-successor</c>. Any new leader completes a transfer then.</summary>
+    public bool ChecksSuccessor { get; init; } = true;
+
+    /// <summary>False if the target file says that a removed member keeps running.</summary>
+    public bool RemovedNodesExit { get; init; } = true;
+
+    /// <inheritdoc cref="NodeChecks.SynchronizesWallClocks"/>
+    public bool SynchronizesWallClocks { get; init; }
+
+    /// <inheritdoc cref="NodeChecks.FailOn"/>
+    public IReadOnlyCollection<string> FailOn { get; init; } = [];
+
+    /// <inheritdoc cref="NodeChecks.Bounds"/>
+    public IReadOnlyDictionary<string, int> Bounds { get; init; } = new Dictionary<string, int>();
 
     /// <param name="command">One of <see cref="Commands"/>, or null for none.</param>
     public bool Has(string? command) => command switch

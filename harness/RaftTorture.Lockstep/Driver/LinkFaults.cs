@@ -18,6 +18,9 @@ internal sealed class LinkFaults(Conductor c)
 
     public bool HasAny => _held.Count + _silent.Count > 0;
 
+    /// <summary>Whether some connections are silent, and every new connection works.</summary>
+    public bool AreOnlySilent => _silent.Count > 0 && _held.Count == 0;
+
     /// <summary>The nodes at the ends of the links that are held or silent.</summary>
     public Member[] Ends => [.. c.All.Where(node => _held.Concat(_silent.Keys).Any(link => IsAt(link, node)))];
 
@@ -54,6 +57,19 @@ internal sealed class LinkFaults(Conductor c)
         foreach (var burst in blocked[false])
             c.Release(burst, burst.Bytes);
         return true;
+    }
+
+    /// <summary>Closes each silent connection for the nodes that have set TCP keepalive or <c>TCP_USER_TIMEOUT</c> on it.</summary>
+    /// <remarks>Their kernel would do that. It cannot here, because the proxy acknowledges every packet.</remarks>
+    public void FireTcpTimeouts()
+    {
+        var silent = c.Cluster.Nodes.FindTcpTimeouts().Where(end => end.Connection <= _silent.GetValueOrDefault((end.Node, end.Peer), -1));
+        foreach (var link in silent.ToLookup(end => (end.Node, end.Peer), end => end.Connection))
+        {
+            foreach (var connection in link)
+                c.Step(() => c.Cluster.Nodes.Cut(connection, link.Key.Node));
+            c.Say($"The TCP timeouts that {link.Key.Node} has set close {link.Count()} of its silent connections to {link.Key.Peer}.");
+        }
     }
 
     /// <summary>Forgets the faults of a node whose traffic is lost.</summary>

@@ -48,7 +48,7 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether it stays cut off, whatever the moves are: its traffic is held, and it gets no time.</summary>
     public bool IsAway { get; set; }
 
-    /// <summary>Whether it was removed, and is down with an empty disk.</summary>
+    /// <summary>Whether it was removed and is down. If the operator removed it, its disk is empty.</summary>
     public bool IsWiped { get; set; }
 
     public bool IsPresent => !IsAway && !IsWiped;
@@ -89,8 +89,8 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>As of the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.</summary>
     public Membership Membership { get; set; }
 
-    /// <summary>The highest applied index that its present process has reported.</summary>
-    public long? HighestApplied { get; set; }
+    /// <summary>Whether it has been the leader of a cluster that accepted a write.</summary>
+    public bool HasLed { get; set; }
 
     /// <summary>How often a hold of its flushes has ended with a call that waited.</summary>
     public int HungCalls { get; set; }

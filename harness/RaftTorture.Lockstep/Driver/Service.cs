@@ -59,17 +59,20 @@ internal static class Service
 
         // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
         var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Habits.DropsVoters && MayHideChange()));
-        var (deadline, write) = (new Deadline(c) { WaitsInRealTime = !expectsExcuse }, new ProbeWrite(c));
+        var deadline = new Deadline(c) { WaitsInRealTime = !expectsExcuse };
+        var write = new ProbeWrite(c, deadline);
         var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
         try
         {
             while (!write.IsOkAt(majority))
             {
                 if (change?.IsListed() is true || (deadline.HasPassedElection && HasLostMajority()))
-                    return GiveUp("the voters changed while it was asked");
+                    return GiveUp();
                 deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority{ofVoters}");
             }
 
+            if (c is { IsCalibrated: true, QuorumProblem: null })
+                c.Checks.Complete(AvailabilityCheck.Definition);
             return write.Node;
         }
         catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
@@ -79,12 +82,12 @@ internal static class Service
             c.Links.AreKept = false;
             c.Links.Heal();
             if (change?.Completes() is true)
-                return GiveUp("one did not, while a change of members was under way");
+                return GiveUp();
             if (wasLinkHeld ? c.Elapse(c.All, 4 * LongestTimeout, () => Voters.Among(c, c.All).Length < c.All.Length)
                 : MayHideChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
             {
                 c.Habits = c.Habits with { DropsVoters = true };
-                return GiveUp("one did not, while the system was changing its voters");
+                return GiveUp();
             }
 
             if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom))
@@ -94,9 +97,9 @@ internal static class Service
             return leader;
         }
 
-        Member? GiveUp(string why)
+        Member? GiveUp()
         {
-            c.Skip(Audit.EachMajority, why);
+            c.Checks.Waive(Waivers.VotersChanging);
             return null;
         }
 
@@ -115,7 +118,7 @@ internal static class Service
         var deadline = new Deadline(c);
         while (true)
         {
-            var write = new ProbeWrite(c);
+            var write = new ProbeWrite(c, deadline);
             while (!write.IsOkAt(c.All))
                 deadline.Tick(c.All, () => Straggler() ?? $"no write succeeded{ErrorOf(write.LastFailed)}{Leaderless()}");
             if (!c.Abilities.ReportsLeader)
@@ -127,7 +130,10 @@ internal static class Service
             }
 
             if (Leader() is { } leader)
+            {
+                leader.HasLed |= leader == write.Node;
                 return leader;
+            }
         }
 
         Member? Leader() => LeaderAmong(c.All);
@@ -215,136 +221,3 @@ internal static class Service
 /// <param name="IsListed">Whether the nodes show it.</param>
 /// <param name="Completes">Lets all members serve, and says whether they show it then.</param>
 internal sealed record OpenChange(Func<bool> IsListed, Func<bool> Completes);
-
-/// <summary>Keeps one write open at the leader, or at one node after the other if leaders are not known.</summary>
-internal sealed class ProbeWrite(Conductor c)
-{
-    private Request? _write;
-    private long _sentAtNs;
-    private int _attempts;
-
-    public Request? LastFailed { get; private set; }
-
-    /// <summary>The node of the last write.</summary>
-    public Member Node => c.Named(_write!.Node);
-
-    /// <summary>Lets the traffic of these nodes flow. Called once for each tick.</summary>
-    public bool IsOkAt(Member[] nodes)
-    {
-        c.Flow(nodes);
-        if (_write is not { IsOk: true } && Target(nodes) is { } target && !IsWaitingAt(target))
-        {
-            if (_write is not null)
-                c.Clients.Abandon(LastFailed = _write);
-            (_write, _sentAtNs) = (c.Clients.Write(target, UnreadKey), target.TickedNs);
-            _attempts++;
-            c.Flow(nodes);
-        }
-
-        if (_write is { IsOk: true })
-            c.ConfirmClaim(Node);
-        return _write is { IsOk: true };
-    }
-
-    private Member? Target(Member[] nodes) => c.Abilities.ReportsLeader
-        ? LeaderAmong(nodes) ?? InTurn([.. nodes.Where(node => node.ClaimsToLead && node.IsClaimDoubtful)])
-        : InTurn(nodes);
-
-    /// <summary>Behind a held link, a node may be in a later term that the leader never hears of.</summary>
-    private Member? LeaderAmong(Member[] nodes) =>
-        c.Links.AreKept ? nodes.Where(node => node.Leads).MaxBy(node => node.Term) : Service.LeaderAmong(nodes);
-
-    private Member? InTurn(Member[] nodes) => nodes.Length == 0 ? null : nodes[_attempts % nodes.Length];
-
-    private bool IsWaitingAt(Member target) =>
-        _write is { IsOpen: true } && Node.TickedNs - _sentAtNs < LongestTimeout * c.Habits.ElectionNs
-        && (target == Node || !c.Abilities.ReportsLeader || !target.Leads);
-}
-
-/// <summary>Ends a wait for service. Real time counts too, because a timer that the harness does not own may be needed.</summary>
-internal sealed class Deadline(Conductor c)
-{
-    /// <summary>Between two ticks while only real time is missing, so that other trials get the processor.</summary>
-    private const long SleepNs = 100 * MsNs;
-
-    /// <summary>After so many election times, what an episode has left unfinished may be the reason.</summary>
-    private const double LetGoElections = 2 * LongestTimeout;
-
-    private readonly long _startNs = c.Cluster.ElapsedNs;
-
-    /// <summary>Those before the wait. A leader that refuses at once gets one with each tick, which must not put off the limit.</summary>
-    private readonly int _writes = c.Clients.Writes - c.EarlierWrites;
-
-    private long _letGoNs;
-
-    public long TickedNs { get; private set; }
-
-    /// <summary>Whether the last tick has completed another election time. A question that is dear is asked only then.</summary>
-    public bool HasPassedElection { get; private set; }
-
-    /// <summary>The symptom if the cluster serves, and something else is awaited; otherwise null.</summary>
-    public string? Symptom { get; init; }
-
-    /// <summary>False if the stall is not about to be reported.</summary>
-    public bool WaitsInRealTime { get; init; } = true;
-
-    /// <summary>The limit on the nodes' clocks is at least this.</summary>
-    public long MinLimitNs { get; init; }
-
-    /// <summary>Ticks each node. Its messages arrive before the next one's tick, or two that time out would split the vote.</summary>
-    /// <param name="until">Ends the round early.</param>
-    /// <exception cref="FindingException">The limit is reached.</exception>
-    public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)
-    {
-        var habits = c.Habits;
-
-        // A leader may go back in a follower's log by one entry a heartbeat.
-        var repairNs = _writes * habits.HeartbeatNs;
-        var limitNs = Math.Max(Math.Max(c.LivenessNs, MinLimitNs), (habits.IsMeasured ? 15 : 200) * habits.ElectionNs)
-            + repairNs + (3 * habits.CatchUpNs) + _letGoNs;
-        if (c.RunsEpisodes && TickedNs - _letGoNs > LetGoElections * habits.ElectionNs && LetGo(nodes))
-            _letGoNs = TickedNs;
-        if (HasPassedElection)
-            Voters.Refresh(c);
-        if (TickedNs > limitNs)
-        {
-            var symptom = Symptom ?? (nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader);
-            if (!WaitsInRealTime || c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
-            {
-                var but = c.Links.HasAny ? $" but that between {Names(c.Links.Ends)}" : "";
-                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered{but}";
-                throw new FindingException(LivenessVerdict.Name, message) { Symptom = symptom };
-            }
-
-            c.Cluster.Sleep(SleepNs);
-        }
-
-        // A system may have a timer that is shorter than a tick, such as a candidate's retry. Before it is blamed, it gets small
-        // ticks for a while. A leader may refuse a command for that long by design.
-        var isCareful = habits.IsMeasured && TickedNs / habits.ElectionNs is >= 4 and < 8
-            && !(Symptom == Symptoms.StuckCommand && nodes.Any(node => node.LastReport.Leads));
-        var ns = isCareful ? habits.TickNs / 5 : habits.TickAfter(TickedNs);
-        HasPassedElection = (TickedNs + ns) / habits.ElectionNs > TickedNs / habits.ElectionNs;
-        TickedNs += ns;
-        foreach (var node in nodes)
-        {
-            if (c.Tick(node, ns).Length > 0 && c.Exchange(node, nodes, until, rounds: 2))
-                return;
-        }
-    }
-
-    /// <summary>A sender may block on a peer that reads nothing. So buffers stay limited only while all nodes are connected.</summary>
-    /// <returns>Whether anything has changed.</returns>
-    private bool LetGo(Member[] nodes)
-    {
-        var wasHeld = c.LetGo();
-        if (wasHeld)
-            c.Say("All traffic is delivered again.");
-        int? bytes = c.Links.HasAny || c.Others(nodes).Length > 0 ? null : LinkFaults.OrdinaryBufferBytes;
-        if (c.Links.BufferBytes is null || c.Links.BufferBytes >= bytes)
-            return wasHeld;
-        c.Links.LimitBuffers(bytes);
-        c.Say($"From now on each connection takes {(bytes is null ? "megabytes" : $"{bytes:N0} bytes")}.");
-        return true;
-    }
-}

@@ -58,6 +58,10 @@ internal static class DiskAccidents
             other = CommitWithNode(run) ?? other;
         }
 
+        // In a recovery, further writes would copy the entry whose loss the activity is to show.
+        if (other is null && hasHit && !run.Activity.IsRecovery && !run.Members.IsOpen)
+            c.Checks.Publish(new ClusterEvent.RestartingFailedNode(node, run.Reachable));
+
         // After a failed flush the page cache has data that the disk lacks, and no program can tell. So only a power cut may follow that.
         if (fault != DiskFault.IoError && other is null)
         {

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -27,6 +27,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     /// <summary>How many episodes have begun. If it is one more than the outcomes, the trial has ended in the last.</summary>
     public int Begun { get; private set; }
 
+    public override IEnumerable<TrialOutcome> CheckOutcomes => Outcomes.SelectMany(each => each.CheckOutcomes).Union(base.CheckOutcomes);
+
     public override bool KeepsLogLines => AskForNext is null && _episodes.Length <= MaxEpisodesWithLogLines;
 
     public override string? WhyUntestable() => _episodes.All(each => WhyUntestable(each) is not null) ? WhyUntestable(_episodes[0]) : null;
@@ -36,15 +38,14 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
     protected override void Play()
     {
-        (Conductor.RunsEpisodes, Conductor.WatchesApplied, Conductor.IsSearching) = (true, true, AskForNext is not null);
-        Conductor.Quorums.IsOn = DoAllVote && Conductor.Abilities.ChecksMajority;
+        (Conductor.RunsEpisodes, Conductor.IsSearching) = (true, AskForNext is not null);
         for (var episode = _episodes.FirstOrDefault(); episode is not null;)
         {
             (Begun, HasBegun) = (Begun + 1, true);
             var (outcome, isUsable) = Play(episode);
-            if (Audit.HasViolation(Conductor))
+            if (LeaderReadCheck.HasViolation(Conductor))
             {
-                Situation = new Verdict(RuleOutcome.Situation, Validity.Valid, "built");
+                Situation = new(IsSetUp: true, "built");
                 return;
             }
 
@@ -53,8 +54,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         }
 
         Situation = Outcomes.Find(outcome => outcome.WhyNot is not null) is not { WhyNot: { } why } first
-            ? new Verdict(RuleOutcome.Situation, Validity.Valid, "every accident hit, and no audit found anything")
-            : first.IsNeed ? Untestable(why) : NotBuilt(why);
+            ? new(IsSetUp: true, "every accident hit, and no audit found anything")
+            : first.IsNeed ? Untestable(why) : NotSetUp(why);
     }
 
     /// <returns>Also whether another episode can follow on this cluster.</returns>
@@ -73,13 +74,13 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var whyFailed = failed is { IsNeed: false } ? failed.Message + c.Clients.LastError : failed?.Message;
         (c.Chains.HasLargeValues, c.Chains.LastBytes) = (false, 0);
         if (failed is null && episode is { Accidents: [], Activity.IsWalk: false } && !run.Steps.Exists(each => each.Call is not null))
-            c.Skip($"faults at the disk calls of {episode.Activity.Name}", "no flush, rename or unlink was seen in it");
+            c.Checks.Waive(Waivers.DiskFaultMissed, $"no fsync, rename or unlink was seen in {episode.Activity.Name}");
         string? gap = null;
         var isHopeless = failed is not null && run.Members.IsOpen && !(c.WasDisturbed && run.Members.DemandsChanges);
         if ((isHopeless ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
         {
             c.WhyUnresolved ??= run.IsDisturbed && stuck is { IsNeed: false, IsExcused: false } ? stuck.Message : null;
-            return (new EpisodeOutcome(episode, (failed ?? stuck).Message) { SkippedChecks = [.. SkippedChecks] }, false);
+            return (new EpisodeOutcome(episode, (failed ?? stuck).Message) { CheckOutcomes = [.. c.Checks.Outcomes] }, false);
         }
 
         var whyNot = whyFailed ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"))
@@ -90,7 +91,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             Steps = [.. run.Steps],
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
             Accidents = [.. Accident.All.Where(IsPossible)],
-            SkippedChecks = [.. SkippedChecks],
+            CheckOutcomes = [.. c.Checks.Outcomes],
         }, c.WhyUnresolved is null && c.All.All(node => node.Membership == Membership.Voter));
 
         bool IsPossible(Accident each) =>
@@ -105,7 +106,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         c.Clients.Keys.Clear();
         c.BeginScenario();
         c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
-        return new EpisodeRun(c, episode, [leader, .. c.Others(leader)]);
+        return new EpisodeRun(c, episode, [leader, .. c.FollowersOf(leader)]);
     }
 
     /// <summary>The episode's audit follows when the cluster is set up and measured.</summary>
@@ -184,7 +185,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             c.Say($"The last writes of each batch have values of {c.Clients.ValueBytes(start.ValueBytes):N0} bytes.");
         if (start.BufferBytes is { } bytes)
             c.Say($"The buffers of connections are limited to {bytes:N0} bytes, so a sender of more must wait.");
-        c.Transfers.BeginEpisode();
+        c.Checks.Publish(new ClusterEvent.ActivityStarted());
         foreach (var accident in run.Episode.Accidents.Select(each => each.Accident).Distinct())
             accident.Prepare?.Invoke(run);
         run.Activity.Script(run);
@@ -198,7 +199,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         var c = Conductor;
         if (run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
-        c.Transfers.EndEpisode();
+        c.Checks.Publish(new ClusterEvent.ActivityEnded());
         if (run.Members.IsOpen)
         {
             if (c.LetGo())
@@ -209,14 +210,13 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
         // A digest may be one of the log, and miss a wrong state. So each activity is once followed by reads of all nodes.
         var gap = Audit.Run(c, isShort: true, trustsDigests: !run.Episode.Accidents.IsEmpty);
-        c.Transfers.Require();
         foreach (var command in run.Episode.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
-            CommandMoves.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
+            CommandCheck.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
 
         // An election costs as much as a short episode, and what keeps the followers from one lasts until the end of the trial.
         var mayBeLast = Begun % EpisodesOfRound == 0 || (AskForNext is null ? Begun == _episodes.Length : run == _firstStart);
         if (run.Members.HasAny || run.Activity.IsWalk || mayBeLast)
-            Audit.RequireMajorityWithout(c, c.AwaitService(c.All), c.All);
+            AvailabilityCheck.RequireWithoutLeader(c, c.AwaitService(c.All), c.All);
         if (run.Members.HasAny)
             run.Members.RequireKept();
         foreach (var key in run.LargeKeys)
@@ -235,11 +235,11 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
     /// <inheritdoc cref="TrialOutcome.Unresolved"/>
     public bool IsUnresolved { get; init; }
 
-    /// <inheritdoc cref="RuleOutcome.ObstacleOf"/>
+    /// <inheritdoc cref="RuleOutcome.ObstacleOf(Checking.Checkers.Verdict)"/>
     public string? Obstacle { get; init; }
 
-    /// <inheritdoc cref="SteppedTrial.SkippedChecks"/>
-    public ImmutableArray<TrialOutcome.Skipped> SkippedChecks { get; init; } = [];
+    /// <summary>What the checks have completed, waived or warned of in it.</summary>
+    public ImmutableArray<TrialOutcome> CheckOutcomes { get; init; } = [];
 
     /// <inheritdoc cref="EpisodeRun.Steps"/>
     public ImmutableArray<SeenStep> Steps { get; init; } = [];

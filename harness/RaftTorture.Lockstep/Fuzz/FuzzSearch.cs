@@ -21,7 +21,7 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
     private readonly OrderedDictionary<string, (string Trial, ImmutableArray<Episode> Begun)> _trialOfFailure = [];
     private readonly Dictionary<string, (string Trial, int Repeats)> _unresolved = [];
     private readonly Queue<Episode> _repeats = new();
-    private readonly HashSet<string> _stalls = [];
+    private readonly HashSet<string> _stalls = [], _completed = [];
     private int _trials;
 
     public EpisodeSearch Episodes => episodes;
@@ -97,7 +97,7 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
             return [.. outcomes.Take(begun - 1), new(batch.Episodes[begun - 1], why) { IsUnresolved = true }];
         if (end.WhyStopped is not null || outcomes.Count == begun)
             return outcomes;
-        var situation = RuleOutcome.From(end.Verdict, rule: null);
+        var situation = RuleOutcome.From(end.Verdict, end.Result, rule: null);
         var isNeed = situation.State == RuleState.Untestable;
         var rest = batch.Episodes.Skip(outcomes.Count).Take(isNeed ? int.MaxValue : 1);
         return [.. outcomes, .. rest.Select(episode => new EpisodeOutcome(episode, situation.Why) { IsNeed = isNeed })];
@@ -119,10 +119,16 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
     /// <param name="trial">Null if its cluster was never made.</param>
     private string Add(string name, EpisodeBatch batch, EpisodeTrial? trial, TrialEnd end)
     {
-        var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
+        var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict, end.Result), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
         var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Obstacle = obstacle });
         foreach (var outcome in batch.Shrinks is null ? outcomes : [])
             Record(outcome, name);
+
+        // A warning is given only once, so it must be recorded whatever else became of its trial.
+        foreach (var outcome in trial?.Outcomes ?? [])
+            RecordChecks(outcome.Episode, outcome.CheckOutcomes);
+        if (trial is not null && trial.Outcomes.Count < begun.Length)
+            RecordChecks(begun[^1], trial.Conductor.Checks.Outcomes);
         var failures = TrialFailure.AllIn(end.Verdict, begun[^1]);
         foreach (var each in failures)
         {
@@ -166,7 +172,6 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
             { WhyNot: { } why } => new TrialOutcome.Missed(why),
             _ => new TrialOutcome.Passed(CountsForSubject: !episode.Accidents.IsEmpty),
         });
-        _entries.AddRange(outcome.SkippedChecks.Select(skipped => new LedgerEntry(episode.Activity.Id, skipped)));
         if (outcome.WhyNot is null)
         {
             _unresolved.Remove(text);
@@ -178,6 +183,12 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
             _repeats.Enqueue(episode);
         }
     }
+
+    /// <summary>Records each completed check only once, so that the ledger of a long search stays small.</summary>
+    private void RecordChecks(Episode episode, IEnumerable<TrialOutcome> outcomes) => _entries.AddRange(
+        from outcome in outcomes
+        where outcome is not TrialOutcome.Checked(var check) || _completed.Add(check)
+        select new LedgerEntry(episode.Activity.Id, outcome.WithCommand($"fuzz --episode '{episode}'")));
 
     private void Record(Episode episode, TrialOutcome outcome) =>
         _entries.Add(new(episode.Activity.Id, outcome) { Trial = _unresolved.ContainsKey($"{episode}") ? $"{episode}" : "" });

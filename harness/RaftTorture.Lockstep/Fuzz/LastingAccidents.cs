@@ -7,9 +7,6 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <remarks>What each returns says after the audit whether it was seen to hit.</remarks>
 internal static class LastingAccidents
 {
-    /// <summary>The name of a check that may be skipped.</summary>
-    public const string HeldLink = "whether all nodes together serve while one link is held";
-
     public static Func<bool> Hold(EpisodeRun run, Member sender, Member receiver)
     {
         var hasHeld = run.Conductor.Links.Hold(sender, receiver);
@@ -83,33 +80,12 @@ internal static class LastingAccidents
         }
 
         if (c.Links.Ends is [_, _] ends && run is { Absent: null, Members.IsOpen: false })
-            RequireService(c, ends);
-        Heal(run);
-    }
-
-    /// <summary>
-    /// Only pre-votes and a leader that steps down keep one end of a broken link from deposing the other for ever (thesis, sections 6.2
-    /// and 9.6). In any other system that end is left out. So it is if the nodes in between may have lost their votes.
-    /// </summary>
-    private static void RequireService(Conductor c, Member[] ends)
-    {
-        if (!c.Quorums.IsOn)
         {
-            c.Skip(HeldLink, "that needs the check of majorities");
-            return;
+            // The event comes first, because the availability check may replace the leader, whose successor opens new connections.
+            c.Checks.Publish(new ClusterEvent.HealingLinks());
+            AvailabilityCheck.RequireBesideBlockedLink(c, ends);
         }
 
-        c.Links.AreKept = true;
-        if (c.LetGo())
-            c.Say($"All is healed but the link between {Names(ends)}.");
-        var whyNotAll = c.Habits is not { HasPreVotes: true, StepDownNs: not null } ? "that needs pre-votes, and a leader that steps down"
-            : c.Habits.DropsVoters ? Audit.VoterDropped
-            : null;
-        if (whyNotAll is not null)
-            c.Skip(HeldLink, whyNotAll);
-        var nodes = whyNotAll is null ? c.All : c.Others(ends.MinBy(node => (node.Leads, node.Term))!);
-        if (c.TryAwaitService(nodes) is { } leader)
-            c.Say($"Time passes for {Names(nodes)}, and {leader} acknowledges a write.");
-        c.Links.AreKept = false;
+        Heal(run);
     }
 }

@@ -13,13 +13,15 @@ internal static class LeaderActivities
             c.Lose([leader], [successor]);
         else
             c.EqualizeLogs(leader);
-        run.Count(successor, leader, $"{leader} gets a read and a write, and hands over to {successor}", () => successor.Leads, until =>
+        run.Count(successor, leader, $"{leader} gets a read and a write, and hands over to {successor}", IsDone, until =>
         {
             c.Clients.Read(leader, key);
             c.Clients.Write(leader, key);
             c.Clients.Operate(leader, Commands.Transfer, successor);
             c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), until);
         });
+
+        bool IsDone() => CommandMoves.HasTransferred(c, leader, successor);
     }
 
     /// <summary>The transfer is still open when the leader would step down. Its successor stays away, and the rest must serve.</summary>

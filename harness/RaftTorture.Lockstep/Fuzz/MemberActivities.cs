@@ -107,7 +107,7 @@ internal static class MemberActivities
         LogActivities.CatchUp(run, Chains.Count);
         var leader = run.Members.AwaitService();
         c.Elapse(c.All, LongestTimeout, () => old.Applied == leader.Applied && successor.Applied == leader.Applied);
-        Audit.CompareMembers(c, [old, successor]);
+        MemberListCheck.Compare(c, [old, successor]);
     }
 
     private static (Member Leader, Replacement Removal) BeginLastRemoval(Conductor c, MemberChanges changes, Replacement first)

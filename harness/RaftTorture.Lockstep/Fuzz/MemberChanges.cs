@@ -164,7 +164,8 @@ internal sealed class MemberChanges(Conductor c)
     public Member AwaitService()
     {
         c.Awaited = "the members to serve";
-        var (deadline, write) = (new Deadline(c), new ProbeWrite(c));
+        var deadline = new Deadline(c);
+        var write = new ProbeWrite(c, deadline);
         while (!write.IsOkAt(Talkers))
         {
             Observe();
@@ -197,7 +198,7 @@ internal sealed class MemberChanges(Conductor c)
         var isJoining = Open.Any(each => each.Stage != Stage.Removing && voters.Contains(each.Node));
         if (isJoining || !voters.Contains(leader) || voters.Any(voter => voter.IsLeaving && c.Cluster.AskRole(voter.Name) is null))
         {
-            c.Skip($"{Lockstep.Audit.EachMajority} during a change of members", "a voter was still joining or leaving");
+            c.Checks.Waive(Waivers.VotersChanging);
             return;
         }
 
@@ -205,9 +206,9 @@ internal sealed class MemberChanges(Conductor c)
 
         // A system may complete a change by itself, long after the request.
         var change = Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) ? new OpenChange(IsListed, Completes) : null;
-        leader = Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, change);
-        leader = Lockstep.Audit.RequireMajorityWithout(c, leader, voters, change);
-        Lockstep.Audit.RequireMajoritiesWith(c, leader, voters, change);
+        leader = AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
+        leader = AvailabilityCheck.RequireWithoutLeader(c, leader, voters, change);
+        AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
         RequireKept();
 
         bool Completes() => c.Cluster.AskMembers(AwaitService().Name)?.Voters.SequenceEqual(list.Voters) is not true;
@@ -228,7 +229,7 @@ internal sealed class MemberChanges(Conductor c)
             if (c.Cluster.AskMembers(leader.Name) is not { } list || _all.Find(each => each.IsContradictedBy(list)) is not { } lost)
                 return leader;
             if (lost.WhyMayBeUndone is { } why)
-                throw Excuse("whether a committed change of members is kept", why, $"{leader} lists the {list}, which may be right: {why}");
+                throw Excuse(Waivers.ChangeMayBeUndone, why, $"{leader} lists the {list}, which may be right: {why}");
             if (attempt > 2 * LongestTimeout)
             {
                 var message = $"{lost.Evidence}, but {leader} lists the {list}, and acknowledges writes";
@@ -256,6 +257,9 @@ internal sealed class MemberChanges(Conductor c)
 
             Reach(each, Stage.Done);
         }
+
+        if (c.WasDisturbed)
+            c.Checks.Complete(CommandCheck.Definition);
     }
 
     /// <summary>Asks and waits until a replacement has reached a stage. Others go on meanwhile if they were begun before.</summary>
@@ -281,10 +285,8 @@ internal sealed class MemberChanges(Conductor c)
                 var isDropped = c.All.Any(node => node.Membership == Membership.Removed
                     || (node.Membership == Membership.Learner && node != replacement.Node));
                 if ((!isBlamed || isDropped) && _nowNs - startNs > LimitNs)
-                {
-                    var why = isDropped ? Lockstep.Audit.VoterDropped : "it fails without any fault, or nodes join by themselves";
-                    throw Excuse("whether a change of members works again after a fault", why, Failure(replacement));
-                }
+                    throw Excuse(isDropped ? Waivers.CommandBlocked : Waivers.CommandUnreliable,
+                        "a membership change", Failure(replacement));
 
                 AskIfDue(replacement);
                 for (var end = tick + (replacement.WasRefused ? TicksOfRetry : 1); tick < end; tick++)
@@ -322,9 +324,9 @@ internal sealed class MemberChanges(Conductor c)
     }
 
     /// <summary>Gives up a check, and with it the episode.</summary>
-    private NotBuiltException Excuse(string check, string why, string message)
+    private NotBuiltException Excuse(Waiver waiver, string detail, string message)
     {
-        c.Skip(check, why);
+        c.Checks.Waive(waiver, detail);
         return new NotBuiltException(message) { IsExcused = true };
     }
 
@@ -335,7 +337,7 @@ internal sealed class MemberChanges(Conductor c)
         if (IsShrinking && Math.Min(before, _nowNs - _lastLeaderNs) > 4 * LongestTimeout * c.Habits.ElectionNs
             && c.Others().Any(node => !node.IsLeaving && c.Cluster.AskMembers(node.Name) is not { Voters.Count: 1 }))
         {
-            throw Excuse("whether two voters shrink to one", "they lost their leader, and a removed node need not vote", whatFailed());
+            throw Excuse(Waivers.CommandBlocked, "two voters lost their leader, and a removed node need not vote", whatFailed());
         }
 
         deadline.Tick(Talkers, whatFailed);
@@ -376,7 +378,7 @@ internal sealed class MemberChanges(Conductor c)
         var list = c.Cluster.AskMembers(leader.Name)!;
         c.Say($"{leader} lists the {list}, and acknowledges a write.");
         replacement.Evidence = $"{leader} has acknowledged a write while it listed the {list}";
-        Lockstep.Audit.CompareMembers(c, [.. Talkers.Where(each => each.IsPresent && !each.IsLeaving)]);
+        MemberListCheck.Compare(c, [.. Talkers.Where(each => each.IsPresent && !each.IsLeaving)]);
         if (replacement.Stage == Stage.Removing)
         {
             c.Wipe(node);
@@ -447,7 +449,7 @@ internal sealed class MemberChanges(Conductor c)
 
         // Its command names all nodes as members, and it may compare that with the cluster, as etcd does.
         if (!IsOrderUnknown && Open.Any(each => each != replacement && (each.Stage > Stage.Removing || each.Attempts > 0)))
-            throw Excuse("whether a node joins while another is out", "it did not start, and its command may name the other", failure);
+            throw Excuse(Waivers.CommandBlocked, "a new member did not start while another is out, which its command may name", failure);
         NotBuiltException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
         c.Wipe(replacement.Node);
         replacement.IsAddedFirst = true;

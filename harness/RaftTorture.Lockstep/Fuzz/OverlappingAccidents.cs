@@ -16,7 +16,7 @@ internal static class OverlappingAccidents
             || run.Reachable.Except([old]).OrderBy(node => node != run.Node).ToArray() is not [.. var voters, var winner]
             || voters is [])
             return false;
-        c.Transfers.NoteFault();
+        c.Checks.Publish(new ClusterEvent.Disrupted());
         var hasWon = c.TryElect(winner, voters);
         c.Say($"The traffic of {old} waits, while {winner} {(hasWon ? $"is elected{c.ForTerm(winner)} by" : "asks")} {Names(voters)}.");
         if (!hasWon)

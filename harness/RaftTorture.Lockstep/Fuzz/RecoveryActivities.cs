@@ -27,11 +27,12 @@ internal static class RecoveryActivities
         var flush = c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call ? $" {node} is about to call {call}." : "";
         c.Say($"{leader} gets a write of {key}, and reaches only {Member.Names(followers)}.{flush}");
         if (!c.Stop(node, tail).IsTorn && tail is not null)
-            c.Skip("a start after a torn write", c.CutsPower ? "no entry had two unflushed pages" : "that needs a power cut");
+            c.Checks.Waive(Waivers.DiskFaultMissed,
+                $"a torn write needs {(c.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");
 
         run.CountStart(node, leader, $"{node} starts again", Resend);
         if (!write.IsOk && !run.IsDisturbed)
-            c.Skip("whether a node keeps what it acknowledges right after its start", "the write that waited for it did not succeed");
+            c.Checks.Waive(Waivers.DiskFaultMissed, "the write that waited for the restart of a node was not acknowledged");
         if (!write.IsOk || !run.IsDisturbed)
             return;
         c.Say($"{leader} has acknowledged the write of {key}.");

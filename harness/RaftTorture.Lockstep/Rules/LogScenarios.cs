@@ -277,7 +277,7 @@ internal static class LogScenarios
         Request write = null!;
         if (c.WhileFlushesFail(victim, spared: 0, () => write = WriteUntilFlush(trial, victim, () => victim.HasDiskFailed)) is not { } call)
         {
-            c.Skip(DiskMoves.FailedFlush, "no flush of an entry in the data directory was seen");
+            c.Checks.Waive(Waivers.DiskFaultMissed, "no fsync of an entry in the data directory was seen, so none could fail");
             return WriteWhileFlushHangs(trial, victim);
         }
 
@@ -286,6 +286,8 @@ internal static class LogScenarios
         c.Say($"{leader} reaches only {follower}, and the client of {write.Operation.Key} gets: {AnswerOf(write)}.");
         trial.Observe(victim.HasDiskFailed, $"{call} failed at {victim}, the client got: {AnswerOf(write)}, and {victim} lost power");
         c.Clients.Abandon(write);
+        if (!write.IsOk)
+            c.Checks.Publish(new ClusterEvent.RestartingFailedNode(victim, c.All));
         return true;
     }
 

@@ -79,8 +79,8 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
     /// <param name="trial">Null if its cluster was never made.</param>
     private string Add(RuleTally tally, TrialChoice choice, string name, RuleTrial? trial, TrialEnd end)
     {
-        var (rule, outcome) = (tally.Rule, RuleOutcome.From(end.Verdict, tally.Rule));
-        outcome = outcome with { IsCaseSkipped = trial?.SkippedChecks.Any(each => each.Check == DiskMoves.FailedFlush) is true };
+        var (rule, outcome) = (tally.Rule, RuleOutcome.From(end.Verdict, end.Result, tally.Rule));
+        outcome = outcome with { IsCaseSkipped = trial?.SkippedChecks.Any(each => each.Waiver == Waivers.DiskFaultMissed.Id) is true };
         var isCutShort = end.WhyStopped is not null && outcome is { State: RuleState.NotTested, HasCrashed: false };
         if (!choice.IsBaseline && trial?.WhyUnresolved(end) is { } doubt)
         {
@@ -102,9 +102,10 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
 
         // One guess may find something missing that another does not. So only the tally can say that a rule needs something.
         TrialOutcome[] others = choice.IsBaseline || end.Verdict.Validity == Validity.Invalid ? []
-            : outcome.State == RuleState.Held ? [own.Outcome, .. trial!.SkippedChecks]
+            : outcome.State == RuleState.Held ? [own.Outcome]
             : [outcome.IsUnresolved ? new TrialOutcome.Unresolved(outcome.Why) : new TrialOutcome.Missed(outcome.Why)];
-        _entries.AddRange(others.Select(each => (own with { Outcome = each }, (RuleFailure?)null)));
+        var checks = (trial?.CheckOutcomes ?? []).Select(each => each.WithCommand($"rules --rule {rule.Name}"));
+        _entries.AddRange(others.Concat(checks).Select(each => (own with { Outcome = each }, (RuleFailure?)null)));
         if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome) && !outcome.HasCrashed)
             _explaining[rule] = name;
         else if (tally.Outcome?.State is RuleState.Held or RuleState.Untestable)

@@ -1,5 +1,5 @@
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep;
 
@@ -69,35 +69,35 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         }
 
         // Followers differ, for example in who opens their connections. So every second attempt takes them in the other order.
-        Nodes = [leader, .. Attempt % 2 == 0 ? c.Others(leader) : c.Others(leader).Reverse()];
+        Nodes = [leader, .. Attempt % 2 == 0 ? c.FollowersOf(leader) : c.FollowersOf(leader).Reverse()];
         c.BeginScenario();
         c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         var built = Build();
-        Situation = built.Validity == Validity.Valid ? null : built;
+        Situation = built.IsSetUp ? null : built;
         var gap = Audit.Run(c);
-        Situation ??= gap is null ? built : NotBuilt(WithConnections($"in the audit, {gap}"));
+        Situation ??= gap is null ? built : NotSetUp(WithConnections($"in the audit, {gap}"));
     }
 
-    private Verdict Build()
+    private TrialResult Build()
     {
         try
         {
             Conductor.StatusLag.During(rule.Needs.HasFlag(RuleNeeds.Terms) ? Conductor.Habits.StatusLagNs : 0, () => rule.Scenario(this));
             if (isBaseline)
-                return new Verdict(RuleOutcome.Situation, Validity.Valid, $"built without {rule.DecisiveMove}");
+                return new(IsSetUp: true, $"built without {rule.DecisiveMove}");
             NotBuiltException.Require(_missing is null, _missing ?? "");
             NotBuiltException.Require(_observations.Count > 0 && _controls.Count > 0, "the scenario has no observation, or no control");
             var isKilled = rule.RestartsNodes && !Conductor.CutsPower;
             var kill = isKilled ? ". A kill stood in for the power cut, so a missing fsync would not show" : "";
             var evidence = $"{string.Join("; ", _observations)}. Control: {string.Join("; ", _controls)}{kill}";
-            return new Verdict(RuleOutcome.Situation, Validity.Valid, evidence);
+            return new(IsSetUp: true, evidence);
         }
         catch (NotBuiltException failed)
         {
             if (failed.Message == _missing)
-                return NotBuilt(_missing);
+                return NotSetUp(_missing);
             Conductor.Say($"The scenario ends here: {failed.Message}.");
-            return failed.IsNeed ? Untestable(failed.Message) : NotBuilt(failed.Message + Conductor.Clients.LastError);
+            return failed.IsNeed ? Untestable(failed.Message) : NotSetUp(failed.Message + Conductor.Clients.LastError);
         }
     }
 }

@@ -273,7 +273,7 @@ internal static class VoteScenarios
             voter, spared, () => c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term));
         Require(failed is not null || candidate.Term == term, $"{candidate} did not win term {term}");
         if (failed is null && spared == 0)
-            c.Skip(DiskMoves.FailedFlush, c.CutsPower ? "no flush of a vote was seen" : "only a power cut shows what that has lost");
+            c.Checks.Waive(Waivers.DiskFaultMissed, c.CutsPower ? "no fsync of a vote was seen" : "a failed fsync needs a power cut");
         if (failed is null || (candidate.Leads && candidate.Term == term))
             return false;
         trial.Observe(candidate.Term > term || !candidate.Leads, $"{failed} failed at {voter}, and {candidate} did not win term {term}");

@@ -136,6 +136,7 @@ public static class Sightings
         var seen = place with { Id = failure.Id, Harm = failure.Harm, Story = [.. story.SkipLast(1), finding] };
         return EpisodeCause.MistakeOf(failure) is { } mistake
             ? seen with { Cause = new Guess(mistake, 0, part.Summary).ToCause(trial) }
+            : ClusterChecks.Find(failure.Id) is { Title: { } title } ? seen with { Cause = new(failure.Id, title, part.Summary, "") }
             : Unexplained(part, violation, seen);
     }
 

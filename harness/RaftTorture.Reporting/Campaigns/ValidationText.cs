@@ -53,7 +53,8 @@ public static class ValidationText
             var sizes = runs.Select(run => run.Details?.Nodes).OfType<int>().Distinct().Order().ToList();
             yield return (Method.Run, $"{Count(runs.Count, "run")}{(sizes.Count == 0 ? "" : $" of {string.Join(", ", sizes)} nodes")} "
                 + $"built {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
-                + $"{Count(runs.Where(run => run.Validity != Validity.Unknown).Sum(run => run.Operations), "operation")} checked");
+                + $"{Count(runs.Sum(run => run.Operations), "operation")} checked"
+                + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));
         }
 
         if (answer.Strikes.Count > 0)
@@ -217,6 +218,7 @@ public static class ValidationText
         ("Gone", InStage(lives, FindingTrend.Gone)),
         ("Known, and not tried enough", InStage(lives, FindingTrend.NotTried)),
         ("Expected", answer.ExpectationNotes),
+        ("Warnings", answer.CheckWarnings),
         ("Notices", answer.Warnings),
     ];
 

@@ -9,7 +9,7 @@ internal static class EpisodeCause
     /// <summary>The id and the sentence of the cause; those of the failure if nothing shows one.</summary>
     public static (string Id, string Sentence) Describe(TrialFailure failure) => MistakeOf(failure) is { } mistake
         ? (mistake.Id, mistake.Sentence)
-        : (failure.Id, Circumstances(failure) ?? $"The check '{failure.Part!.Checker}' failed.");
+        : (failure.Id, Circumstances(failure) ?? ClusterChecks.Find(failure.Id)?.Title ?? $"The check '{failure.Part!.Checker}' failed.");
 
     /// <returns>Null if the state is wrong, and nothing shows why.</returns>
     public static Mistake? MistakeOf(TrialFailure failure) => failure.Crash is { } crash

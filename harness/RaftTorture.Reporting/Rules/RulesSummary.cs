@@ -59,7 +59,7 @@ internal static class RulesSummary
         console.WriteLine();
         foreach (var (name, value) in RuleOutcome.SituationOf(record.Verdict)?.Facts ?? [])
         {
-            if (name is RuleOutcome.Clocks or RuleOutcome.Times or RuleOutcome.NotChecked)
+            if (name is RuleOutcome.Clocks or RuleOutcome.Times or RuleOutcome.NotChecked or RuleOutcome.Warning)
                 WriteFact(console, name, value);
         }
 

@@ -66,6 +66,6 @@ internal sealed record Lateness(double Seconds, int Percent)
     /// <summary>Turns a failure to recover into an unknown verdict if the cluster may have lacked the processor in this period.</summary>
     /// <param name="part">Any part of a run's verdict. Only an invalid one of liveness changes.</param>
     public Verdict Excuse(Verdict part) => IsStarvation && part is { Checker: LivenessVerdict.Name, Validity: Validity.Invalid }
-        ? part with { Validity = Validity.Unknown, Summary = $"the machine was overloaded, and {part.Summary}" }
+        ? part with { Validity = Validity.Unknown, Summary = LivenessVerdict.Overloaded(part.Summary) }
         : part;
 }

@@ -66,13 +66,7 @@ internal sealed class NodeWatch
         var samples = await Task.Run(() => _cluster.SampleResourcesAsync(_journal.Clock.NowNs, stop), stop).WaitAsync(stop);
         if (_checks is not null && ResourcesVerdict.Check(_checks.Bounds, [], samples) is { Validity: Validity.Invalid } exceeded)
             _finding ??= exceeded;
-        var path = _journal.Directory.Resources;
-        return samples.Count == 0 || _journal.Directory.Try(path, () =>
-        {
-            using var file = new JsonLineWriter<ResourceSample>(path, FileMode.Append);
-            foreach (var sample in samples)
-                file.Append(sample);
-        });
+        return _journal.Directory.TryAppendResources(samples);
     }
 
     private void Logged(string node, string line)

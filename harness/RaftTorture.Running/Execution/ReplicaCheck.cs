@@ -56,8 +56,11 @@ internal sealed class ReplicaCheck(
         }
     }
 
-    /// <summary>A node whose files were damaged may be down, and its state may be wrong.</summary>
-    private IEnumerable<string> IntactNodes => cluster.Nodes.Except(cluster.DamagedNodes);
+    /// <summary>The nodes that store no state, according to the target file.</summary>
+    public IReadOnlyList<string> Witnesses { get; init; } = [];
+
+    /// <summary>The nodes that must have the state. A node whose files were damaged may be down, and its state may be wrong.</summary>
+    private IEnumerable<string> IntactNodes => cluster.Nodes.Except(cluster.DamagedNodes).Except(Witnesses);
 
     /// <summary>Blames the replica whose answer, after the last write was sent, is the first that the history rules out.</summary>
     /// <param name="part">Any part of the verdict of a run. Only one of this check changes, unless it is invalid already.</param>
@@ -166,19 +169,24 @@ internal sealed class ReplicaCheck(
 
     /// <returns>Null if nothing speaks against these digests.</returns>
     private string? WhyUseless(List<StateDigest> digests) =>
-        initial.GroupBy(digest => digest.Position).Any(same => same.DistinctBy(digest => digest.Value).Count() > 1)
+        initial.ExceptBy(Witnesses, digest => digest.Node).GroupBy(digest => digest.Position)
+            .Any(same => same.DistinctBy(digest => digest.Value).Count() > 1)
             ? "it differed between the nodes before the load"
         : digests.Count > 0 && digests.TrueForAll(digest => initial.Any(before => before.Value == digest.Value))
             ? "it did not change with the writes"
         : null;
 
     /// <returns>Null if the digests at a position are equal.</returns>
-    private static string? Difference(IGrouping<string, StateDigest> digests, string when, bool areAll)
+    private string? Difference(IGrouping<string, StateDigest> digests, string when, bool areAll)
     {
         var states = digests.GroupBy(digest => digest.Value).OrderBy(state => state.Count()).ToList();
         var sides = string.Join("; of ", states.Select(state => $"{string.Join(", ", state.Select(each => each.Node))}: {state.Key}"));
+        var unchanged = string.Join(", ", digests
+            .Where(each => initial.Any(before => before.Node == each.Node && before.Value == each.Value))
+            .Select(each => each.Node));
+        var advice = unchanged == "" ? "" : $". The digest of {unchanged} never changed: for a witness, set 'witnesses: [{unchanged}]'";
         return states.Count > 1
-            ? $"the replicas differ {when}, {(areAll ? "all " : "")}at position {digests.Key}; digests of {sides}"
+            ? $"the replicas differ {when}, {(areAll ? "all " : "")}at position {digests.Key}; digests of {sides}{advice}"
             : null;
     }
 

@@ -216,6 +216,14 @@ public sealed class RunDirectory
 
     internal void WriteChecks(NodeChecks checks) => File.WriteAllText(Checks, JsonSerializer.Serialize(checks, RunJson.Document));
 
+    /// <returns>False if the file cannot be written.</returns>
+    internal bool TryAppendResources(IReadOnlyList<ResourceSample> samples) => samples.Count == 0 || Try(Resources, () =>
+    {
+        using var file = new JsonLineWriter<ResourceSample>(Resources, FileMode.Append);
+        foreach (var sample in samples)
+            file.Append(sample);
+    });
+
     internal void WriteLogs(IReadOnlyList<CommittedLog> logs)
     {
         if (logs.Count == 0)

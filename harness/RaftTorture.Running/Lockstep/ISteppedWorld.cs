@@ -12,6 +12,9 @@ internal interface ISteppedWorld : ISteppedNodes
     /// <summary>How time is controlled, for the report.</summary>
     string ClockMethod { get; }
 
+    /// <summary>What the nodes do that makes steps slow; null for nothing.</summary>
+    string? Obstacle { get; }
+
     /// <summary>Says which disk calls of the node's next process wait from its beginning.</summary>
     void HoldDiskAtStart(string node, DiskHold hold);
 
@@ -54,6 +57,9 @@ internal interface IClusterOperator
 
     /// <inheritdoc cref="LockstepAbilities.JoinsByItself"/>
     bool JoinsByItself { get; }
+
+    /// <inheritdoc cref="LockstepAbilities.RemovedNodesExit"/>
+    bool RemovedNodesExit { get; }
 
     /// <param name="command">One of <see cref="Commands"/>.</param>
     /// <returns>Null if the node has reported success, or else its reply.</returns>

@@ -23,6 +23,15 @@ public sealed record NodeChecks
     /// <summary>The checks of <see cref="StatusVerdict"/> that are switched off.</summary>
     public ImmutableArray<string> Skipped { get; init; } = [];
 
+    /// <summary>The ids of the lockstep warnings that count as failures.</summary>
+    public ImmutableArray<string> FailOn { get; init; } = [];
+
+    /// <summary>The nodes that vote but store no state.</summary>
+    public ImmutableArray<string> Witnesses { get; init; } = [];
+
+    /// <summary>Whether lockstep keeps the wall clocks of the nodes together, for a system that compares them.</summary>
+    public bool SynchronizesWallClocks { get; init; }
+
     /// <summary>The start of the run on the machine's monotonic clock, on which the times of log lines are noted.</summary>
     public long ClockStartNs { get; init; }
 }

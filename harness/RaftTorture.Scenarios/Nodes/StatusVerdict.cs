@@ -24,7 +24,7 @@ public static class StatusVerdict
     public const string OneLeader = "one-leader", RisingTerms = "rising-terms", SameLog = "same-log";
 
     /// <summary>Only episodes check these, because only there the status of every step is known.</summary>
-    public const string RisingApplied = "rising-applied", Majority = "majority";
+    public const string RisingApplied = "rising-applied", Majority = "majority", NamedSuccessor = "named-successor";
 
     private const string LagRemedy = "if a status may report its role or its term late, set 'status-checks: {one-leader: false}'";
 

@@ -15,7 +15,7 @@ public static class LivenessVerdict
     public const string ProgressName = "progress";
 
     private const int MaxErrorLength = 200;
-    private const string LagFact = "behind";
+    private const string LagFact = "behind", StuckFact = "stuck";
 
     /// <param name="limitSeconds">The time limit.</param>
     /// <param name="isHealed">Whether every heal was confirmed. Nodes that are still faulty may stay unavailable.</param>
@@ -75,12 +75,21 @@ public static class LivenessVerdict
         return behind.Count == 0 ? verdict : verdict with
         {
             Summary = $"{verdict.Summary}; {string.Join(", ", lags.Concat(silent))}",
-            Facts = lags.Length == 0 ? [] : [new(LagFact, string.Join(", ", lags))],
+            Facts = lags.Length == 0 ? []
+                : [new(LagFact, string.Join(", ", lags)), .. behind.Select(node => KeyValuePair.Create(StuckFact, node))],
         };
     }
 
     /// <summary>How far the nodes got that answered but did not catch up, as text; null if there were none.</summary>
     public static string? Lags(Verdict liveness) => liveness.Facts.FirstOrDefault(fact => fact.Key == LagFact).Value;
+
+    /// <summary>The nodes that did not catch up; empty if that is not known.</summary>
+    internal static string[] StuckNodes(Verdict liveness) =>
+        [.. liveness.Facts.Where(fact => fact.Key == StuckFact).Select(fact => fact.Value)];
+
+    /// <summary>Says what was observed first. The nodes themselves may have used up the processor, as a retry loop does.</summary>
+    internal static string Overloaded(string stall) =>
+        $"{stall}; that is inconclusive, because the nodes or other programs overloaded the machine";
 
     /// <summary>The verdict for a system whose nodes report no status: it does not claim that they caught up.</summary>
     public static Verdict ByClientsAlone(Verdict verdict) => verdict.Validity == Validity.Valid

@@ -54,6 +54,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             Checkers = (plan, directory) => CheckersOf(TargetOf(plan), plan, directory),
             Options = options,
             Trace = target.Trace,
+            DiskSizeMib = target.DiskSizeMib,
             ComposeNodes = target.Containers.Compose?.Nodes,
             Checks = plan => TargetOf(plan).Checks,
             NeedsImages = needsImages,

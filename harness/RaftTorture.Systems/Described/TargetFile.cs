@@ -157,6 +157,9 @@ internal sealed record TargetFile
     /// <summary>The patterns for the nodes' logs, and the bounds on their resources.</summary>
     public NodeChecks Checks { get; init; } = new();
 
+    /// <inheritdoc cref="SystemFactory.DiskSizeMib"/>
+    public int DiskSizeMib { get; init; } = SystemFactory.DefaultDiskSizeMib;
+
     /// <summary>A program that acts as a client, by <see cref="ClientProgramProtocol"/>. If empty, operations are HTTP requests.</summary>
     public ImmutableArray<Argument> Client { get; init; } = [];
 

@@ -20,8 +20,12 @@ internal static class TargetYaml
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers",
-        "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected",
+        "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
+        "disk-size-mib", "witnesses",
     ];
+
+    /// <summary>xfs needs 300 MiB, and formatting a terabyte takes too long for a test.</summary>
+    private const int MinDiskSizeMib = 320, MaxDiskSizeMib = 65_536;
 
     /// <param name="yaml">The content of the file.</param>
     /// <param name="path">The path of the file.</param>
@@ -98,6 +102,9 @@ internal static class TargetYaml
             Trace = TraceOf(fields),
             DataFiles = [.. fields.Texts("data-files").Select(glob => InDataDirectory(fields, glob))],
             Checks = ChecksOf(fields),
+            DiskSizeMib = fields.Number("disk-size-mib") is < MinDiskSizeMib or > MaxDiskSizeMib
+                ? throw fields.Refusal("disk-size-mib", $"must be from {MinDiskSizeMib} to {MaxDiskSizeMib}")
+                : fields.Number("disk-size-mib") ?? SystemFactory.DefaultDiskSizeMib,
             Expected = fields.FieldsUnlessEmpty("expected")?.Only("findings", "gaps") is { } expected
                 ? new(ReasonsOf(expected.FieldsUnlessEmpty("findings")), ReasonsOf(expected.FieldsUnlessEmpty("gaps")))
                 : null,
@@ -199,11 +206,18 @@ internal static class TargetYaml
         string[] names =
         [
             StatusVerdict.OneLeader, StatusVerdict.RisingTerms, StatusVerdict.RisingApplied, StatusVerdict.SameLog, StatusVerdict.Majority,
+            StatusVerdict.NamedSuccessor,
         ];
         var status = fields.Fields("status-checks")?.Only(names);
         var isDurable = fields.Boolean("durable") ?? true;
+        string[] warnings = [.. Lockstep.ClusterChecks.All.Where(check => check.IsWarning).Select(check => check.Id)];
         return new NodeChecks
         {
+            FailOn = fields.Texts("fail-on").Except(warnings).FirstOrDefault() is { } unknown
+                ? throw fields.Refusal("fail-on", $"has '{unknown}', which is not a warning: choose from {string.Join(", ", warnings)}")
+                : fields.Texts("fail-on"),
+            Witnesses = fields.Texts("witnesses"),
+            SynchronizesWallClocks = fields.Choice("wall-clocks", "independent", "synchronized") == "synchronized",
             Skipped = [.. names.Where(name => !(status?.Boolean(name) ?? (isDurable || name != StatusVerdict.RisingTerms)))],
             DefaultPatterns = patterns?.Boolean("defaults") ?? true,
             Fail = PatternsOf(patterns, "fail"),

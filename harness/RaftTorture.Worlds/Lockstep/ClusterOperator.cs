@@ -19,6 +19,8 @@ internal sealed class ClusterOperator(
 
     public bool JoinsByItself => members.JoinsByItself;
 
+    public bool RemovedNodesExit => members.IsForGood;
+
     public async Task<string?> RunAsync(string node, string command, string member, CancellationToken cancellationToken)
     {
         var admin = nodeOf(node).Admin;

@@ -11,6 +11,9 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
     /// <summary>Like TCP's window. A leader that repeats all missing entries with each new one would otherwise fill the memory.</summary>
     private const int MaxHeldBytes = 8 << 20;
 
+    /// <summary>How long a new connection waits for its port, in the sum of the clocks of its two nodes.</summary>
+    private const long MaxListenerWaitNs = 2_000_000_000;
+
     private readonly List<HeldBurst> _held = [];
     private readonly Dictionary<int, Connection> _connections = [];
     private readonly HashSet<int> _tcpPorts = [];
@@ -62,6 +65,8 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
     /// <returns>Whether the bytes arrived.</returns>
     public bool Release(Burst burst, int bytes)
     {
+        if (AwaitsListener(burst))
+            return false;
         var held = (HeldBurst)burst;
         var data = held.Take(burst.IsDatagram ? burst.Bytes : bytes);
         if (burst.Bytes == 0)
@@ -89,6 +94,23 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         foreach (var connection in _connections.Values)
             connection.Ends.GetValueOrDefault(node.Name)?.IsBroken = true;
     }
+
+    /// <summary>The open connections to which some sockets of a node belong.</summary>
+    public IEnumerable<(int Connection, string Peer)> EndsOf(SteppedNode node, HashSet<(IPEndPoint Local, IPEndPoint Remote)> sockets) =>
+        from connection in _connections.Values
+        let end = connection.Ends.GetValueOrDefault(node.Name)
+        where end is { IsClosed: false } && sockets.Contains((end.Remote, end.Local))
+        select (connection.Id, nodes.First(peer => peer.Address.Equals(end.Local.Address)).Name);
+
+    /// <summary>Whether a burst stays held because its receiver runs, but does not listen on that port yet.</summary>
+    /// <remarks>
+    /// A real <c>connect</c> would be refused, and tried again. Here it has succeeded already, so the caller would take a reset for the end
+    /// of a session. A ZooKeeper follower then starts another election, each time just before its leader listens.
+    /// </remarks>
+    private bool AwaitsListener(Burst burst) =>
+        _connections.GetValueOrDefault(burst.Connection) is { } connection && !connection.Ends.ContainsKey(burst.To)
+        && burst.WaitedNs < MaxListenerWaitNs
+        && nodes.First(node => node.Name == burst.To).Ports.ReadTcp() is [_, ..] ports && !ports.Contains(connection.Address.Port);
 
     private Socket CreateSocket(SteppedNode node)
     {

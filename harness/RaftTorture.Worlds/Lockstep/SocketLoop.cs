@@ -159,11 +159,16 @@ internal sealed class SocketEnd
     public SocketEnd(SocketLoop loop, Socket socket, string? node, Action<byte[]> received)
     {
         (_loop, _socket, _node) = (loop, socket, node);
+        (Local, Remote) = ((IPEndPoint)socket.LocalEndPoint!, socket.RemoteEndPoint as IPEndPoint ?? new(IPAddress.None, 0));
         socket.Blocking = false;
         socket.NoDelay = true;
         loop.Watch(socket, _read = () => Read(received));
         Touch();
     }
+
+    public IPEndPoint Local { get; }
+
+    public IPEndPoint Remote { get; }
 
     public bool IsClosed { get; private set; }
 

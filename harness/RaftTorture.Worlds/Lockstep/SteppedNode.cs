@@ -32,6 +32,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     private readonly List<Timekeeper> _keepers = [];
     private volatile Timekeeper? _keeper;
     private long _offsetNs = Timekeeper.OffsetOfNow();
+    private long _wallShiftNs;
     private int _stepsWithoutRest;
     private ListeningPorts? _ports;
 
@@ -60,6 +61,9 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     public DiskCall? FailedDiskCall => _keeper?.FailedDiskCall;
 
     public bool UsesIoUring => _keeper is { UsesIoUring: true };
+
+    /// <summary>Its wall clock, on a scale that all nodes share.</summary>
+    public long WallClockNs => _offsetNs + _wallShiftNs;
 
     /// <summary>Known from its first start.</summary>
     public DataPaths Data { get; private set; }
@@ -91,6 +95,7 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
         if (Keeper is { } keeper)
         {
             _offsetNs += ns;
+            keeper.ShiftWallClock(_wallShiftNs); // A new process begins without the shift.
             _stepsWithoutRest = keeper.Advance(ns, IsRestless ? RestlessLimit : StepLimit) ? 0 : _stepsWithoutRest + 1;
         }
         else if (!ownsClock && Pid is > 0 and var pid)
@@ -106,6 +111,13 @@ internal sealed class SteppedNode(string name, IPAddress address, bool ownsClock
     {
         _offsetNs += ns;
         Keeper?.Jump(ns);
+    }
+
+    /// <summary>Moves its wall clock forward to this time, unless it is there already. No timer fires.</summary>
+    public void RaiseWallClock(long ns)
+    {
+        _wallShiftNs += Math.Max(0, ns - WallClockNs);
+        Keeper?.ShiftWallClock(_wallShiftNs);
     }
 
     /// <summary>Makes a write to any TCP socket wait while so many bytes are unsent, whatever the size of the send buffer is.</summary>

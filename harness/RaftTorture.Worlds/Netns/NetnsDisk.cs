@@ -1,5 +1,6 @@
 using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
+using RaftTorture.Systems;
 
 namespace RaftTorture.Worlds.Netns;
 
@@ -7,11 +8,9 @@ namespace RaftTorture.Worlds.Netns;
 /// <remarks>The mount is visible to both, so it stays when the node restarts, until it is released.</remarks>
 /// <param name="kernel">The kernel of the machine.</param>
 /// <param name="directory">The node's directory. The file system is mounted at <c>disk/</c> and has the data in <c>disk/data</c>.</param>
-internal sealed class NetnsDisk(IKernel kernel, string directory) : INodeDisk
+/// <param name="sizeMib">The image is sparse: it takes only the space that is written.</param>
+internal sealed class NetnsDisk(IKernel kernel, string directory, int sizeMib = SystemFactory.DefaultDiskSizeMib) : INodeDisk
 {
-    /// <summary>The image is sparse: it takes only the space that is written.</summary>
-    private const long Bytes = 512L << 20;
-
     private LoopDisk? _disk;
 
     public bool IsOwnFilesystem => true;
@@ -30,7 +29,7 @@ internal sealed class NetnsDisk(IKernel kernel, string directory) : INodeDisk
     {
         await kernel.AskAsync(new MakeDirectory(directory), cancellation);
         var image = Path.Combine(directory, $"{ClearAbandonedDisks.ImageMark}.img");
-        _disk = await kernel.AskAsync(new MakeLoopDisk(image, Bytes), cancellation);
+        _disk = await kernel.AskAsync(new MakeLoopDisk(image, (long)sizeMib << 20), cancellation);
         await kernel.AskAsync(new MarkDisk(await OpenAsync(cancellation)), cancellation);
     }
 

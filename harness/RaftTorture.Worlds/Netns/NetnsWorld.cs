@@ -65,6 +65,7 @@ internal sealed class NetnsWorld : IWorld
             Nodes = plan.Nodes,
             RunDirectory = runDirectory,
             HasOwnDisks = Has(FaultKind.Power) || Has(FaultKind.Disk) || PlannedStrikes.NeedsDisks(plan),
+            DiskSizeMib = factory.DiskSizeMib,
             CountsMemory = Has(FaultKind.Memory),
             Faketime = abilities.Faketime,
             OtherProgram = otherBinary is null ? null : NodeBinary.ProgramOf(otherBinary),
@@ -205,7 +206,7 @@ internal sealed class NetnsWorld : IWorld
 
     private async Task<INodeDisk> MakeDiskAsync(string node, CancellationToken cancellation)
     {
-        var disk = new NetnsDisk(_kernel, DirectoryOf(node));
+        var disk = new NetnsDisk(_kernel, DirectoryOf(node), _options.DiskSizeMib);
         await disk.MakeAsync(cancellation);
         return disk;
     }
@@ -250,6 +251,8 @@ internal sealed record NetnsOptions
 
     /// <summary>Whether each node gets its own disk, which power and disk faults need. Requires root.</summary>
     public bool HasOwnDisks { get; init; }
+
+    public int DiskSizeMib { get; init; } = Systems.SystemFactory.DefaultDiskSizeMib;
 
     /// <summary>Whether nodes can use each other's names as host names.</summary>
     public bool ResolvesNames { get; init; }

@@ -22,6 +22,8 @@ namespace RaftTorture.Worlds.Ssh;
 /// <param name="runDirectory">Receives each node's data at the end, in <c>nodes/ID/data</c>.</param>
 internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, string runDirectory) : IWorld
 {
+    public int DiskSizeMib { get; init; } = SystemFactory.DefaultDiskSizeMib;
+
     private readonly ConcurrentQueue<string> _notices = new();
     private readonly ConcurrentDictionary<string, INodeDisk> _disks = [];
     private readonly CancellationTokenSource _lost = new();
@@ -60,7 +62,10 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
             var abilities =
                 (await WorldAbilities.ProbeAsync(plan, factory, cluster, cancellation)).WithoutFaketime("which hosts do not get");
             var owner = new ClusterOwner(cluster);
-            return PreparedWorld.For(plan, factory, abilities, (_, directory, _) => new SshWorld(owner.Take(), abilities, directory)) with
+            return PreparedWorld.For(plan, factory, abilities, (_, directory, _) => new SshWorld(owner.Take(), abilities, directory)
+            {
+                DiskSizeMib = factory.DiskSizeMib,
+            }) with
             {
                 Owned = owner,
             };
@@ -128,7 +133,7 @@ internal sealed class SshWorld(SshCluster cluster, WorldAbilities abilities, str
     {
         foreach (var sentence in await SshCluster.SweepAsync(host, cancellation))
             _notices.Enqueue(sentence);
-        var (files, own) = ($"{host.Directory}/{NodeFiles.Place}", new NetnsDisk(host, host.Directory));
+        var (files, own) = ($"{host.Directory}/{NodeFiles.Place}", new NetnsDisk(host, host.Directory, DiskSizeMib));
         await host.AskAsync(new MakeDirectory(files), cancellation);
         var hasOwnDisk = abilities.HasAny(FaultKind.Power, FaultKind.Disk);
         if (hasOwnDisk)

@@ -106,6 +106,9 @@ public sealed class TargetYamlTests
     [TestCase("operator: {snapshot: [ctl, '{member}']}", "line 7: snapshot has an unknown {member}")]
     [TestCase("log-patterns: {fail: ['(a)\\1']}", "line 7: fail has an unusable pattern: '(a)\\1' is not a regular expression without")]
     [TestCase("log-patterns: {ignore: ''}", "line 7: ignore has an unusable pattern: an empty one matches every line")]
+    [TestCase("fail-on: [dead-link]", "line 7: fail-on has 'dead-link', which is not a warning")]
+    [TestCase("wall-clocks: same", "line 7: wall-clocks")]
+    [TestCase("disk-size-mib: 100", "line 7: disk-size-mib")]
     [TestCase("resources: {memory-mb: 9}", "line 7: resources has no 'memory-mb': did you mean memory-mib?")]
     [TestCase("resources: {disk-mib: 1GB}", "line 7: disk-mib must be a whole number, not 1GB")]
     public void What_a_system_tells_of_itself_must_be_said_whole(string line, string complaint) =>

@@ -124,6 +124,12 @@ void set_clock_offset(i64 offset_ns) {
     EACH_THREAD(t) write_vdso(t, t->patch, &clock.offset_ns, sizeof clock.offset_ns);
 }
 
+/* Moves only the wall clock. A wait that has begun keeps its deadline. */
+void move_wall_clock(i64 ns) {
+    clock.wall_ns += ns;
+    EACH_THREAD(t) write_vdso(t, t->patch, &clock, sizeof clock);
+}
+
 /* Returns -1 for a time that the kernel refuses. More than 146 years count as that, so that a sum does not overflow. */
 i64 to_nanoseconds(const i64 *time, enum format format) {
     if (time[0] < 0 || time[1] < 0 || time[1] >= SECOND_NS / format) return -1;

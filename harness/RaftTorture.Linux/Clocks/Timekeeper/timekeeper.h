@@ -25,6 +25,8 @@ struct thread {
         u64 timeout;                   /* the original argument */
         i64 deadline;
         char is_absolute, is_due, will_restart;
+        char is_poll;        /* whether its own timeout was zero */
+        int polls;           /* how many such calls it has made in a row */
     } wait;
 
     struct {
@@ -82,6 +84,7 @@ void start_clock(i64 offset_ns);
 i64 now(void);
 i64 clock_offset(void);
 void set_clock_offset(i64 offset_ns);
+void move_wall_clock(i64 ns);
 void patch_vdso(struct thread *t);
 void adopt_patch(struct thread *t);
 i64 to_nanoseconds(const i64 *time, enum format format);

@@ -74,10 +74,23 @@ static int stays_real(const struct timed_call *call, i64 ns) {
     return ns ? ns < MS_NS : !(is_sleep(call) || call->number == __NR_futex || call->number == __NR_semtimedop);
 }
 
+/*
+ * A thread that polls in a loop with a timeout of zero stops here at each call, which starves the whole node. So once it has polled a
+ * thousand times in a row, every few polls wait until a file is ready or the clock moves, as if the thread had been descheduled.
+ */
+static int must_throttle(struct thread *t, const struct timed_call *call, i64 ns) {
+    enum { FIRST_POLLS = 1000, LATER_POLLS = 8 };
+    if (ns || !stays_real(call, ns)) return t->wait.polls = 0;
+    if (++t->wait.polls < FIRST_POLLS) return 0;
+    t->wait.polls -= LATER_POLLS;
+    return 1;
+}
+
 /* Returns 0 if the wait is left to the kernel. */
 static int set_deadline(struct thread *t, registers *r, const struct timed_call *call) {
     int clock_id = clock_of(r);
     i64 ns = read_timeout(t, call, *argument(r, call->timeout));
+    if ((t->wait.is_poll = clock_id == RELATIVE && call->number != __NR_futex && must_throttle(t, call, ns))) ns = 10 * MS_NS;
     if (clock_id == NOT_HELD || ns < 0 || (clock_id == RELATIVE && stays_real(call, ns))) return 0;
     t->wait.is_absolute = clock_id != RELATIVE;
     t->wait.deadline = t->wait.is_absolute ? deadline_at(ns, clock_id) : now() + ns;
@@ -87,7 +100,7 @@ static int set_deadline(struct thread *t, registers *r, const struct timed_call 
 static int write_time_left(const struct thread *t, registers *r) {
     const struct timed_call *call = t->wait.call;
     i64 left = t->wait.deadline - now(), time[2];
-    if (call->left < 0 || t->wait.is_absolute || !*argument(r, call->left)) return 0;
+    if (call->left < 0 || t->wait.is_absolute || t->wait.is_poll || !*argument(r, call->left)) return 0;
     from_nanoseconds(left > 0 ? left : 0, time, call->format);
     return write_memory(t->id, *argument(r, call->left), time, sizeof time);
 }

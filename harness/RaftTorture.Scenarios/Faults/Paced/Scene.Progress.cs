@@ -62,7 +62,7 @@ internal sealed partial class Scene
     {
         _ when Has(FaultKind.Corruption) => null,
         ({ } outage, _) when _wasStarved =>
-            new(LivenessVerdict.ProgressName, Validity.Unknown, $"the machine was overloaded, and {outage}"),
+            new(LivenessVerdict.ProgressName, Validity.Unknown, LivenessVerdict.Overloaded(outage)),
         ({ } outage, _) => new(LivenessVerdict.ProgressName, Validity.Invalid, outage),
         (_, 0) => new(LivenessVerdict.ProgressName, Validity.Unknown, "no healthy majority was seen to serve: increase the time limit"),
         _ when _checksDuringFaults == 0 => null,

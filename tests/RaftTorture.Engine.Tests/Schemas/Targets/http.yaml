@@ -72,5 +72,9 @@ log: {port: admin, path: /log, entries: /entries, index: /index, key: /key, valu
 trace: "{data}/trace.ndjson"
 log-patterns: {fail: [apply failed], ignore: debug, defaults: false}
 resources: {memory-mib: 500, disk-mib: 200, open-files: 300}
-status-checks: {one-leader: false, rising-terms: false, rising-applied: false, same-log: false, majority: false}
+status-checks: {one-leader: false, rising-terms: false, rising-applied: false, same-log: false, majority: false, named-successor: false}
+witnesses: [n3]
+fail-on: [dead-connection]
+wall-clocks: synchronized
+disk-size-mib: 1024
 expected: {findings: {durable-vote: ticket 17}, gaps: {old-vote: pre-votes}}

@@ -1,0 +1,66 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>Tells a failure that the harness has caused by moving the wall clocks apart from one that the system has by itself.</summary>
+/// <remarks>
+/// Only the node that moves gets time, and some systems exit or refuse messages if their peers' clocks are off. Synchronized wall clocks
+/// are not the default, because they would fire the timers of every node that reads the wall clock.
+/// </remarks>
+internal static class ClockDriftControl
+{
+    /// <summary>Runs the calibration. If it fails while the clocks are apart, runs it again with synchronized wall clocks.</summary>
+    /// <returns>Null if the first one has passed, or else why the system cannot be tested as it is described.</returns>
+    public static string? Measure(Conductor c)
+    {
+        var isSuspect = c is { Abilities: { OwnsClocks: true, SynchronizesWallClocks: false }, WasDisturbed: false };
+        Exception failure;
+        try
+        {
+            c.Supervisor.SuspectsClockDrift = isSuspect;
+            Calibration.Measure(c);
+            return null;
+        }
+        catch (Exception thrown) when (thrown is ExitDuringDriftException
+            || (isSuspect && thrown is FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService } && IsApart(c)))
+        {
+            failure = thrown;
+        }
+        finally
+        {
+            c.Supervisor.SuspectsClockDrift = false;
+        }
+
+        var why = $"the cluster failed while the harness had moved its wall clocks {c.Supervisor.ClockDriftNs / 1e9:0.0} s apart, and "
+            + "worked when they were synchronized. If the nodes compare their clocks, set 'wall-clocks: synchronized' in the target file. "
+            + $"The failure was: {failure.Message}";
+        RunControl(c, (failure as ExitDuringDriftException)?.Node);
+
+        // The failure may have had another cause and not come again. So a later calibration that passes must not make the verdict valid.
+        if (failure is ExitDuringDriftException)
+            c.Checks.Waive(Waivers.ClockDrift, why);
+        return why;
+    }
+
+    /// <summary>Whether the clocks differ by more than the one tick that a round of ticks leaves between them.</summary>
+    private static bool IsApart(Conductor c) => c.Supervisor.ClockDriftNs > c.Habits.TickAfter(long.MaxValue) + Supervisor.MaxClockSkewNs;
+
+    /// <param name="exited">Null if the cluster has stalled. If the control does not pass, this exit counts as a crash after all.</param>
+    private static void RunControl(Conductor c, Member? exited)
+    {
+        var hasPassed = false;
+        try
+        {
+            c.Habits = new();
+            c.Cluster.Nodes.SynchronizeWallClocks();
+            if (exited is not null)
+                c.Restart(exited, tail: null);
+            Calibration.Measure(c);
+            hasPassed = true;
+        }
+        finally
+        {
+            c.Habits = new();
+            if (!hasPassed && exited is not null)
+                c.Cluster.ExcuseExit(exited.Name, isExcused: false);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>Finds an applied index that goes back while its process runs.</summary>
+internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
+{
+    public static readonly CheckDefinition Definition =
+        new("rising-applied", "whether an applied index goes back") { Create = c => new AppliedIndexCheck(c) };
+
+    /// <summary>For each node, the highest index that it has reported, and the server process that reported it.</summary>
+    private readonly Dictionary<Member, (long Index, long ServerId)> _highest = [];
+
+    private bool IsOn => c.RunsEpisodes && c.Habits.AppliedOnlyRises;
+
+    public void Observe(ClusterEvent clusterEvent)
+    {
+        switch (clusterEvent)
+        {
+            case ClusterEvent.NodeStarted(var node):
+                _highest.Remove(node);
+                break;
+
+            // A node may report 0, or anything else, while it replaces its state by a snapshot or leaves the cluster.
+            case ClusterEvent.StatusRead({ IsLeaving: false } node, { Applied: > 0 and var applied }, _) when IsOn:
+                Check(node, applied);
+                break;
+            case ClusterEvent.CaughtUp when IsOn:
+                c.Checks.Complete(Definition);
+                foreach (var (node, _) in _highest.Where(each => each.Value.ServerId != ServerOf(each.Key)).ToList())
+                    _highest.Remove(node);
+                break;
+        }
+    }
+
+    private void Check(Member node, long applied)
+    {
+        var highest = _highest.TryGetValue(node, out var known) ? known : (Index: applied, ServerId: ServerOf(node));
+        if (applied >= highest.Index)
+        {
+            _highest[node] = highest with { Index = applied };
+        }
+        else if (node.HasDiskFailed || ServerOf(node) != highest.ServerId)
+        {
+            _highest.Remove(node);
+            c.Checks.Waive(Waivers.AppliedReset);
+        }
+        else if (c.Cluster.Nodes.HeldDiskCall(node.Name) is null) // Otherwise it is compared again when the call has returned.
+        {
+            var message = $"the applied index of {node} went back from {highest.Index} to {applied} while it ran";
+            throw new FindingException(RuleOutcome.Replicas, message)
+            {
+                Symptom = Symptoms.AppliedFalls,
+                FindDoubt = () => FindDoubt(node, highest.Index),
+            };
+        }
+    }
+
+    private long ServerOf(Member node) => c.Cluster.Nodes.ServerId(node.Name);
+
+    /// <summary>The node gets two heartbeats to finish what it does, and hears nobody.</summary>
+    private string? FindDoubt(Member node, long before)
+    {
+        node.IsAway = false;
+        c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
+        c.Tick(node, c.Habits.HeartbeatNs);
+        c.Tick(node, c.Habits.HeartbeatNs);
+        if (c.Cluster.AskRole(node.Name)?.Applied is > 0 and var applied && applied < before)
+            return null;
+        c.Habits = c.Habits with { AppliedOnlyRises = false };
+        c.Checks.Waive(Waivers.AppliedDips);
+        return $"the applied index in the status of {node} dips for a moment, so it cannot show that it falls";
+    }
+}

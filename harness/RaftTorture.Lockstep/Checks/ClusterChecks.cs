@@ -1,0 +1,105 @@
+using System.Collections.Immutable;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>
+/// The checks of one cluster. It passes the driver's events to them, and collects what they completed, waived or warned of.
+/// </summary>
+internal sealed class ClusterChecks
+{
+    private readonly Conductor _conductor;
+    private readonly IClusterCheck[] _observers;
+    private readonly List<TrialOutcome> _outcomes = [];
+    private bool _isSuspended;
+
+    public ClusterChecks(Conductor conductor) =>
+        (_conductor, _observers) = (conductor, [.. All.Select(check => check.Create?.Invoke(conductor)).OfType<IClusterCheck>()]);
+
+    /// <summary>All checks, in the order in which they observe an event. To add one, write its file and list it here.</summary>
+    public static ImmutableArray<CheckDefinition> All { get; } =
+    [
+        OneLeaderCheck.Definition,
+        QuorumCheck.Definition,
+        AppliedIndexCheck.Definition,
+        TransferCheck.Definition,
+        AvailabilityCheck.Definition,
+        CatchUpCheck.Definition,
+        DigestCheck.Definition,
+        MemberListCheck.Definition,
+        LeaderReadCheck.Definition,
+        CommandCheck.Definition,
+        DiskErrorCheck.Definition,
+        DeadConnectionCheck.Definition,
+        ResourceCheck.Definition,
+    ];
+
+    /// <summary>What the checks have completed, waived or warned of since the last <see cref="Reset"/>.</summary>
+    public IEnumerable<TrialOutcome> Outcomes =>
+        Waivers.All.Where(waiver => _conductor.IsCalibrated && waiver.AppliesTo(_conductor)).Select(waiver => waiver.ToOutcome(_conductor))
+            .Union(_outcomes);
+
+    /// <returns>Null if no check has this id.</returns>
+    public static CheckDefinition? Find(string? id) => All.FirstOrDefault(check => check.Id == id);
+
+    /// <exception cref="FindingException">A check has failed.</exception>
+    public void Publish(ClusterEvent clusterEvent)
+    {
+        for (var index = 0; index < _observers.Length && !_isSuspended; index++)
+            _observers[index].Observe(clusterEvent);
+    }
+
+    /// <summary>Ends all observation, so that a check can move the cluster to confirm what it saw.</summary>
+    public void Suspend() => _isSuspended = true;
+
+    public void Reset() => _outcomes.Clear();
+
+    /// <summary>Records that a check ran to its end. Otherwise a waiver that abandons it makes the verdict unknown.</summary>
+    public void Complete(CheckDefinition check) => Add(new TrialOutcome.Checked(check.Id));
+
+    /// <param name="detail">What was observed, to follow the waiver's reason; null for nothing.</param>
+    public void Waive(Waiver waiver, string? detail = null) => Add(waiver.ToOutcome(_conductor, detail));
+
+    /// <summary>Whether a check is worth its time. One warning of each kind is enough for a whole search.</summary>
+    public bool IsWanted(CheckDefinition check) => IsFatal(check) || !_conductor.Habits.Warnings.Contains(check.Id);
+
+    /// <summary>Reports a liveness problem under the id of its check: as a failure, or as a warning if Raft does not forbid it.</summary>
+    /// <exception cref="FindingException">It is a failure.</exception>
+    public void Report(CheckDefinition check, string message)
+    {
+        if (IsFatal(check))
+            throw new FindingException(LivenessVerdict.Name, message) { Symptom = check.Id };
+        Add(new TrialOutcome.Warned(check.Id, message));
+        _conductor.Habits = _conductor.Habits with { Warnings = _conductor.Habits.Warnings.Add(check.Id) };
+        _conductor.Say($"Warning: {message}.");
+    }
+
+    private bool IsFatal(CheckDefinition check) => !check.IsWarning || _conductor.Abilities.FailOn.Contains(check.Id);
+
+    private void Add(TrialOutcome outcome)
+    {
+        if (!_outcomes.Contains(outcome))
+            _outcomes.Add(outcome);
+    }
+}
+
+/// <summary>A check that follows the events of a cluster. It owns its state, and may move the cluster to get its answer.</summary>
+internal interface IClusterCheck
+{
+    /// <exception cref="FindingException">The check has failed.</exception>
+    void Observe(ClusterEvent clusterEvent);
+}
+
+/// <param name="Id">Its name under <c>gaps</c> and <c>fail-on</c> in a target file.</param>
+/// <param name="Question">What it checks, worded to follow "Not checked".</param>
+internal sealed record CheckDefinition(string Id, string Question)
+{
+    /// <summary>Creates its observer; null for a check that the final checks call in their own order.</summary>
+    public Func<Conductor, IClusterCheck>? Create { get; init; }
+
+    /// <summary>The title of what it passes to <see cref="ClusterChecks.Report"/>; null if its findings have other ids.</summary>
+    public string? Title { get; init; }
+
+    /// <summary>Whether it only warns, unless the target file lists it under <c>fail-on</c>.</summary>
+    public bool IsWarning { get; init; }
+}

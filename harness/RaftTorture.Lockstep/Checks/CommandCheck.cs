@@ -1,0 +1,43 @@
+using static RaftTorture.Lockstep.CommandMoves;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Finds a snapshot or a leadership transfer that never works again after a fault.</summary>
+/// <remarks><see cref="Fuzz.MemberChanges"/> asks the same of membership changes, while it restores the members.</remarks>
+internal static class CommandCheck
+{
+    public static readonly CheckDefinition Definition = new("operator-commands", "whether an operator command works again after a fault");
+
+    /// <summary>Repeats a command that has worked undisturbed until it works again. Nothing is demanded of any other.</summary>
+    /// <param name="node">The node that is to take a snapshot; or the successor that is tried first, and then every second time.</param>
+    /// <exception cref="FindingException">It never does.</exception>
+    public static void Require(Conductor c, string command, Member node)
+    {
+        var waiver = c.Habits.CommandNs.GetValueOrDefault(command) is null ? Waivers.CommandUnreliable
+            : c.All.Any(each => each.Membership != Membership.Voter) ? Waivers.CommandBlocked
+            : null;
+        if (waiver is not null)
+        {
+            c.Checks.Waive(waiver, $"'{command}'");
+            return;
+        }
+
+        var limitNs = (long)(c.Habits.ElectionsFor(command) * c.Habits.ElectionNs);
+        var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = Math.Max(2 * MaxDelayNs, 6 * limitNs) };
+        for (var attempt = 0; ; attempt++)
+        {
+            var leader = c.AwaitService(c.All);
+            var others = c.Others(leader);
+            var target = command == Commands.Snapshot || (node != leader && attempt % 2 == 0) ? node : others[attempt / 2 % others.Length];
+            if (TryOnce(c, command, leader, target, limitNs, until => deadline.Tick(c.All, Failure, until)))
+                break;
+
+            string Failure() => $"'{command}' worked before the faults, and has had no effect at "
+                + $"{(command == Commands.Snapshot ? node : leader)} in {attempt + 1} attempts{Clients.ErrorOf(c.Clients.LastCommand)}";
+        }
+
+        c.Checks.Complete(Definition);
+        if (command == Commands.Transfer)
+            c.Say($"The leader hands over, and {c.AwaitService(c.All)} acknowledges a write.");
+    }
+}

@@ -1,0 +1,24 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>Finds replicas whose states differ at the same position in the log.</summary>
+internal static class DigestCheck
+{
+    public const string DiffersWithoutFault = "it differs at one position although nothing has disturbed the cluster";
+
+    public static readonly CheckDefinition Definition = new("digests", "whether the digests of the nodes agree");
+
+    /// <returns>Whether all nodes that hold state have reported a digest of the same position.</returns>
+    /// <exception cref="FindingException">Two digests of one position differ.</exception>
+    public static bool Compare(Conductor c)
+    {
+        if (!c.Habits.HasDigests)
+            return false;
+        c.Awaited = "the digests of the nodes";
+        var witnesses = c.Habits.Witnesses;
+        var byPosition = c.Cluster.ReadDigests().Where(digest => !witnesses.Contains(digest.Node)).GroupBy(each => each.Position).ToList();
+        if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is not { } differing)
+            return byPosition is [var only] && only.Count() == c.All.Length - witnesses.Count;
+        var values = string.Join(", ", differing.Select(digest => $"{digest.Node} has {digest.Value}"));
+        throw new FindingException(RuleOutcome.Replicas, $"the digests of the nodes differ at position {differing.Key}: {values}");
+    }
+}

@@ -1,0 +1,33 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>
+/// Finds a node whose disk error keeps the healthy majority from accepting writes, such as a wedged leader that still sends heartbeats.
+/// </summary>
+/// <remarks>The node itself may exit or refuse all work. The check comes before its restart, which would cure the cluster.</remarks>
+internal sealed class DiskErrorCheck(Conductor c) : IClusterCheck
+{
+    public static readonly CheckDefinition Definition = new("stall-after-disk-error", "whether a disk error on one node stalls the others")
+    {
+        Create = c => new DiskErrorCheck(c),
+        Title = "A disk error on one node kept the healthy majority from accepting writes.",
+    };
+
+    public void Observe(ClusterEvent clusterEvent)
+    {
+        if (clusterEvent is not ClusterEvent.RestartingFailedNode(var failed, var connected) || c.QuorumProblem is not null)
+            return;
+        var healthy = Array.FindAll(connected, node => node is { HasDiskFailed: false, IsBeingReplaced: false } && !c.IsHanging(node));
+        if (healthy.Length <= c.All.Length / 2 || c.Links.HasAny)
+            return; // Other faults of this test have left no healthy majority.
+        try
+        {
+            if (c.TryAwaitService(connected) is { } leader)
+                c.Say($"Time passes for {Member.Names(connected)}, and {leader} acknowledges a write.");
+        }
+        catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
+        {
+            var role = c.HasEnded(failed) ? "exited" : failed.ClaimsToLead ? "kept leading" : "kept running";
+            c.Checks.Report(Definition, $"{failed} {role} after its disk error, and {stall.Message}");
+        }
+    }
+}

@@ -1,0 +1,32 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>Finds nodes that have applied the same entries, but list different members.</summary>
+internal static class MemberListCheck
+{
+    public static readonly CheckDefinition Definition = new("member-lists", "whether the nodes list the same members");
+
+    /// <exception cref="FindingException">The lists differ.</exception>
+    public static void Compare(Conductor c, Member[] nodes)
+    {
+        if (c.Habits.AreMembersComparable && FindDifference(c, nodes) is { } difference)
+            throw new FindingException(RuleOutcome.Replicas, difference) { Symptom = Symptoms.Members };
+    }
+
+    /// <summary>Compares the lists, and gives a status that lags some time.</summary>
+    /// <returns>Null if they agree.</returns>
+    public static string? FindDifference(Conductor c, Member[] nodes)
+    {
+        c.Awaited = "the members that the nodes list";
+        var difference = Difference();
+        for (var attempt = 1; difference is not null && attempt <= 2 * Habits.LongestTimeout; attempt++, difference = Difference())
+            c.Elapse(nodes, elections: 1);
+        return difference;
+
+        string? Difference() => nodes.Select(node => (Node: node, List: c.Cluster.AskMembers(node.Name)))
+            .Where(each => each.List is not null)
+            .GroupBy(each => each.List!.Applied)
+            .Where(same => same.DistinctBy(each => $"{each.List}").Count() > 1)
+            .Select(same => $"the members differ at index {same.Key}: {string.Join(", ", same.Select(e => $"{e.Node} lists {e.List}"))}")
+            .FirstOrDefault();
+    }
+}

@@ -1,0 +1,40 @@
+namespace RaftTorture.Lockstep;
+
+/// <summary>Finds two nodes that lead the same term.</summary>
+internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
+{
+    public static readonly CheckDefinition Definition =
+        new("one-leader", "whether a term has two leaders") { Create = c => new OneLeaderCheck(c) };
+
+    public void Observe(ClusterEvent clusterEvent)
+    {
+        if (clusterEvent is ClusterEvent.CaughtUp && !Waivers.NoTerms.AppliesTo(c))
+            c.Checks.Complete(Definition);
+        if (clusterEvent is ClusterEvent.StatusRead(var node, { Leads: true, Term: var term }, _)
+            && c.HasTerms && !node.IsClaimDoubtful && c.LeaderOf(term) is { } earlier && earlier != node)
+        {
+            throw new FindingException(RuleOutcome.Elections, $"{earlier} and {node} both lead term {term}")
+            {
+                FindDoubt = () => FindDoubt(node, term),
+            };
+        }
+    }
+
+    /// <summary>
+    /// The role and the term in a status may each lag behind the other. So the second leader gets time, and hears nobody. It must keep its
+    /// role for two heartbeats, and its term for as long as its role.
+    /// </summary>
+    private string? FindDoubt(Member node, long term)
+    {
+        var habits = c.Habits;
+        var (heartbeatNs, ledNs) = (Math.Min(habits.HeartbeatNs, habits.ElectionNs / 8), 0L);
+        for (; ledNs < Habits.LongestTimeout * habits.ElectionNs && node.ClaimsToLead && node.Term == term; ledNs += heartbeatNs)
+            c.Tick(node, heartbeatNs);
+        if (ledNs > (2 * heartbeatNs) + habits.StatusLagNs && node.Term == term)
+            return null;
+        var problem = $"the role or the term in the status of {node} lags, so it cannot show who leads a term";
+        c.Habits = habits with { HasTerms = false, StatusLagNs = 0, TermProblem = problem };
+        c.Checks.Waive(Waivers.RoleLags);
+        return problem;
+    }
+}

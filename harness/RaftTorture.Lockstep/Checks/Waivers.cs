@@ -1,0 +1,170 @@
+using System.Collections.Immutable;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Every reason for which a check is left out. Each waiver that applies to a test is reported with it.</summary>
+/// <remarks>
+/// A waiver is <see cref="Waiver.Abandons"/> if a bug could cause it. The verdict is unknown if such a check never ran to its end, so only
+/// the target file can switch it off. <c>WaiverTests</c> has a correct system for each waiver.
+/// </remarks>
+internal static class Waivers
+{
+    private static readonly List<Waiver> Table = [];
+
+    public static readonly Waiver
+        NoTerms = Add(new("no-terms", OneLeaderCheck.Definition, "the nodes report no term")
+        {
+            Applies = c => !c.Habits.HasTerms && !c.StatusLag.WasAwaited,
+            Explain = c => c.Abilities.ChecksOneLeader ? c.Habits.TermProblem : "'one-leader' is off",
+            Question = "whether a term has two leaders, and whether elections and leadership transfers end as they should",
+        }),
+        RoleLags = Add(new("role-lags", OneLeaderCheck.Definition, "two nodes reported leading one term, but only for a moment")
+        {
+            Abandons = true,
+        }),
+
+        QuorumOff = Add(new("quorum-off", QuorumCheck.Definition, "'majority' or 'voters' in the target file allows smaller quorums")
+        {
+            Applies = c => c.RunsEpisodes && QuorumCheck.IsSwitchedOff(c),
+        }),
+        QuorumUnknown = Add(new("quorum-unknown", QuorumCheck.Definition, "some nodes may have no vote (set 'voters' if so)")
+        {
+            Applies = c => c.RunsEpisodes && !QuorumCheck.IsSwitchedOff(c) && !QuorumCheck.IsOn(c),
+            Abandons = true,
+        }),
+        QuorumShrank = Add(new("quorum-shrank", QuorumCheck.Definition, "the system may have removed unreachable voters by itself")),
+
+        AppliedMayFall = Add(new("applied-may-fall", AppliedIndexCheck.Definition, "it rises before a commit, or 'rising-applied' is off")
+        {
+            Applies = c => c.RunsEpisodes && c.Habits is { IsAppliedComparable: true, AppliedOnlyRises: false },
+        }),
+        AppliedDips = Add(new("applied-dips", AppliedIndexCheck.Definition, "it went back, but only for a moment") { Abandons = true }),
+        AppliedReset = Add(new("applied-reset", AppliedIndexCheck.Definition,
+            "a supervisor had restarted the node, or its disk had failed")),
+
+        AnySuccessor = Add(new("any-successor", TransferCheck.Definition, "'named-successor' is off")
+        {
+            Applies = c => c.RunsEpisodes && c.Abilities is { CanTransfer: true, ChecksSuccessor: false },
+        }),
+        TransferIsAsync = Add(new("transfer-is-async", TransferCheck.Definition, "the leader answers before it has heard from any node")),
+        SuccessorLost = Add(new("successor-lost", TransferCheck.Definition,
+            "a successor campaigned and lost, which correct voters may cause")
+        {
+            Abandons = true,
+        }),
+        SuccessorIgnored = Add(new(
+            "successor-ignored", TransferCheck.Definition,
+            "transfers miss their successor without any fault too "
+            + "(set 'named-successor: false' under 'status-checks' if the system picks it)")),
+
+        NonVoters = Add(new("non-voters", AvailabilityCheck.Definition, "'voters' in the target file is below the number of nodes")
+        {
+            Applies = c => c.QuorumProblem is not null && c.Abilities.Voters < c.All.Length,
+        }),
+        NoMajority = Add(new("no-majority", AvailabilityCheck.Definition, "the cluster was not seen to commit with exactly a majority")
+        {
+            Applies = c => c.QuorumProblem is not null && !(c.Abilities.Voters < c.All.Length),
+            Abandons = true,
+        }),
+        VotersChanging = Add(new("voters-changing", AvailabilityCheck.Definition, "the set of voters was changing") { Abandons = true }),
+        PartialPartition = Add(new(
+            "partial-partition", AvailabilityCheck.Definition, "that needs pre-votes, a leader that steps down, and a fixed set of voters")
+        {
+            Question = "whether all nodes together accept writes while one link is blocked",
+        }),
+
+        NoAppliedIndex = Add(new("no-applied-index", CatchUpCheck.Definition,
+            "the followers report no applied index that reaches the leader's")
+        {
+            Applies = c => !c.Habits.IsAppliedComparable,
+        }),
+
+        DigestConstant = Add(new("digest-constant", DigestCheck.Definition, "it does not change with each write")
+        {
+            Applies = c => c.Habits.DigestProblem is not (null or DigestCheck.DiffersWithoutFault),
+        }),
+        DigestsDiffer = Add(new("digests-differ", DigestCheck.Definition, DigestCheck.DiffersWithoutFault)
+        {
+            Applies = c => c.Habits.DigestProblem is DigestCheck.DiffersWithoutFault,
+            Abandons = true,
+        }),
+        WitnessDigest = Add(new("witness-digest", DigestCheck.Definition, "it never leads and its digest never changes")
+        {
+            Applies = c => c.Habits.HasDigests && !c.Habits.Witnesses.IsEmpty,
+            Question = "the state of a witness",
+        }),
+
+        NoMemberLists = Add(new("no-member-lists", MemberListCheck.Definition, "at most one node lists them")
+        {
+            Applies = c => c.Habits is { AreMembersComparable: false, DoMembersDiffer: false },
+        }),
+        MemberListsDiffer = Add(new("member-lists-differ", MemberListCheck.Definition, "the lists differ without any fault")
+        {
+            Applies = c => c.Habits.DoMembersDiffer,
+            Abandons = true,
+        }),
+        ChangeMayBeUndone = Add(new("change-may-be-undone", MemberListCheck.Definition, "a correct system may have undone it")
+        {
+            Question = "whether a committed membership change is kept",
+        }),
+
+        NeverLeads = Add(new("never-leads", LeaderReadCheck.Definition, "a node does not stay the leader even without faults")),
+        NotElected = Add(new("not-elected", LeaderReadCheck.Definition, "a node had lost its vote, or was not elected")
+        {
+            Abandons = true,
+        }),
+
+        CommandUnreliable = Add(new("command-unreliable", CommandCheck.Definition, "it was not seen to work repeatedly without faults")),
+        CommandBlocked = Add(new("command-blocked", CommandCheck.Definition, "the cluster had lost a member") { Abandons = true }),
+
+        ExitAfterDiskFault = Add(new("exit-after-disk-fault", Exits, "its disk had failed or was stalled")),
+        ExitAfterRemoval = Add(new("exit-after-removal", Exits, "it was being removed from the cluster")),
+        ClockDrift = Add(new("clock-drift", Exits, "the drift of the wall clocks may explain it") { Abandons = true }),
+
+        IoUring = Add(new("io-uring", DiskFaults, "the nodes use it, and the tracer cannot see into it")
+        {
+            Applies = c => c.Cluster.Nodes.UsesIoUring,
+            Question = "the timers and disk calls that go through io_uring",
+        }),
+        DiskFaultMissed = Add(new("disk-fault-missed", DiskFaults, "it could not be set up"));
+
+    public static ImmutableArray<Waiver> All { get; } = [.. Table];
+
+    /// <summary>The runner of a test reports crashes, so this check has no observer.</summary>
+    public static CheckDefinition Exits => new("exits", "why a node exited");
+
+    /// <summary>Disk faults are checked through the history. Their waivers say what could not be injected.</summary>
+    private static CheckDefinition DiskFaults => new("disk-faults", "whether a node survives a disk fault");
+
+    private static Waiver Add(Waiver waiver)
+    {
+        Table.Add(waiver);
+        return waiver;
+    }
+}
+
+/// <summary>A reason for which a check is left out.</summary>
+/// <param name="Reason">Worded to follow "because".</param>
+internal sealed record Waiver(string Id, CheckDefinition Check, string Reason)
+{
+    /// <summary>Decides from the calibration and the target file; null for a waiver that a check applies when it meets the case.</summary>
+    public Func<Conductor, bool>? Applies { get; init; }
+
+    /// <summary>Whether the check is applicable and was given up. Otherwise it does not apply to this system or to this test.</summary>
+    public bool Abandons { get; init; }
+
+    /// <summary>The part of the check that is left out; null for all of it.</summary>
+    public string? Question { get; init; }
+
+    /// <summary>Gives a more exact reason, or null.</summary>
+    public Func<Conductor, string?>? Explain { get; init; }
+
+    public bool AppliesTo(Conductor c) => Applies?.Invoke(c) is true;
+
+    public TrialOutcome.Skipped ToOutcome(Conductor c, string? detail = null) =>
+        new(Question ?? Check.Question, $"{Explain?.Invoke(c) ?? Reason}{(detail is null ? "" : $": {detail}")}")
+        {
+            Waiver = Id,
+            AbandonedCheck = Abandons ? Check.Id : null,
+        };
+}

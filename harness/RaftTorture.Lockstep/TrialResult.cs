@@ -1,0 +1,59 @@
+using RaftTorture.Checking.Checkers;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>What a trial knows about itself: whether it set up its scenario, and what was in its way.</summary>
+/// <remarks>Searches take it from the trial. Reports of stored runs read it back from the facts of <c>results.json</c>.</remarks>
+/// <param name="Summary">The evidence that the scenario was set up, or why it was not.</param>
+internal sealed record TrialResult(bool IsSetUp, string Summary)
+{
+    private const string UnresolvedFact = "unresolved", ObstacleFact = "obstacle";
+
+    private static readonly KeyValuePair<string, string>
+        ReachedFact = new("reached the test", "yes"), NoRestartFact = new("a node did not start again", "yes");
+
+    /// <summary>Whether the system, its target file or the machine lacks a prerequisite, so that another attempt is useless.</summary>
+    public bool IsUntestable { get; init; }
+
+    /// <summary>Whether the scenario got so far that a failure is charged to it.</summary>
+    public bool HasReachedTest { get; init; }
+
+    public bool HasFailedRestart { get; init; }
+
+    /// <summary>Why nobody knows whether the cluster is right, although nothing has failed; null if there is no such doubt.</summary>
+    public string? WhyUnresolved { get; init; }
+
+    /// <summary>Behaviours and answers of the system that may keep a scenario from being set up.</summary>
+    public IReadOnlyList<string> Obstacles { get; init; } = [];
+
+    public static TrialResult NotSetUp(string why) => new(IsSetUp: false, why);
+
+    public static TrialResult Untestable(string need) => NotSetUp(need) with { IsUntestable = true };
+
+    /// <returns>Null if the verdict is that of a run in real time, or of a cluster that did not start.</returns>
+    public static TrialResult? Read(Verdict trial) => RuleOutcome.SituationOf(trial) is not { Facts: var facts } situation ? null
+        : new(situation.Validity == Validity.Valid, situation.Summary)
+        {
+            IsUntestable = facts.Contains(RuleOutcome.Untestable),
+            HasReachedTest = facts.Contains(ReachedFact),
+            HasFailedRestart = facts.Contains(NoRestartFact),
+            WhyUnresolved = facts.FirstOrDefault(fact => fact.Key == UnresolvedFact).Value,
+            Obstacles = [.. facts.Where(fact => fact.Key == ObstacleFact).Select(fact => fact.Value)],
+        };
+
+    /// <param name="notes">Further facts, which only the report shows.</param>
+    public Verdict ToVerdict(params IEnumerable<KeyValuePair<string, string>> notes)
+    {
+        (bool IsPresent, KeyValuePair<string, string> Fact)[] facts =
+        [
+            (IsUntestable, RuleOutcome.Untestable), (HasFailedRestart, NoRestartFact), (HasReachedTest, ReachedFact),
+            .. notes.Select(note => (true, note)),
+            (WhyUnresolved is not null, new(UnresolvedFact, WhyUnresolved ?? "")),
+            .. Obstacles.Select(obstacle => (true, KeyValuePair.Create(ObstacleFact, obstacle))),
+        ];
+        return new(RuleOutcome.Situation, IsSetUp ? Validity.Valid : Validity.Unknown, Summary)
+        {
+            Facts = [.. facts.Where(each => each.IsPresent).Select(each => each.Fact)],
+        };
+    }
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Scenarios.Nodes;
+
+/// <summary>
+/// Finds the error that only the stuck nodes of a stalled cluster keep logging. It often names the cause, and decides nothing.
+/// </summary>
+internal static class RepeatedError
+{
+    private const string Fact = "repeated error";
+
+    /// <summary>
+    /// An error counts as repeated from this many lines on. Further kinds than the maximum are not counted, to bound the memory.
+    /// </summary>
+    private const int MinCount = 10, MaxKinds = 10_000;
+
+    /// <param name="part">Any part of a run's verdict. Only a stall changes, and only once.</param>
+    /// <param name="lines">Read only for a stall.</param>
+    public static Verdict AddTo(Verdict part, IReadOnlyList<string> nodes, IEnumerable<LogLine> lines)
+    {
+        if (part is not { Checker: LivenessVerdict.Name or LivenessVerdict.ProgressName, Validity: not Validity.Valid }
+            || part.Facts.Any(fact => fact.Key == Fact))
+            return part;
+
+        // If the verdict does not say which nodes are stuck, an error that some node never logs is the best evidence.
+        var stuck = LivenessVerdict.StuckNodes(part);
+        var errors = Count(lines).Where(error => error.Lines >= MinCount)
+            .Where(error => stuck.Length > 0 ? error.Nodes.IsSubsetOf(stuck) : error.Nodes.Count < nodes.Count);
+        if (errors.MaxBy(error => error.Lines) is not { } most)
+            return part;
+        var sentence = string.Create(
+            CultureInfo.InvariantCulture, $"only {string.Join(", ", most.Nodes)} logged this error, {most.Lines:N0} times: {most.First}");
+        return part with { Summary = $"{part.Summary}; {sentence}", Facts = [.. part.Facts, new(Fact, sentence)] };
+    }
+
+    /// <summary>
+    /// Groups the errors by their text without times and numbers. Every fault causes lost connections, so those are left out.
+    /// </summary>
+    private static OrderedDictionary<string, Error>.ValueCollection Count(IEnumerable<LogLine> lines)
+    {
+        var errors = new OrderedDictionary<string, Error>();
+        foreach (var line in lines.Where(line => LoggedError.Rank(line.Text) > 0 && !LogPatterns.LostConnection().IsMatch(line.Text)))
+        {
+            var message = LogPatterns.Shorten(LoggedError.MessageOf(line.Text));
+            var key = string.Concat(message.Where(char.IsLetter));
+            if (errors.Count < MaxKinds)
+                errors.TryAdd(key, new Error(message));
+            if (errors.TryGetValue(key, out var error))
+            {
+                error.Lines++;
+                error.Nodes.Add(line.Node);
+            }
+        }
+
+        return errors.Values;
+    }
+
+    private sealed record Error(string First)
+    {
+        public int Lines { get; set; }
+
+        public SortedSet<string> Nodes { get; } = new(StringComparer.Ordinal);
+    }
+}

@@ -1,0 +1,148 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Bugs that healing would cure are seen before it, and no bug switches off the check that finds it.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class CheckTests
+{
+    private const string Silence = "catch-up/behind: silent at message 1", Failover = "failover/unsent";
+
+    private static readonly Plan Three = new() { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
+
+    [Test]
+    public void A_commit_without_a_majority_is_found_although_the_calibration_saw_it_too()
+    {
+        var system = Operated.With("C03");
+        var rules = new RuleSearch(Three, [Rule.Find("one-vote")!]);
+
+        var (verdict, _, _) = Play(system, new Habits(), [Episode.Parse("catch-up/behind")], seed: 2);
+        MemoryCluster.Sweep(rules, _ => system, new Habits());
+
+        Assert.That(Ids(verdict), Is.EqualTo(["minority-commit"]));
+        Assert.That(rules.Ledger.Failures.Select(failure => failure.Id).Distinct(), Is.EqualTo(["minority-commit"]));
+    }
+
+    [TestCase(true, new[] { "stall-after-disk-error" })]
+    [TestCase(false, new string[0])]
+    public void A_leader_that_keeps_its_role_after_a_disk_error_is_found_before_its_restart(bool wedges, string[] ids)
+    {
+        var system = Plain with { WedgesAfterDiskError = wedges, HaltsAfterDiskError = true };
+        var rules = new RuleSearch(Three, [Rule.Find("durable-entry")!]);
+
+        var (verdict, _, _) = Play(system with { HasOperator = true }, "take-snapshot/leader: disk-error at disk 1", Plain);
+        MemoryCluster.Sweep(rules, _ => system, Plain.Measure());
+
+        Assert.That(Ids(verdict), Is.EqualTo(ids));
+        Assert.That(rules.Ledger.Failures.Select(failure => failure.Id).Distinct(), Is.EqualTo(ids));
+    }
+
+    [TestCase(false, new[] { "dead-connection" })]
+    [TestCase(true, new string[0])]
+    public void A_follower_behind_a_silent_connection_is_a_warning_unless_tcp_times_out(bool hasKeepalive, string[] warnings)
+    {
+        var (verdict, trial, _) = Play(Operated with { HasTcpKeepalive = hasKeepalive }, Silence, Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(Warnings(trial), Is.EqualTo(warnings));
+    }
+
+    [TestCase("dead-connection", Silence)]
+    public void The_target_file_turns_a_warning_into_a_failure(string check, string episode)
+    {
+        var (verdict, _, _) = Play(Operated with { ForgetsRequestsWhenDeposed = true, FailOn = check }, episode, Operated);
+
+        Assert.That(Ids(verdict), Is.EqualTo([check]));
+    }
+
+    [TestCase(1000, new string[0])]
+    [TestCase(1, new[] { "a-node-used-more-than-its-bounds" })]
+    public void A_resource_bound_holds_before_a_restart_releases_what_was_leaked(int bound, string[] ids)
+    {
+        var (verdict, _, _) = Play(Plain with { MaxOpenFiles = bound }, "catch-up/behind: all-power-cut at end", Plain);
+
+        Assert.That(Ids(verdict), Is.EqualTo(ids));
+    }
+
+    [Test]
+    public void Replicas_that_differ_from_the_start_leave_the_verdict_unknown()
+    {
+        var (system, search) = (Plain with { DigestHasNodeName = true }, new RuleSearch(Three, [Rule.Find("one-vote")!]));
+
+        MemoryCluster.Sweep(search, _ => system, new Habits());
+
+        Assert.That((search.Ledger.IsDecided("one-vote"), search.Ledger.Decide(countsNeeds: true)), Is.EqualTo((true, Validity.Unknown)));
+        Assert.That(search.Ledger.AbandonedChecks.Select(each => each.AbandonedCheck), Is.EqualTo(["digests"]));
+        Assert.That(search.Ledger.Decide(new VerdictPolicy { IsExpectedGap = gap => gap == "digests" }), Is.EqualTo(Validity.Valid));
+    }
+
+    [Test]
+    public void A_single_episode_whose_check_was_abandoned_is_unknown()
+    {
+        var (cluster, plan) =
+            (new MemoryCluster(Plain with { DigestHasNodeName = true }, 3, seed: 2), Three with { Episodes = [Failover] });
+
+        var verdict = cluster.Run(new EpisodeTrial(plan, cluster, new Habits()) { IsStandalone = true });
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown));
+    }
+
+    [TestCase(false, Validity.Unknown)]
+    [TestCase(true, Validity.Valid)]
+    public void An_abandoned_check_counts_only_if_it_never_ran_to_its_end(bool hasRun, Validity validity)
+    {
+        TrialOutcome[] outcomes =
+        [
+            new TrialOutcome.Passed(), new TrialOutcome.Skipped("", "") { AbandonedCheck = "availability" },
+            new TrialOutcome.Checked(hasRun ? "availability" : "digests"),
+        ];
+
+        Assert.That(new Ledger(outcomes.Select(each => new LedgerEntry("a", each))).Decide(countsNeeds: true), Is.EqualTo(validity));
+    }
+
+    [Test]
+    public void An_idle_group_is_woken_by_a_request_before_it_is_blamed()
+    {
+        var (verdict, _, _) = Play(Plain with { SleepsWithoutRequests = true }, "walk/three: cut-off leader +0", Plain);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+    }
+
+    [TestCase(1000, Validity.Valid)]
+    [TestCase(20, Validity.Invalid, Description = "a stall that short is no reason to exit")]
+    public void A_node_may_exit_while_its_disk_is_stalled_for_long(int stallMs, Validity validity)
+    {
+        var (verdict, _, _) =
+            Play(Plain with { ExitsAfterDiskStallMs = stallMs }, "catch-up/behind: hang at disk 1, timeouts node +0", Plain);
+
+        Assert.That(verdict.Validity, Is.EqualTo(validity), verdict.Summary);
+    }
+
+    [TestCase(true, Validity.Unknown)]
+    [TestCase(false, Validity.Invalid)]
+    public void An_exit_in_the_calibration_is_a_crash_unless_synchronized_clocks_prevent_it(bool helps, Validity validity)
+    {
+        var system = Plain with { MaxClockSkewMs = 1000, IgnoresWallClock = !helps };
+
+        var (verdict, _, _) = Play(system, new Habits(), [Episode.Parse(Failover)], seed: 2);
+
+        Assert.That(verdict.Validity, Is.EqualTo(validity), verdict.Summary);
+    }
+
+    [Test]
+    public void A_transfer_to_a_successor_that_the_system_picks_is_tested_if_the_target_file_says_so([Values] bool saysSo)
+    {
+        var (verdict, _, _) = Play(Operated with { PicksSuccessor = true, ChecksSuccessor = !saysSo }, "transfer/equal", Operated);
+
+        Assert.That(verdict.Validity, Is.EqualTo(saysSo ? Validity.Valid : Validity.Unknown), verdict.Summary);
+    }
+
+    private static IEnumerable<string> Ids(Verdict verdict) => TrialFailure.AllIn(verdict, null).Select(failure => failure.Id);
+
+    private static IEnumerable<string> Warnings(SteppedTrial trial) =>
+        trial.CheckOutcomes.OfType<TrialOutcome.Warned>().Select(e => e.Check);
+}

@@ -1,0 +1,147 @@
+using System.Runtime.CompilerServices;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.EpisodeTableTests;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Each waiver has a correct system that needs it: the system is not blamed, and the waiver is reported.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class WaiverTests
+{
+    private const string Undisturbed = "catch-up/behind", LongSilence = "walk/three: isolate second +99, writes leader +99, heal same +0";
+
+    private static readonly MemorySystem Basic = Plain with { HasOperator = true };
+
+    private static readonly Dictionary<Waiver, Case> Cases = new()
+    {
+        [Waivers.NoTerms] = new(Plain with { TermGaugeMs = 700 }),
+        [Waivers.RoleLags] = new(Plain with { ClaimsToLeadAtNewTerm = true }, "walk/three: isolate third +9, new-leader leader +9")
+        {
+            Nodes = 5,
+            Measured = Plain,
+        },
+        [Waivers.QuorumOff] = new(Basic.With("E10") with { ChecksMajority = false }, "walk/four"),
+        [Waivers.QuorumUnknown] = new(Plain with { NonVoter = "n4" }) { Nodes = 4, Measured = Plain },
+        [Waivers.QuorumShrank] = new(Basic with { RemovesAfterMs = 300 },
+            $"{LongSilence}, isolate third +99, writes leader +99, writes leader +99")
+        {
+            Nodes = 5,
+            Measured = Basic,
+        },
+        [Waivers.AppliedMayFall] = new(Plain with { ReportsLogLength = true, HasDigests = false }, "catch-up/deposed"),
+        [Waivers.AppliedDips] = new(Plain with { AppliedDipsAtVote = true }, "election/deposed") { Measured = Plain },
+        [Waivers.AppliedReset] = new(Plain with { FallsBackAsCandidate = true, RestartsAsCandidate = true },
+            "catch-up/behind: timeouts at message 1")
+        {
+            Measured = Plain,
+        },
+        [Waivers.AnySuccessor] = new(Basic with { PicksSuccessor = true, ChecksSuccessor = false }, "transfer/equal"),
+        [Waivers.TransferIsAsync] = new(Operated with { CommandDelayMs = 100 }, "transfer/equal"),
+        [Waivers.SuccessorLost] = new(Basic with { QuietAfterStartMs = 300 },
+            "walk/four second=restart third=restart: transfer fourth +99"),
+        [Waivers.SuccessorIgnored] = new(Operated with { LosesTransferToRequests = true, IgnoresSuccessor = true }, "transfer/equal"),
+        [Waivers.NonVoters] = new(Plain with { NonVoter = "n4", Voters = 3 }) { Nodes = 4, Measured = Plain },
+        [Waivers.NoMajority] = new(Plain with { NonVoter = "n4" }) { Nodes = 4, Measured = Plain },
+        [Waivers.VotersChanging] = new(Basic with { RemovesAfterMs = 1000 }, LongSilence) { Measured = Basic },
+        [Waivers.PartialPartition] = new(Plain, "catch-up/behind: hold-both at message 1"),
+        [Waivers.NoAppliedIndex] = new(Plain with { ReportsApplied = false }),
+        [Waivers.DigestConstant] = new(Plain with { FalseDigest = _ => "" }),
+        [Waivers.DigestsDiffer] = new(Plain with { DigestHasNodeName = true }),
+        [Waivers.WitnessDigest] = new(Basic with { Witness = "n3" }),
+        [Waivers.NoMemberLists] = new(Plain with { ListsOnlyAsLeader = true }),
+        [Waivers.MemberListsDiffer] = new(Plain with { ListsOnlyPeers = true }),
+        [Waivers.ChangeMayBeUndone] = new(Basic with { RemovalPollMs = 12_000 }, "members/remove-fourth")
+        {
+            Measured = Basic,
+            Learned = Commands.Remove,
+            Vary = (system, seed) => system with { RemovalPollMs = 11_000 + (100 * seed) },
+        },
+        [Waivers.NeverLeads] = new(Basic with { Witness = "n3" }),
+        [Waivers.NotElected] = new(Basic with { RemovesAfterMs = 1000 }, LongSilence) { Measured = Basic },
+        [Waivers.CommandUnreliable] =
+            new(Basic with { CommandPauseMs = 300_000 }, "catch-up/behind: snapshot at message 1") { Measured = Basic },
+        [Waivers.CommandBlocked] = new(Operated with { JoinsOnlyWithAllMembers = true }, "walk/four: remove third +40, remove fourth +40"),
+        [Waivers.ExitAfterDiskFault] = new(Plain, "catch-up/behind: disk-error at disk 1"),
+        [Waivers.ExitAfterRemoval] = new(Basic with { RemovesAfterMs = 1000, ExitsWhenRemoved = true }, LongSilence) { Measured = Basic },
+        [Waivers.ClockDrift] = new(Plain with { MaxClockSkewMs = 1000 }) { MeasuresItself = true },
+        [Waivers.IoUring] = new(Plain with { UsesIoUring = true }),
+        [Waivers.DiskFaultMissed] = new(Plain with { HasVisibleFlushes = false }),
+    };
+
+    private static IEnumerable<string> EachWaiver => Waivers.All.Select(waiver => waiver.Id);
+
+    /// <remarks>Some waivers depend on the timeouts that the nodes draw, so seeds are tried until one has it. None may fail.</remarks>
+    [TestCaseSource(nameof(EachWaiver))]
+    public void A_correct_system_needs_the_waiver(string id)
+    {
+        var known = Cases[Waivers.All.Single(waiver => waiver.Id == id)];
+        var (system, episode) = known;
+
+        Assert.That(Enumerable.Range(1, 30).Any(IsReported), Is.True);
+
+        bool IsReported(int seed)
+        {
+            var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [episode], Nodes = ["n1", "n2", "n3"] };
+            var count = known.Nodes ?? Episode.NodesFor(plan).Length;
+            plan = plan with { Nodes = [.. Enumerable.Range(1, count).Select(n => $"n{n}")] };
+            var habits = known.MeasuresItself ? new Habits() : (known.Measured ?? system).Measure();
+            if (known.Learned is { } command)
+                habits = habits with { CommandNs = habits.CommandNs.Add(command, Habits.MsNs) };
+            var cluster = new MemoryCluster(known.Vary(system, seed), plan.Nodes.Length, (ulong)seed);
+            var trial = new EpisodeTrial(plan, cluster, habits);
+            var verdict = cluster.Run(trial);
+            Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), $"{verdict.Summary}\n{string.Join('\n', cluster.Story)}");
+            return trial.SkippedChecks.Any(skipped => skipped.Waiver == id);
+        }
+    }
+
+    [Test]
+    public void A_plain_raft_needs_no_waiver_and_completes_every_check_that_can_be_abandoned()
+    {
+        var outcomes = Play(Operated, Operated.Measure(), [Episode.Parse(Undisturbed), Episode.Parse("transfer/equal"),
+            Episode.Parse("members/remove: lost at message 1")], seed: 2).Trial.CheckOutcomes.ToList();
+
+        string[] onlyForTheSystem = [DigestCheck.Definition.Id, MemberListCheck.Definition.Id, Waivers.Exits.Id];
+        var abandonable = Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id).Except(onlyForTheSystem);
+        Assert.That(outcomes.OfType<TrialOutcome.Skipped>(), Is.Empty);
+        Assert.That(outcomes.OfType<TrialOutcome.Checked>().Select(each => each.Check), Is.EquivalentTo(abandonable));
+    }
+
+    /// <remarks>Run it with <c>RAFTTORTURE_UPDATE_DOCS=1</c> to rewrite the table.</remarks>
+    [Test]
+    public void The_manual_lists_every_waiver()
+    {
+        const string header = "| check | what is left out | because | abandons |\n|---|---|---|---|\n";
+        var path = PathOf("docs/guide/fuzz.md");
+        var page = File.ReadAllText(path).ReplaceLineEndings("\n");
+        var start = page.IndexOf(header, StringComparison.Ordinal) + header.Length;
+        var rows = Waivers.All.Select(waiver =>
+            $"| `{waiver.Check.Id}` | {waiver.Question ?? waiver.Check.Question} | {waiver.Reason} | {(waiver.Abandons ? "yes" : "")} |\n");
+        var generated = page[..start] + string.Concat(rows) + page[page.IndexOf("\n## ", start, StringComparison.Ordinal)..];
+        if (Environment.GetEnvironmentVariable("RAFTTORTURE_UPDATE_DOCS") == "1")
+            File.WriteAllText(path, page = generated);
+
+        Assert.That(page, Is.EqualTo(generated));
+    }
+
+    private static string PathOf(string file, [CallerFilePath] string here = "") =>
+        Path.Combine(Path.GetDirectoryName(here)!, "../..", file);
+
+    private sealed record Case(MemorySystem System, string Episode = Undisturbed)
+    {
+        /// <summary>The system whose calibration is used, if its own would switch the check off before the episode.</summary>
+        public MemorySystem? Measured { get; init; }
+
+        public bool MeasuresItself { get; init; }
+
+        public int? Nodes { get; init; }
+
+        /// <summary>A command that has worked in an earlier test.</summary>
+        public string? Learned { get; init; }
+
+        public Func<MemorySystem, int, MemorySystem> Vary { get; init; } = (system, _) => system;
+    }
+}
