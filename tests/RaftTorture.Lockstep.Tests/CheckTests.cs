@@ -41,6 +41,16 @@ internal sealed class CheckTests
         Assert.That(rules.Ledger.Failures.Select(failure => failure.Id).Distinct(), Is.EqualTo(ids));
     }
 
+    [TestCase(true, new[] { "unanswered-request" })]
+    [TestCase(false, new string[0])]
+    public void A_request_that_a_deposed_leader_forgets_is_a_warning(bool forgets, string[] warnings)
+    {
+        var (verdict, trial, _) = Play(Plain with { ForgetsRequestsWhenDeposed = forgets }, Failover, Plain);
+
+        Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
+        Assert.That(Warnings(trial), Is.EqualTo(warnings));
+    }
+
     [TestCase(false, new[] { "dead-connection" })]
     [TestCase(true, new string[0])]
     public void A_follower_behind_a_silent_connection_is_a_warning_unless_tcp_times_out(bool hasKeepalive, string[] warnings)
@@ -51,12 +61,25 @@ internal sealed class CheckTests
         Assert.That(Warnings(trial), Is.EqualTo(warnings));
     }
 
+    [TestCase("unanswered-request", Failover)]
     [TestCase("dead-connection", Silence)]
     public void The_target_file_turns_a_warning_into_a_failure(string check, string episode)
     {
         var (verdict, _, _) = Play(Operated with { ForgetsRequestsWhenDeposed = true, FailOn = check }, episode, Operated);
 
         Assert.That(Ids(verdict), Is.EqualTo([check]));
+    }
+
+    [Test]
+    public void A_search_records_a_warning_once_and_stays_valid()
+    {
+        var (search, trials) = (new FuzzSearch(Three, new EpisodeSearch(Activity.Select([Failover]), seed: 1)), 0);
+
+        MemoryCluster.Sweep(search, _ => Plain with { ForgetsRequestsWhenDeposed = true }, Plain.Measure(), (_, _) => ++trials == 2);
+
+        var warning = search.Ledger.Entries.Single(entry => entry.Outcome is TrialOutcome.Warned);
+        Assert.That((warning.Count, search.Ledger.Decide(countsNeeds: true)), Is.EqualTo((1, Validity.Valid)));
+        Assert.That(search.Ledger.Warnings.Single().Command, Is.EqualTo($"fuzz --episode '{Failover}'"));
     }
 
     [TestCase(1000, new string[0])]

@@ -31,6 +31,7 @@ internal sealed class ClusterChecks
         CommandCheck.Definition,
         DiskErrorCheck.Definition,
         DeadConnectionCheck.Definition,
+        UnansweredRequestCheck.Definition,
         ResourceCheck.Definition,
     ];
 
