@@ -51,7 +51,7 @@ public static class LivenessVerdict
         };
         var killed = exits.Where(exit => exit.IsFromOutside && exit.Code != 0).Select(exit => exit.Node).Distinct().ToList();
         var left = exits.Where(exit => exit.IsFromOutside && exit.Code == 0).Select(exit => exit.Node).Distinct().ToList();
-        return (complaint, isHealed) switch
+        var verdict = (complaint, isHealed) switch
         {
             (null, _) when writes == Validity.Unknown => new Verdict(
                 Name,
@@ -63,6 +63,8 @@ public static class LivenessVerdict
             (_, true) => Stuck(complaint, limitSeconds),
             (_, false) => new Verdict(Name, Validity.Unknown, $"{complaint}, but not every heal was confirmed"),
         };
+        var stuck = behindNodes.Count > 0 ? behindNodes : silentNodes;
+        return stuck.Count == 0 ? verdict : verdict with { Facts = [.. stuck.Select(node => KeyValuePair.Create(StuckFact, node))] };
     }
 
     /// <summary>Says how far each node got that did not catch up, or that it did not answer at all.</summary>
@@ -75,15 +77,14 @@ public static class LivenessVerdict
         return behind.Count == 0 ? verdict : verdict with
         {
             Summary = $"{verdict.Summary}; {string.Join(", ", lags.Concat(silent))}",
-            Facts = lags.Length == 0 ? []
-                : [new(LagFact, string.Join(", ", lags)), .. behind.Select(node => KeyValuePair.Create(StuckFact, node))],
+            Facts = lags.Length == 0 ? verdict.Facts : [new(LagFact, string.Join(", ", lags)), .. verdict.Facts],
         };
     }
 
     /// <summary>How far the nodes got that answered but did not catch up, as text; null if there were none.</summary>
     public static string? Lags(Verdict liveness) => liveness.Facts.FirstOrDefault(fact => fact.Key == LagFact).Value;
 
-    /// <summary>The nodes that did not catch up; empty if that is not known.</summary>
+    /// <summary>The nodes that did not catch up, or else those that served no client; empty if that is not known.</summary>
     internal static string[] StuckNodes(Verdict liveness) =>
         [.. liveness.Facts.Where(fact => fact.Key == StuckFact).Select(fact => fact.Value)];
 

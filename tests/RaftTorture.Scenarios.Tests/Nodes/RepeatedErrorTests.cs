@@ -24,11 +24,12 @@ public class RepeatedErrorTests
     }
 
     [Test]
-    public void The_error_of_a_node_that_is_not_stuck_is_left_out()
+    public void The_error_of_a_node_that_is_not_stuck_is_left_out([Values] bool isBehind)
     {
-        var stall = Stall with { Facts = [new("stuck", "n2")] };
+        var stall = LivenessVerdict.Of(20, isHealed: true, isBehind ? ["n2"] : [], isBehind ? [] : ["n2"], []);
 
-        Assert.That(RepeatedError.AddTo(stall, Nodes, Lines(Error, 100, "n3")), Is.SameAs(stall));
+        Assert.That(RepeatedError.AddTo(stall, Nodes, Lines(Error, 100, "n2", "n3")), Is.SameAs(stall));
+        Assert.That(RepeatedError.AddTo(stall, Nodes, Lines(Error, 100, "n2")).Facts, Has.Count.EqualTo(stall.Facts.Count + 1));
     }
 
     [TestCase(Error, 0)]
