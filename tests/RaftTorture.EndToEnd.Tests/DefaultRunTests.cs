@@ -42,7 +42,8 @@ public class DefaultRunTests
     {
         Need.Namespaces();
         using var run = TortureRun.StartBlackBox(
-            "--mutant", "Q02", "--node-count", "3", "--time-limit", "10", "--nemesis", "paced,partition", "--jobs", "1", "--test-count", "20");
+            "--mutant", "Q02", "--node-count", "3", "--time-limit", "10", "--nemesis", "paced,partition",
+            "--jobs", "1", "--test-count", "20");
         await run.UntilAsync(() => HasFoundMutant(run.Store), "a violation");
 
         Signals.Interrupt(run.Process.Id);

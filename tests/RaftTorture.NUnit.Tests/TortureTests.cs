@@ -60,7 +60,8 @@ public sealed class TortureTests
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
 
         var verdict = await Torture.ValidateAsync(
-            () => Raft(read: ReadOnlyAtLeaderAsync, reportsLeader: true), TimeSpan.FromMinutes(20), new() { Seed = 1, StopAtViolation = true });
+            () => Raft(read: ReadOnlyAtLeaderAsync, reportsLeader: true), TimeSpan.FromMinutes(20),
+            new() { Seed = 1, StopAtViolation = true });
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid), verdict.Summary);
         Assert.That(File.ReadAllText(Torture.Attachments(verdict).Single()), Does.Contain("seen by"));

@@ -14,7 +14,7 @@ public static class BeyondSdk
     /// <summary>Null if slow tests run.</summary>
     internal static string? WhyNotSlow => IsOn ? null : $"is slow: run it with {Variable}=1";
 
-    /// <summary>Skips the test unless the variable is 1, as it is in the full tier. So <c>dotnet test</c> takes the same few minutes on every machine.</summary>
+    /// <summary>Skips the test unless the variable is 1, as in the full tier. So <c>dotnet test</c> is the same everywhere.</summary>
     public static void SkipUnlessOn(string what)
     {
         if (!IsOn)
@@ -62,7 +62,7 @@ public sealed class SlowCaseAttribute : TestCaseAttribute
     }
 }
 
-/// <summary>A test of a main path that is too slow for <c>dotnet test</c>, or needs more than the SDK. The quick tier runs it too.</summary>
+/// <summary>A test of a main path that is slow, or needs more than the SDK. The quick tier runs it after <c>dotnet test</c>.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SmokeAttribute : CategoryAttribute;
 
