@@ -20,6 +20,9 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>The finding of an earlier campaign that it runs again; null for a new seed.</summary>
     public KnownFinding? Known { get; init; }
 
+    /// <summary>Of a sweep of known findings, as it is run: all that it replays. Empty for any other case.</summary>
+    public IReadOnlyList<KnownFinding> Replays { get; init; } = [];
+
     /// <summary>Null unless the campaign is a <see cref="Validation"/>. The world is that of its paced runs, for all methods.</summary>
     public Method? Method { get; init; }
 
@@ -35,7 +38,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
     /// <summary>Of a search of <c>fuzz</c>, as it is run: the episodes that earlier ones have tried.</summary>
     public IReadOnlyList<string> Tried { get; init; } = [];
 
-    /// <summary>Of a search of <c>fuzz</c>, as it is run: the ids of findings that need no shrinking, because they have a story.</summary>
+    /// <summary>Of a search of <c>fuzz</c>, as it is run: the ids of the findings that are expected, or were explained before.</summary>
     public IReadOnlyList<string> Explained { get; init; } = [];
 
     /// <summary>

@@ -70,6 +70,11 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Method>? Methods { get; init; }
 
+    /// <summary>Whether it is a <see cref="Retest"/>.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool IsRetest { get; init; }
+
     /// <summary>Of a <see cref="Validation"/>: the kinds of its runs besides the default; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -100,6 +105,10 @@ public sealed record CampaignPlan
         var defaults = (Defaults ?? new()) with { FirstSeed = seed, Known = known.Length == 0 ? null : known };
         return _firstSeed is null ? this with { Defaults = defaults } : this;
     }
+
+    /// <summary>The plan with saved reproducers among its known findings. They replace those of the trend with the same id.</summary>
+    public CampaignPlan WithSaved(IReadOnlyList<KnownFinding> saved) => saved.Count == 0 ? this
+        : this with { Defaults = (Defaults ?? new()) with { Known = [.. saved.UnionBy(Known ?? [], finding => finding.Signature)] } };
 
     /// <summary>The plan with the pairs that its searches leave out. Unchanged if it names its first seed.</summary>
     internal CampaignPlan ContinueAfter(IReadOnlyList<string>? tried) =>

@@ -1,10 +1,32 @@
+using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Plans;
+
 namespace RaftTorture.Campaigns;
 
-/// <summary>Makes a finding of the sightings of each id, and guesses which findings have one cause. That shapes only the page.</summary>
+/// <summary>Makes a finding of the sightings of each id, and puts the findings that look like one bug into one entry of the report.</summary>
+/// <remarks>Entries only shape the report. Each id keeps its own place in the verdict, under <c>expected</c> and in the trend.</remarks>
 internal static class FindingGroups
 {
     /// <param name="played">The number of cases that have ended.</param>
+    /// <returns>Entry by entry, in the order in which to fix them. The first finding of an entry gives it its title.</returns>
     public static IEnumerable<FoundBug> Group(ValidationLedger ledger, IReadOnlyList<ShrunkFailure> stories, int played)
+    {
+        var entries = new List<List<FoundBug>>();
+        foreach (var finding in FindingsOf(ledger, stories, played).OrderBy(RankAsTitle).ThenBy(finding => finding.First.Number))
+        {
+            var alike = entries.FindAll(entry => entry[0].Expected is null == finding.Expected is null);
+            var entry = alike.Find(entry => entry.Exists(other => HaveOneCause(finding, other)))
+                ?? alike.Find(entry => entry.Exists(other => MayBeSymptomOf(finding, other)));
+            if (entry is null)
+                entries.Add([finding]);
+            else
+                entry.Add(finding with { GroupedUnder = entry[0].Id });
+        }
+
+        return entries.OrderBy(RankToFix).SelectMany(entry => entry);
+    }
+
+    private static IEnumerable<FoundBug> FindingsOf(ValidationLedger ledger, IReadOnlyList<ShrunkFailure> stories, int played)
     {
         var byId = ledger.Sightings.ToLookup(each => each.Seen.Id, each => (each.Case, Result: each.Result with
         {
@@ -16,33 +38,55 @@ internal static class FindingGroups
         }));
         return byId.Select(same =>
         {
-            // The story of a trial has every move that matters. That of a run has only what was seen from outside.
-            var runs = same.OrderBy(each => each.Case.Method is not (Method.Rules or Method.Fuzz))
+            // The timeline of a trial has every step that matters. That of a run has only what was seen from outside.
+            var runs = same.OrderBy(each => (each.Result.Sighting!.Trigger is not { IsTested: true }, each.Result.Sighting.Rate is null))
+                .ThenBy(each => each.Case.Method is not (Method.Rules or Method.Fuzz))
                 .ThenBy(each => each.Result.Sighting!.IsSecondary).ThenBy(each => each.Result.Sighting!.Story.Count).ToList();
             var shrunk = runs.Where(each => !each.Result.Sighting!.IsSecondary && each.Case.Method == runs[0].Case.Method)
                 .SelectMany(each => stories.Where(story => story.Case == each.Case.Number));
             return new FoundBug([new(same.Key, runs, Reruns: [], shrunk.FirstOrDefault())], played, IsControl: false)
             {
                 Expected = ledger.WhyExpected(same.Key),
-                LikelyFrom = RootOf(same.Key) is var root && root != same.Key ? root : null,
             };
         });
-
-        // A finding follows from another only if each of its sightings has an explanation. In a cycle, the first id is the root.
-        string RootOf(string id)
-        {
-            var chain = new List<string> { id };
-            while (byId[chain[^1]].Select(each => Explanation(each.Result.Sighting!)).ToList() is var others && !others.Contains(null))
-            {
-                if (chain.Contains(others[0]!))
-                    return chain.Skip(chain.IndexOf(others[0]!)).Min(StringComparer.Ordinal)!;
-                chain.Add(others[0]!);
-            }
-
-            return chain[^1];
-        }
-
-        string? Explanation(Sighting seen) =>
-            seen.ExplainedBy.Prepend(seen.Cause.Id).FirstOrDefault(id => id != seen.Id && byId.Contains(id));
     }
+
+    /// <summary>A broken rule names its cause best. It comes before the rules that follow from it.</summary>
+    private static (int, int, Harm) RankAsTitle(FoundBug finding) =>
+        (RuleOf(finding) is not null ? 0 : IsExplained(finding) ? 1 : 2, OriginsOf(RuleOf(finding)).Count(), finding.Harm);
+
+    /// <summary>A failure without any fault ends all other tests. Then come the worst, and of those the easiest to trigger.</summary>
+    private static (bool, bool, bool, Harm, int) RankToFix(List<FoundBug> entry) => (
+        entry[0].Expected is not null, !IsExplained(entry[0]), entry[0].Trigger is not { IsTested: true, Classes: TriggerClass.None },
+        entry.Min(finding => finding.Harm), entry[0].Trigger?.Classes.Count() ?? 0);
+
+    /// <summary>Whether one test had both, a rule follows from the other, or experiments have given both the same trigger.</summary>
+    private static bool HaveOneCause(FoundBug finding, FoundBug other)
+    {
+        if (finding.Result.Directory is { Length: > 0 } directory && SightingsOf(other).Any(seen => seen.Directory == directory))
+            return true;
+        if (RuleOf(other) is { } rule && (RuleOf(finding) == rule || OriginsOf(RuleOf(finding)).Contains(rule)))
+            return true;
+        return finding.Trigger is { IsTested: true } trigger && trigger.Classes == other.Trigger?.Classes
+            && (other.Trigger.IsTested || RuleOf(other)?.Prevents.Contains(finding.Harm) is true);
+    }
+
+    /// <summary>A failure that nothing has narrowed down goes with one that does the same harm, and whose trigger it contains.</summary>
+    /// <remarks>Crashes with different errors are told apart by those.</remarks>
+    private static bool MayBeSymptomOf(FoundBug finding, FoundBug other) =>
+        !IsExplained(finding) && finding.Harm != Harm.NodeEnds && finding.Harm == other.Harm && finding.Trigger is { } own
+        && (IsExplained(other)
+            ? own.Classes.WithImplied().HasFlag(other.Trigger?.Classes ?? TriggerClass.None)
+            : SymptomOf(finding) == SymptomOf(other));
+
+    private static string SymptomOf(FoundBug finding) => Triggers.ParseId(finding.Id)?.Symptom ?? finding.Id;
+
+    private static bool IsExplained(FoundBug finding) => finding.Result.Sighting!.IsExplained;
+
+    private static Rule? RuleOf(FoundBug finding) => Rule.Find(finding.Result.Sighting!.BrokenRule);
+
+    private static IEnumerable<Rule> OriginsOf(Rule? rule) =>
+        (rule?.FollowsFrom ?? []).Select(Rule.Find).SelectMany(origin => OriginsOf(origin).Prepend(origin!));
+
+    private static IEnumerable<Sighting> SightingsOf(FoundBug finding) => finding.Seen[0].Runs.Select(each => each.Result.Sighting!);
 }

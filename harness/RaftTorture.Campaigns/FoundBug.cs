@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
@@ -15,8 +16,11 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     /// <summary>Why the target file expects this finding of a validation; null if it does not.</summary>
     public string? Expected { get; init; }
 
-    /// <summary>The id of another finding of the validation that may have the same cause; null for none. That is a guess.</summary>
-    public string? LikelyFrom { get; init; }
+    /// <summary>The id of the finding in whose entry of the report it stands; null if it is the first of its entry.</summary>
+    public string? GroupedUnder { get; init; }
+
+    /// <inheritdoc cref="Sighting.Trigger"/>
+    public TriggerEvidence? Trigger => Result.Sighting?.Trigger;
 
     /// <summary>The worst that a validation has seen of it.</summary>
     public Harm Harm => Seen.SelectMany(seen => seen.Runs).Min(run => run.Result.Sighting?.Harm ?? Harm.Other);

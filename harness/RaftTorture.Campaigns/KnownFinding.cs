@@ -1,4 +1,7 @@
+using System.Globalization;
 using System.Text.Json.Serialization;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
 
 namespace RaftTorture.Campaigns;
 
@@ -30,6 +33,22 @@ public sealed record KnownFinding(string World, string System, string Signature,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FailureRate? Rate { get; init; }
 
+    /// <summary>See <see cref="Sighting.Title"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Title { get; init; }
+
+    /// <summary>See <see cref="Sighting.Trigger"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TriggerEvidence? Trigger { get; init; }
+
+    /// <summary>Of the real-time run that showed it; null for any other finding, and in trends of earlier versions.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? TimeLimitSeconds { get; init; }
+
+    /// <summary>Whether it was read from a reproducer that the user has saved.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSaved { get; init; }
+
     /// <summary>In a plan: how many more replays must pass before it is gone; null in the plans of earlier versions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? PassesLeft { get; init; }
@@ -51,9 +70,16 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>The known findings of a plan, each as often as it is replayed. Each has a turn before any has a second.</summary>
     internal static IEnumerable<KnownFinding> InTurns(CampaignPlan plan) =>
         from finding in plan.Known ?? []
-        from turn in Enumerable.Range(0, finding.ReplaysOfNight)
+        from turn in Enumerable.Range(0, plan.IsRetest ? finding.PassesLeft ?? 1 : finding.ReplaysOfNight)
         orderby finding.PassesLeft is null ? 0 : turn
         select finding;
+
+    /// <summary>The <see cref="Flags"/> of a finding of <c>fuzz</c>.</summary>
+    public static string[] FlagsOf(IEnumerable<string> episodes, int? snapshotThreshold) =>
+        [.. episodes.SelectMany(episode => (string[])["--episode", episode]), .. Flag("--snapshot-threshold", snapshotThreshold)];
+
+    /// <summary>The <see cref="Flags"/> of a finding in the scenario of a rule.</summary>
+    public static string[] FlagsOf(Rule rule, int? trial) => ["--rule", rule.Name, .. Flag("--trial", trial)];
 
     public static KnownFinding Create(FoundBug bug, CampaignSummary outcome)
     {
@@ -64,7 +90,11 @@ public sealed record KnownFinding(string World, string System, string Signature,
         {
             Rate = before is not null && outcome.ReplaysOf(before) is { Failed: > 0 } replays
                 ? new(replays.Failed + (before.Rate?.Failed ?? 0), replays.Runs + (before.Rate?.Runs ?? 0))
-                : shrunk?.Rate ?? bug.Result.Sighting?.Rate ?? reruns ?? before?.Rate,
+                : shrunk?.Rate ?? bug.Result.Sighting?.Rate ?? reruns ?? before?.Rate ?? ShareOfRuns(bug, outcome),
+            Title = bug.Result.Sighting?.Title,
+            Trigger = bug.Trigger,
+            TimeLimitSeconds = first.Method != Campaigns.Method.Run ? null
+                : first.Known?.TimeLimitSeconds ?? Validation.TimeLimitSeconds(plan, Campaigns.Method.Run),
             Workload = first.Workload,
             Nemesis = first.Nemesis,
             Nodes = first.NodesIn(plan),
@@ -72,5 +102,36 @@ public sealed record KnownFinding(string World, string System, string Signature,
             Flags = bug.Result.Sighting?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
             Method = bug.Result.Sighting?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
         };
+    }
+
+    /// <summary>Whether the same test shows both.</summary>
+    internal bool SharesReplayWith(KnownFinding other) =>
+        (Method, Plan) == (other.Method, other.Plan) && Flags.SequenceEqual(other.Flags)
+        && (Plan is not null || Flags.Count > 0 || (Seed, Workload, Nemesis, Nodes) == (other.Seed, other.Workload, other.Nemesis, other.Nodes));
+
+    /// <summary>For a finding in lockstep. A validation leaves some of the passes of a rare one to the next nights.</summary>
+    internal Replay ToReplay(bool isRetest = false)
+    {
+        var flags = Flags.Chunk(2).ToLookup(pair => pair[0], pair => pair[^1]);
+        return new(Signature, isRetest ? PassesLeft ?? 1 : ReplaysOfNight)
+        {
+            Episodes = [.. flags["--episode"].Select(Episode.Parse)],
+            Rule = Rule.Find(flags["--rule"].FirstOrDefault()),
+            Trial = Number("--trial"),
+            SnapshotThreshold = Number("--snapshot-threshold"),
+            Trigger = IsSaved || Method == Campaigns.Method.Rules || Trigger is { IsTested: true } ? Trigger : null,
+        };
+
+        int? Number(string flag) => int.TryParse(flags[flag].FirstOrDefault(), CultureInfo.InvariantCulture, out var n) ? n : null;
+    }
+
+    private static string[] Flag(string name, int? value) => value is { } number ? [name, number.ToString(CultureInfo.InvariantCulture)] : [];
+
+    /// <summary>A finding that most runs of a validation had needs fewer replays than one whose rate is unknown.</summary>
+    private static FailureRate? ShareOfRuns(FoundBug bug, CampaignSummary outcome)
+    {
+        var failed = bug.Seen.SelectMany(seen => seen.Runs).Where(run => run.Case is { Method: Campaigns.Method.Run, Known: null });
+        var share = new FailureRate(failed.DistinctBy(run => run.Case.Number).Count(), outcome.Answer?.ResultsOf(Campaigns.Method.Run).Count ?? 0);
+        return share.Failed > 1 && FailureRate.PassesToClear(share) < FailureRate.PassesToClear(null) ? share : null;
     }
 }

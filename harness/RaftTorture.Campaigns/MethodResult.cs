@@ -32,6 +32,10 @@ public sealed record MethodResult
     /// <summary>At least one for each different failure.</summary>
     public IReadOnlyList<Sighting> Sightings { get; init; } = [];
 
+    /// <summary>Of a sweep that replays known findings: one for each. Null for any other case.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ReplayResult>? Replays { get; init; }
+
     /// <summary>Its rules, activities or strikes; of the check of a description, the lines of its steps if one was wrong.</summary>
     public IReadOnlyList<TestedItem> Items { get; init; } = [];
 
@@ -74,7 +78,7 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
 
 /// <summary>A failure as one method has met it.</summary>
 /// <param name="Where">The rule, the episode, the seed or the strike.</param>
-/// <param name="Cause">What it is called on the page. That may be a guess.</param>
+/// <param name="Cause">The broken rule or the crash; for a real-time run it may be a guess.</param>
 /// <param name="Story">Its last sentence is the failure.</param>
 /// <param name="Directory">Its run or trial, relative to the campaign's directory.</param>
 /// <param name="Repeat">The command that shows it again.</param>
@@ -83,17 +87,38 @@ public sealed record Sighting(string Where, LikelyCause Cause, IReadOnlyList<str
     /// <summary>Made from what was observed. Sightings with the same id are one finding.</summary>
     public string Id { get => field ?? Cause.Id; init; }
 
-    /// <summary>The id that earlier versions gave it, which target files and trends may still have.</summary>
-    public string FormerId { get => field ?? Cause.Id; init; }
+    /// <summary>The symptom that was observed, and the trigger if that was tested.</summary>
+    public string Title { get => field ?? Cause.Sentence; init; }
+
+    /// <summary>The ids that earlier versions gave it, which target files and trends may still have.</summary>
+    public IReadOnlyList<string> FormerIds { get => field ?? [FormerId ?? Cause.Id]; init; }
+
+    /// <summary>Only journals of earlier versions have it, and keep it when they are merged.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FormerId { get; init; }
+
+    /// <inheritdoc cref="FormerId"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ExplainedBy { get; init; }
+
+    /// <summary>Null in journals of earlier versions.</summary>
+    public TriggerEvidence? Trigger { get; init; }
+
+    /// <summary>The name of the rule that it breaks; null for any other failure.</summary>
+    public string? BrokenRule { get; init; }
+
+    /// <summary>Whether experiments have shown what it takes.</summary>
+    [JsonIgnore]
+    public bool IsExplained => BrokenRule is not null || Trigger is { IsTested: true };
+
+    /// <summary>What the faults and answers of a real-time run suggest as its cause; null for nothing.</summary>
+    public string? Guess { get; init; }
 
     public Harm Harm { get; init; } = Harm.Other;
 
     /// <summary>How often its trial failed when it was run again; null if that was not measured.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FailureRate? Rate { get; init; }
-
-    /// <summary>The ids of causes that would have this effect. The page points to one that was found. It excuses nothing.</summary>
-    public IReadOnlyList<string> ExplainedBy { get; init; } = [];
 
     /// <summary>The file in that directory which shows the failure.</summary>
     public string Report { get; init; } = "report.html";

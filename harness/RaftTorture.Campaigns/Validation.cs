@@ -79,6 +79,12 @@ public static class Validation
                 Nemesis = finding.Nemesis,
                 Known = finding,
             };
+        if (plan.IsRetest)
+        {
+            var checks = plan.Known!.Where(finding => finding.Method == Method.Check).Max(finding => finding.PassesLeft) ?? 0;
+            return Enumerable.Repeat(first with { Method = Method.Check }, checks).Concat(known);
+        }
+
         var runs = RunsOfRound * Math.Clamp(plan.BudgetMinutes / DefaultMinutes, 1, 4);
         var rounds =
             from round in Enumerable.Range(0, plan.Seeds / runs)

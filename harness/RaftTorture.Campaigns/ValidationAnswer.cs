@@ -15,7 +15,7 @@ public sealed class ValidationAnswer
     private readonly CampaignPlan _plan;
     private readonly Shard _shard;
     private readonly ILookup<Method, CaseResult> _results;
-    private readonly ILookup<string, CaseResult> _replays;
+    private readonly ReplayTally _replays;
     private readonly Expectations _expected;
     private readonly ValidationLedger _ledger;
 
@@ -26,22 +26,42 @@ public sealed class ValidationAnswer
         (_plan, _shard, _expected) = (plan, shard, plan.Expected ?? Expectations.None);
         (CampaignCase Case, CaseResult Result)[] ended = [.. cases.Where(each => each.Result is not null).Select(e => (e.Case, e.Result!))];
         _results = ended.Where(each => each.Case.Known is null).ToLookup(each => each.Case.Method!.Value, each => each.Result);
-        _replays = ended.Where(each => each.Case is { Known: not null, Method: not Method.Points })
-            .ToLookup(each => each.Case.Known!.Signature, each => each.Result);
+        _replays = new(ended);
+        var decided = (plan.Known ?? []).Select(known => (known, _replays.Of(known).FailedAgainAs))
+            .Where(each => each.FailedAgainAs is not null || _replays.IsFixed(each.known)).DistinctBy(each => each.known.Signature);
         var byNumber = ended.ToDictionary(each => each.Case.Number, each => each.Case);
-        _ledger = new([.. journal.Results.Where(line => byNumber.ContainsKey(line.Case)).Select(e => (byNumber[e.Case], e))], _expected);
+        _ledger = new(
+            [.. journal.Results.Where(line => byNumber.ContainsKey(line.Case)).Select(e => (byNumber[e.Case], e))], _expected,
+            decided.ToDictionary(each => each.known.Signature, each => each.FailedAgainAs));
         (Rules, Activities, Strikes) = (Merge(Method.Rules), Merge(Method.Fuzz), Merge(Method.Points));
-        Findings =
-        [
-            .. FindingGroups.Group(_ledger, journal.Stories, ended.Length).OrderBy(finding => finding.Expected is not null)
-                .ThenBy(finding => finding.Harm).ThenBy(finding => finding.LikelyFrom is not null).ThenBy(finding => finding.First.Number),
-        ];
+        Findings = [.. FindingGroups.Group(_ledger, journal.Stories, ended.Length)];
         HasUnexpected = _ledger.HasUnexpected;
-        Gaps = Unlock.Find(this, [.. _results[Method.Fuzz].SelectMany(result => result.Details?.Lacks ?? [])]);
+        Gaps = IsRetest ? [] : Unlock.Find(this, [.. _results[Method.Fuzz].SelectMany(result => result.Details?.Lacks ?? [])]);
     }
 
-    /// <summary>One for each id, the worst first, and the expected ones last. The first sighting of each has its shortest story.</summary>
+    /// <summary>One for each id, in the order of the <see cref="Entries"/>. The first sighting of each explains it best.</summary>
     public IReadOnlyList<FoundBug> Findings { get; }
+
+    /// <summary>The findings that look like one bug, in the order in which to fix them. The expected ones come last.</summary>
+    public IReadOnlyList<IReadOnlyList<FoundBug>> Entries =>
+        [.. Findings.GroupBy(finding => finding.GroupedUnder ?? finding.Id).Select(entry => entry.ToList())];
+
+    public bool IsRetest => _plan.IsRetest;
+
+    /// <summary>What became of each known finding, the worst first.</summary>
+    public IReadOnlyList<RetestResult> Retests =>
+    [
+        .. (_plan.Known ?? []).Select(known =>
+        {
+            var seen = Findings.FirstOrDefault(finding => finding.Id == known.Signature)
+                ?? Findings.FirstOrDefault(finding => finding.Id == _ledger.NewIdOf(known.Signature));
+            return Retest.Decide(known, _replays.Of(known), seen) with { IsExpected = _ledger.WhyExpected(known.Signature) is not null };
+        }).OrderBy(result => result.Status),
+    ];
+
+    /// <summary>The ids that a search compares its failures with. An expected finding that is fixed must not take in a new one.</summary>
+    internal IEnumerable<string> ExplainedIds => Findings.Where(finding => finding.Result.Sighting!.IsExplained).Select(finding => finding.Id)
+        .Union(_expected.Findings.Keys.Except((_plan.Known ?? []).Where(_replays.IsFixed).Select(known => known.Signature)));
 
     /// <summary>Whether a trial has failed with an id that the target file does not list. The verdict is invalid then.</summary>
     public bool HasUnexpected { get; }
@@ -112,8 +132,11 @@ public sealed class ValidationAnswer
     public IEnumerable<SituationCoverage> Situations => ResultsOf(Method.Run).SelectMany(result => result.Coverage ?? []);
 
     /// <summary>The worst verdict of the methods' ledgers. It is not valid if nothing was tested.</summary>
-    public Validity Validity => Enum.GetValues<Method>().Select(method => _ledger[method].Decide(PolicyOf(method)))
-        .Append(FailedCheck is null && HasTested ? Validity.Valid : Validity.Unknown).Max();
+    /// <remarks>A retest is valid if nothing unexpected has failed, and each finding that is not expected is fixed.</remarks>
+    public Validity Validity => IsRetest
+        ? HasUnexpected ? Validity.Invalid : Reservations.Any() ? Validity.Unknown : Validity.Valid
+        : Enum.GetValues<Method>().Select(method => _ledger[method].Decide(PolicyOf(method)))
+            .Append(FailedCheck is null && HasTested ? Validity.Valid : Validity.Unknown).Max();
 
     /// <summary>What checks have seen that Raft does not forbid. It does not change the verdict.</summary>
     public IEnumerable<string> CheckWarnings =>
@@ -128,6 +151,12 @@ public sealed class ValidationAnswer
         {
             if (FailedCheck is { } check)
                 return [$"the check of the description has failed: {check.Sentence}"];
+            if (IsRetest)
+            {
+                return Retests.Where(result => result is { Status: not RetestStatus.Fixed, IsExpected: false })
+                    .Select(result => $"{result.Finding.Signature} is {result.Word}. {result.Evidence}");
+            }
+
             var reasons = GapMethods
                 .Where(method => _ledger[method].Decide(PolicyOf(method) with { IsExpectedFinding = _ => true }) != Validity.Valid)
                 .Select(WhyUndecided).ToList();
@@ -141,8 +170,9 @@ public sealed class ValidationAnswer
     public IEnumerable<string> ExpectationNotes => FailedCheck is not null || HasStopped ? [] :
     [
         .. from id in _expected.Findings.Keys
-           where Findings.All(finding => finding.Id != id)
-           select _ledger.NewIdOf(id) is { } today ? $"{id} is now called {today}: list that id, which names only one failure"
+           let today = _ledger.NewIdOf(id)
+           where today is not null || ((IsGone(id) || !IsRetest) && !WasSeen(id))
+           select today is not null ? $"{id} is now called {today}: list that id, which names only one failure"
                : IsGone(id) ? $"{id} was tried and did not show: remove it from the expected findings"
                : $"{id} did not show, but it was not tried often enough by itself",
         .. from gap in _expected.Gaps
@@ -163,7 +193,7 @@ public sealed class ValidationAnswer
             var unseen = _expected.Findings.Where(each => !WasSeen(each.Key));
             var gaps = Blocked.Where(each => !_ledger.IsExpectedGap(each.Name) && !_expected.Gaps.ContainsKey(NameOf(each.Method)))
                 .Select(each => KeyValuePair.Create(each.Name, $"blocked by {string.Join(", ", each.Findings)}")).ToList();
-            return !(HasUnexpected || gaps.Count > 0) || !_plan.Methods!.Contains(Method.Check) ? null
+            return !(HasUnexpected || gaps.Count > 0) || IsRetest || !_plan.Methods!.Contains(Method.Check) ? null
                 : new(new OrderedDictionary<string, string>([.. findings, .. unseen]),
                     new OrderedDictionary<string, string>([.. _expected.Gaps, .. gaps]));
         }
@@ -197,8 +227,10 @@ public sealed class ValidationAnswer
         {
             if (FailedCheck is not null && Findings.Count == 0)
                 return "nothing was tested, because the check of the description has failed";
-            var expected = Findings.Count(finding => finding.Expected is not null);
-            var findings = Findings.Count > expected ? Count(Findings.Count - expected, "finding") : "no finding";
+            if (IsRetest)
+                return Retest.Summarize(Retests) + (NewFindings.Count() is > 0 and var news ? $"; {Count(news, "new finding")}" : "");
+            var expected = Entries.Count(entry => entry[0].Expected is not null);
+            var findings = Entries.Count > expected ? Count(Entries.Count - expected, "finding") : "no finding";
             string[] tested =
             [
                 $"{Count(Rules.Count(IsValid), "rule")} held",
@@ -212,6 +244,10 @@ public sealed class ValidationAnswer
             return $"{findings}; {string.Join(", ", tested)}{leftOut}";
         }
     }
+
+    /// <summary>The unexpected findings that are none of the known ones.</summary>
+    public IEnumerable<FoundBug> NewFindings => Findings.Where(finding => finding.Expected is null
+        && !(_plan.Known ?? []).Any(known => known.Signature == finding.Id || _ledger.NewIdOf(known.Signature) == finding.Id));
 
     /// <summary>False if no rule and no activity has had a result, and something other than time was in the way of one.</summary>
     internal bool MayTestMore => Rules.Concat(Activities).Where(item => !item.IsSkipped).ToList() is var items
@@ -262,9 +298,10 @@ public sealed class ValidationAnswer
     public bool WasSeen(string id) => _ledger.NewIdOf(id) is not null || Findings.Any(finding => finding.Id == id);
 
     /// <inheritdoc cref="CampaignSummary.ReplaysOf"/>
-    internal FailureRate ReplaysOf(KnownFinding known) => FailureRate.Of(known.Method == Method.Check
-        ? _results[Method.Check].Select(check => IsComplete(check) ? Validity.Valid : (Validity?)null)
-        : _replays[known.Signature].Select(replay => (Validity?)replay.Validity));
+    internal FailureRate ReplaysOf(KnownFinding known) => _replays.RateOf(known);
+
+    /// <summary>Whether further replays of a known finding would change nothing.</summary>
+    internal bool IsDecided(KnownFinding known) => WasSeen(known.Signature) || _replays.IsFixed(known) || ReplaysOf(known).Failed > 0;
 
     private static bool IsLeftOut(CaseResult result) => result.Details is { IsLeftOut: true };
 
@@ -272,14 +309,10 @@ public sealed class ValidationAnswer
 
     private static bool IsLate(TestedItem item) => item is { Validity: Validity.Unknown, LackedTime: true, Obstacle: null };
 
-    private static bool IsComplete(CaseResult check) =>
-        check is { Validity: not Validity.Unknown, Details: null or { IsUnusable: false, IsInterrupted: false, FailedStep: null } }
-        && check.Details?.Sightings.Any(seen => seen.Harm == Harm.NodeEnds) is not true;
-
     private static string NameOf(Method method) => method == Method.Check ? CheckName : method.Word();
 
     private bool IsGone(string id) => _plan.Known?.FirstOrDefault(each => each.Signature == id) is { } known
-        ? Passed.Contains(id) && ReplaysOf(known).Runs >= (known.PassesLeft ?? 1)
+        ? _replays.IsFixed(known) && !WasSeen(id)
         : Rules.Any(item => item.Name == id && IsValid(item));
 
     private bool IsOpen(string gap)

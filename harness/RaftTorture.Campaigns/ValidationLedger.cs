@@ -13,7 +13,11 @@ internal sealed class ValidationLedger
     private readonly Dictionary<string, string> _renamed;
 
     /// <param name="lines">In the order of the journal.</param>
-    public ValidationLedger(IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines, Expectations expected)
+    /// <param name="replayed">
+    /// For each known finding that its own replays have decided: the id under which it has failed again, or null if it is fixed.
+    /// </param>
+    public ValidationLedger(
+        IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines, Expectations expected, IReadOnlyDictionary<string, string?> replayed)
     {
         _expected = expected;
         var repeated = lines.GroupBy(each => each.Case.Number).SelectMany(same => same.SkipLast(1)).Select(each => each.Result)
@@ -25,12 +29,19 @@ internal sealed class ValidationLedger
         [
             .. lines.OrderBy(each => each.Case.Number)
                 .SelectMany(each => SightingsOf(each.Case, each.Result).Select(seen => (each.Case, each.Result, Seen: seen)))
-                .DistinctBy(each => (each.Case.Number, each.Seen.Where, each.Seen.Id, each.Seen.FormerId, each.Seen.Directory)),
+                .DistinctBy(each => (each.Case.Number, each.Seen.Where, each.Seen.Id, string.Join(' ', each.Seen.FormerIds), each.Seen.Directory)),
         ];
 
-        // A former id may have stood for several of today's. It keeps one, the least harmful.
-        _renamed = Sightings.Select(each => each.Seen).Where(seen => seen.FormerId != seen.Id).GroupBy(seen => seen.FormerId).ToDictionary(
-            same => same.Key, same => same.OrderByDescending(seen => seen.Harm).ThenBy(seen => seen.Id, StringComparer.Ordinal).First().Id);
+        // A former id may have stood for several of today's. It keeps one: that of its own replay, or else the least harmful.
+        var guessed =
+            from each in Sightings
+            from former in each.Seen.FormerIds
+            where former != each.Seen.Id && !replayed.ContainsKey(former)
+            orderby each.Seen.Harm descending
+            group each.Seen by former into same
+            select (Former: same.Key, Id: same.Where(seen => seen.Harm == same.First().Harm).Select(seen => seen.Id).Min(StringComparer.Ordinal));
+        _renamed = guessed.Concat(replayed.Select(each => (Former: each.Key, Id: each.Value)))
+            .Where(each => each.Id is not null && each.Id != each.Former).ToDictionary(each => each.Former, each => each.Id!);
     }
 
     /// <summary>At least one for each id that has failed, in the order of the cases.</summary>
@@ -47,16 +58,9 @@ internal sealed class ValidationLedger
 
     public static bool IsNamed(string subject, string gap) => subject == gap || subject.Split('/')[0] == gap;
 
-    /// <summary>The reason that the target file gives for an id, or for the former ids of all its sightings; null if it has none.</summary>
-    public string? WhyExpected(string id)
-    {
-        if (_expected.Findings.TryGetValue(id, out var reason))
-            return reason;
-        var former = Sightings.Where(each => each.Seen.Id == id).Select(each => each.Seen.FormerId).Distinct().ToList();
-        return former.Count > 0 && former.TrueForAll(each => NewIdOf(each) == id && _expected.Findings.ContainsKey(each))
-            ? _expected.Findings[former[0]]
-            : null;
-    }
+    /// <summary>The reason that the target file gives for an id, or for a former id that names it; null if it has none.</summary>
+    public string? WhyExpected(string id) =>
+        _expected.Findings.GetValueOrDefault(id) ?? _expected.Findings.FirstOrDefault(entry => NewIdOf(entry.Key) == id).Value;
 
     /// <summary>The id of the failure that an earlier version named so; null if no failure with another id was.</summary>
     public string? NewIdOf(string former) => _renamed.GetValueOrDefault(former);

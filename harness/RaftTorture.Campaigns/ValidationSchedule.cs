@@ -40,12 +40,15 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// </summary>
     private const int LongOverheadSeconds = 60;
 
+    /// <summary>A shorter search would end before it could compare a failure with the known findings.</summary>
+    private const int MinSecondsBesideFindings = 60;
+
     private const int RoundsBetweenRules = 3;
 
     /// <summary>Shares of the budget: no known finding begins after the first, and all that still runs is ended after the second.</summary>
     private const double KnownShare = 0.5, Overtime = 1.03;
 
-    /// <summary>The share in which a known finding that has had a replay gets further ones. The methods need the rest.</summary>
+    /// <summary>The share in which a finding of a real-time run gets further replays after its first. The methods need the rest.</summary>
     private const double FurtherReplayShare = 0.2;
 
     private const double ShrinkShare = 0.2;
@@ -62,6 +65,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     private readonly Queue<CampaignCase> _repeats = new();
     private readonly HashSet<int> _retried = [];
     private readonly HashSet<string> _replayed = [];
+    private readonly List<KnownFinding> _runReplays = [];
     private readonly HashSet<Method> _begun = [];
     private volatile CampaignSummary _summary;
     private volatile int _secondsForRuns;
@@ -91,12 +95,14 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>Without the time that is kept for shrinking.</summary>
     private double SecondsLeft => (BudgetSeconds * (KeepsTimeToShrink ? 1 - ShrinkShare : 1)) - Elapsed.TotalSeconds;
 
-    private bool KeepsTimeToShrink => ShrinkShare * BudgetSeconds >= MinShrinkSeconds && Answer.Findings.Any(NeedsShrinking);
+    /// <summary>Explained findings are fixed first, and may be the cause. So the sweeps keep their time while there are any.</summary>
+    private bool KeepsTimeToShrink => !_plan.IsRetest && ShrinkShare * BudgetSeconds >= MinShrinkSeconds
+        && Answer.Findings.Any(NeedsShrinking) && !Answer.Findings.Any(each => each is { Expected: null, Result.Sighting.IsExplained: true });
 
     /// <summary>Whether only paced runs have met a finding, and it is news.</summary>
     public static bool NeedsShrinking(FoundBug finding) =>
         finding is { First: { Method: Method.Run, Known: null }, Expected: null, Story: null, Result.Sighting.IsSecondary: false }
-        && finding.LikelyFrom is null;
+        && finding.GroupedUnder is null;
 
     public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
     {
@@ -137,7 +143,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         var earlier = _results.FindLast(line => line.Case == result.Case)?.Details ?? new();
         details = details with
         {
-            Sightings = [.. details.Sightings.UnionBy(earlier.Sightings, seen => (seen.Where, seen.Id, seen.FormerId))],
+            Sightings = [.. details.Sightings.UnionBy(earlier.Sightings, seen => (seen.Where, seen.Id, seen.Cause.Id))],
             Items = IsSweep(each) ? [.. details.Items, .. earlier.Items] : details.Items,
             IsInterrupted = isRetried || (details.IsInterrupted && !MustEnd(each)),
             SpentSeconds = Elapsed.TotalSeconds,
@@ -182,12 +188,9 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (MustEnd(each) || Answer.LeftOut.Any(left => left.Method == method))
             return null;
         if (each.Known is { } known)
-        {
-            var isLate = _replayed.Add(known.Signature)
-                ? Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped
-                : Elapsed.TotalSeconds > FurtherReplayShare * BudgetSeconds || Answer.HasStopped;
-            return isLate || Answer.WasSeen(known.Signature) ? null : each with { TimeLimitSeconds = seconds };
-        }
+            return IsSweep(each) ? FitReplays(each) : FitReplayOfRun(each, known);
+        if (_plan.IsRetest)
+            return _plan.Known!.Where(each => each.Method == Method.Check).All(Answer.IsDecided) ? null : each with { TimeLimitSeconds = seconds };
 
         // Each search measures the system and counts the steps anew. So it goes on if it keeps no runs waiting, until only the time for
         // the undecided rules is left. Runs after the first wait for as long as it may need to decide each activity.
@@ -201,7 +204,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         // The first case of each method begins however late it is.
         var isFirst = !_begun.Contains(method);
         var left = (int)(SecondsLeft - (method == Method.Run ? _runOverheadSeconds : 0));
-        if (!isFirst && left < Math.Min(seconds, OverheadSeconds))
+        var least = method == Method.Fuzz && Answer.ExplainedIds.Any() ? MinSecondsBesideFindings : Math.Min(seconds, OverheadSeconds);
+        if (!isFirst && left < least)
             return null;
         each = each with { TimeLimitSeconds = Math.Clamp(left, Math.Min(seconds, OverheadSeconds), seconds) };
         _begun.Add(method);
@@ -211,15 +215,36 @@ public sealed class ValidationSchedule : ICaseSchedule
             Method.Fuzz => each with
             {
                 Tried = [.. TriedPairs.Episodes(_plan.Tried), .. Answer.Activities.SelectMany(activity => activity.Tried)],
-                Explained =
-                [
-                    .. Answer.Findings.SelectMany(finding => finding.Seen)
-                        .Where(seen => IsSweep(seen.Runs[0].Case)).Select(seen => seen.Signature),
-                    .. _plan.Expected?.Findings.Keys ?? [],
-                ],
+                Explained = [.. Answer.ExplainedIds],
             },
             _ => each,
         };
+    }
+
+    /// <summary>One sweep replays all known findings of its method side by side. The further cases of those findings are skipped.</summary>
+    private CampaignCase? FitReplays(CampaignCase each)
+    {
+        if (each.Replays.Count > 0)
+            return each; // It is repeated.
+        KnownFinding[] open =
+            [.. _plan.Known!.Where(known => known.Method == each.Method && !Answer.IsDecided(known) && _replayed.Add(known.Signature))];
+        var isShared = _plan.Known!.Any(known => known.Method is Method.Rules or Method.Fuzz && !_replayed.Contains(known.Signature));
+        var seconds = (int)((_plan.IsRetest ? 1 : KnownShare) * BudgetSeconds - Elapsed.TotalSeconds) / (isShared ? 2 : 1);
+        return open is [] || (seconds <= 0 && !Answer.HasStopped) ? null
+            : each with { Replays = open, TimeLimitSeconds = Math.Max(seconds, OverheadSeconds), Explained = [.. Answer.ExplainedIds] };
+    }
+
+    private CampaignCase? FitReplayOfRun(CampaignCase each, KnownFinding known)
+    {
+        var sharing = _plan.Known!.Where(known.SharesReplayWith).ToList();
+        var begun = _runReplays.Count(known.SharesReplayWith);
+        var isLate = !_plan.IsRetest && (begun == 0
+            ? Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped
+            : Elapsed.TotalSeconds > FurtherReplayShare * BudgetSeconds || Answer.HasStopped);
+        if (!_retried.Contains(each.Number) && (isLate || sharing.TrueForAll(Answer.IsDecided) || begun >= sharing.Max(e => e.PassesLeft ?? 1)))
+            return null;
+        _runReplays.Add(known);
+        return each with { TimeLimitSeconds = known.TimeLimitSeconds ?? RunSeconds };
     }
 
     private string[] OpenRules() => [.. Answer.OpenRules];

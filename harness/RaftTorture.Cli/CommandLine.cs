@@ -22,7 +22,7 @@ public static partial class CommandLine
     [
         ("Test your Raft",
         [
-            new("target", TargetCommand.Create), new("validate", ValidateCommand.Create),
+            new("target", TargetCommand.Create), new("validate", ValidateCommand.Create), new("retest", RetestCommand.Create),
         ]),
         ("Use one method",
         [

@@ -110,9 +110,13 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             Conductor.Checks.Suspend();
             Conductor.Watcher = null;
             if (finding.FindDoubt?.Invoke() is { } doubt)
+            {
                 Situation = NotSetUp(doubt);
-            else
-                Note(finding);
+                return;
+            }
+
+            Note(finding);
+            Investigate(finding);
         }
         catch (RestartFailedException failed)
         {
@@ -151,6 +155,18 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 
         foreach (var node in Conductor.All)
             node.IsReportOld = true;
+    }
+
+    private void Investigate(FindingException finding)
+    {
+        try
+        {
+            finding.Investigate?.Invoke();
+        }
+        catch (Exception failed) when (failed is FindingException or NotBuiltException or RestartFailedException)
+        {
+            Conductor.Say($"No further keys can be read: {failed.Message}.");
+        }
     }
 
     private void Note(FindingException finding)

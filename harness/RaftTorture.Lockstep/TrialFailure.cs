@@ -12,14 +12,18 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>One way in which a trial has failed.</summary>
 /// <param name="Id">
-/// Depends only on what was observed, never on a guess at the cause. Users list it under <c>expected</c>, and trends have it.
+/// Names what was observed, never a guess at the cause. After episodes it is only the symptom, to which <see cref="Triage"/> adds the trigger.
 /// </param>
 /// <param name="Part">The part of the verdict that shows it; null for a <see cref="Crash"/>.</param>
 internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
 {
-    /// <summary>The ids of wrong data that nothing explains. They say what the episode had done.</summary>
-    public const string AfterFailover = "deposed-request", AfterConflict = "kept-conflict", AfterRestart = "diverged-since-restart",
-        WithoutRestart = "diverged-replica";
+    /// <summary>One mistake may show as an impossible answer or as digests that differ, so episodes have one symptom for both.</summary>
+    public const string WrongData = "wrong-data";
+
+    public const string TwoLeaders = "two-leaders";
+
+    /// <summary>The ids that earlier versions gave it, which users still have under <c>expected</c> and in trends.</summary>
+    public IReadOnlyList<string> FormerIds { get; private init; } = [];
 
     /// <summary>The node that has ended, logged a failure or not started again; null for any other failure.</summary>
     public NodeFailure? Crash { get; private init; }
@@ -28,9 +32,14 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
     /// <param name="episode">The last one that it has begun; null for a trial of a rule.</param>
     public static TrialFailure[] AllIn(Verdict trial, Episode? episode)
     {
-        var crashes = CrashesIn(trial).Select(each => new TrialFailure(LoggedError.IdOf(each), Harm.NodeEnds, null) { Crash = each });
-        var others = trial.Parts.Where(part => part is { Validity: Validity.Invalid, NodeFailures: null or [] })
-            .Select(part => new TrialFailure(IdOf(part, episode), Symptoms.HarmOf(part), part));
+        var crashes = CrashesIn(trial).Select(each =>
+            new TrialFailure(LoggedError.IdOf(each), Harm.NodeEnds, null) { Crash = each, FormerIds = LoggedError.FormerIdsOf(each) });
+        var parts = trial.Parts.Where(part => part is { Validity: Validity.Invalid, NodeFailures: null or [] }).ToList();
+
+        // After digests have differed, the keys are read only to name one that is wrong. Both parts are one failure.
+        var (digests, reads) = (parts.Find(part => part.Checker == RuleOutcome.Replicas), parts.Find(part => part.Checker == "linearizable"));
+        var others = parts.Where(part => part != reads || digests is null)
+            .Select(part => Create(part, episode) with { Part = part == digests ? reads ?? part : part });
 
         // The end of a node also stalls the cluster, because a trial does not start it again.
         var hasEnded = crashes.Any(each => each.Crash!.ExitCode is not null);
@@ -61,9 +70,25 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         (_, var kind) => $"{InKebabCase(kind)}-in-{LoggedError.Slug(checker)}",
     };
 
-    /// <summary>The same failure as that of a broken rule. Each harm has an id of its own, so that a stall excuses no lost data.</summary>
-    public TrialFailure Breaking(Rule rule) => this with { Id = Harm == rule.Prevents[0] ? rule.Name : $"{rule.Name}-{InKebabCase(Harm)}" };
+    /// <summary>Whether an entry was applied twice: a value came back, or a decoy of the <see cref="Chains"/> has taken effect.</summary>
+    public static bool ShowsSecondApply(Violation violation) => violation.Class == ViolationClass.DuplicateApply
+        || ((violation.FirstImpossible.Observed ?? violation.FirstImpossible.Value) is Value.Text text
+            && text.Content.StartsWith(Symptoms.DecoyPrefix, StringComparison.Ordinal));
 
+    /// <summary>The same failure as that of a broken rule. Each harm has an id of its own, so that a stall excuses no lost data.</summary>
+    public TrialFailure Breaking(Rule rule) =>
+        this with { Id = Harm == rule.Prevents[0] ? rule.Name : $"{rule.Name}-{InKebabCase(Harm)}" };
+
+    private static TrialFailure Create(Verdict part, Episode? episode)
+    {
+        var (id, harm) = (IdOf(part, episode), Symptoms.HarmOf(part));
+        var symptom = part.Checker == RuleOutcome.Elections ? TwoLeaders
+            : Symptoms.Find(part) == Symptoms.State && id != "failed-write-applied" ? WrongData
+            : id;
+        return episode is null ? new(id, harm, part) : new(symptom, harm, part) { FormerIds = [id] };
+    }
+
+    /// <summary>The id of a failure in a rule's scenario. With an episode, it is the id from before findings had triggers.</summary>
     private static string IdOf(Verdict part, Episode? episode) => (Symptoms.Find(part), part.Violations().FirstOrDefault()) switch
     {
         (Symptoms.Behind, _) => "stuck-replication",
@@ -77,8 +102,7 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         (Symptoms.FalseTransfer, _) => "false-transfer",
         var (symptom, _) when ClusterChecks.Find(symptom) is { Title: not null } => symptom,
         (RuleOutcome.Elections, _) => episode is { HasRestart: true } ? "forgotten-vote" : "second-vote",
-        (_, { Class: ViolationClass.DuplicateApply }) => "applied-twice",
-        (_, { FirstImpossible: var answer }) when IsDecoy(answer.Observed ?? answer.Value) => "applied-twice",
+        (_, { } violation) when ShowsSecondApply(violation) => "applied-twice",
         (_, { Class: ViolationClass.AbortedRead }) => "failed-write-applied",
         (Symptoms.State, _) when episode is not null => IdAfter(episode),
         (_, var violation) => IdOf(part.Checker, violation),
@@ -86,14 +110,11 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
 
     private static string IdAfter(Episode episode) => episode switch
     {
-        { Activity.Name: "failover" } => AfterFailover,
-        { Activity.HasConflict: true } => AfterConflict,
-        { HasRestart: true } or { Activity.Name: "install-snapshot" } => AfterRestart,
-        _ => WithoutRestart,
+        { Activity.Name: "failover" } => "deposed-request",
+        { Activity.HasConflict: true } => "kept-conflict",
+        { HasRestart: true } or { Activity.Name: "install-snapshot" } => "diverged-since-restart",
+        _ => "diverged-replica",
     };
-
-    private static bool IsDecoy(Value value) =>
-        value is Value.Text text && text.Content.StartsWith(Symptoms.DecoyPrefix, StringComparison.Ordinal);
 
     private static string InKebabCase(Enum value) => JsonNamingPolicy.KebabCaseLower.ConvertName($"{value}");
 }

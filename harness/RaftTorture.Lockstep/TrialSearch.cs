@@ -18,7 +18,13 @@ internal abstract class TrialSearch
     /// <summary>The names of the trials that explain something.</summary>
     public abstract IEnumerable<string> KeptTrials { get; }
 
-    /// <summary>The trial that is most wanted; null if none is.</summary>
+    /// <summary>What the replays of known findings have shown so far.</summary>
+    public abstract IEnumerable<ReplayResult> ReplayResults { get; }
+
+    /// <summary>Whether it has ended before the time limit, because the rest is too short for further trials.</summary>
+    public bool IsOutOfTime { get; protected set; }
+
+    /// <summary>The trial that is most wanted; null if none is before a running one has ended.</summary>
     /// <param name="elapsedShare">The share of the time limit that has passed.</param>
     public abstract SweepTrial? Next(double elapsedShare);
 }

@@ -16,7 +16,9 @@ internal static class TestValidation
 {
     /// <summary>Keeps the directory only if the verdict is not valid.</summary>
     /// <param name="template">Has the world and the load of the paced runs.</param>
-    public static async Task<Verdict> RunAsync(Func<ISystem> makeSystem, Plan template, TimeSpan budget, CancellationToken interrupt)
+    /// <param name="retested">The folder of reproducers for a retest; null for a validation.</param>
+    public static async Task<Verdict> RunAsync(
+        Func<ISystem> makeSystem, Plan template, TimeSpan budget, string? retested, CancellationToken interrupt)
     {
         var (test, system) = (CallingTest.Find(), makeSystem());
         using var owned = system as IDisposable;
@@ -27,6 +29,11 @@ internal static class TestValidation
         var plan = subject.CreateCampaign(system.Name, minutes) with { FirstSeed = run.Seed };
         if (template.StopAtViolation)
             plan = plan with { RunFlags = [.. plan.RunFlags, Validation.StopFlag] };
+        var folder = retested ?? (system is ProgramSystem { TargetFile: { } file } ? ReproducerFiles.FolderOf(file) : null);
+        var (saved, name) = (folder is null ? [] : ReproducerFiles.Read(folder, plan), retested is null ? "validate" : "retest");
+        if (retested is not null && saved.Count == 0)
+            return new Verdict(name, Validity.Unknown, $"There is nothing to retest, because {Path.GetFullPath(retested)} has no reproducer.");
+        plan = retested is null ? plan.WithSaved(saved) : Retest.Create(plan, saved, areNamed: false);
         var path = Path.Combine(Torture.Store, plan.Name, $"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}");
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));
         var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end));
@@ -38,12 +45,12 @@ internal static class TestValidation
         {
             Console.WriteLine(text);
             Directory.Delete(path, recursive: true);
-            return new Verdict("validate", validity, outcome.Summary);
+            return new Verdict(name, validity, outcome.Summary);
         }
 
         if (test.IsNUnit)
             TestContext.AddTestAttachment(report, $"{CampaignPage.FileName} of {plan.Name}");
-        return new Verdict("validate", validity, $"{text}\nThe report is {report}") { Facts = [new(FailedRun.AttachmentFact, report)] };
+        return new Verdict(name, validity, $"{text}\nThe report is {report}") { Facts = [new(FailedRun.AttachmentFact, report)] };
     }
 
     private static string WorldOf(Plan template, ISystem system) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.ExceptionServices;
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine;
 using RaftTorture.Engine.Methods;
@@ -23,6 +24,7 @@ public static class Torture
     internal static string Store => Path.Combine(Path.GetTempPath(), "raft-torture-tests");
 
     /// <summary>Tests a system by the rules of Raft, by fuzzing and by paced runs, as <c>raft-torture validate</c> does.</summary>
+    /// <remarks>If the system has a target file, the reproducers that are saved beside it run first.</remarks>
     /// <param name="makeSystem">Makes the system under test. Other processes call it, so it must use no variables of the test.</param>
     /// <param name="budget">For all methods together, rounded up to minutes.</param>
     /// <param name="plan">
@@ -33,7 +35,16 @@ public static class Torture
     /// <exception cref="PlanException">The plan is wrong, or the function uses variables of the test.</exception>
     public static Task<Verdict> ValidateAsync(
         Func<ISystem> makeSystem, TimeSpan budget, Plan? plan = null, CancellationToken interrupt = default) =>
-        TestValidation.RunAsync(makeSystem, plan ?? new Plan { Seed = 1 }, budget, interrupt);
+        TestValidation.RunAsync(makeSystem, plan ?? new Plan { Seed = 1 }, budget, retested: null, interrupt);
+
+    /// <summary>Replays the saved reproducers of a system, as <c>raft-torture retest</c> does. That takes seconds for each.</summary>
+    /// <param name="makeSystem">Makes the system under test. Other processes call it, so it must use no variables of the test.</param>
+    /// <param name="reproducers">The folder that has them. A validation that fails leaves such a folder beside its report.</param>
+    /// <param name="interrupt">Ends it early. The verdict is then not valid.</param>
+    /// <returns>The verdict. It is valid if each finding is fixed or expected, and unknown if the folder has no reproducer.</returns>
+    /// <exception cref="PlanException">A reproducer is malformed, or the function uses variables of the test.</exception>
+    public static Task<Verdict> RetestAsync(Func<ISystem> makeSystem, string reproducers, CancellationToken interrupt = default) =>
+        TestValidation.RunAsync(makeSystem, new Plan { Seed = 1 }, TimeSpan.FromMinutes(Retest.DefaultMinutes), reproducers, interrupt);
 
     /// <summary>Runs a plan against a system.</summary>
     /// <param name="system">The system under test. It is disposed with its cluster.</param>

@@ -37,14 +37,21 @@ public abstract class ValidationFixture
         CampaignFiles.Of(outcome, []).Single(file => file.Name == name).Text;
 
     private protected static Sighting Broken(string rule, params string[] story) =>
-        new(rule, new LikelyCause(rule, Rule.Find(rule)!.Violation, "", ""), story, "sweep", "again")
+        new(rule, new LikelyCause(rule, Rule.Find(rule)!.Violation, "", ""), story, rule, "again")
         {
-            ExplainedBy = Rule.Find(rule)!.FollowsFrom,
+            BrokenRule = rule,
             ReplayFlags = ["--rule", rule],
         };
 
-    private protected static Sighting Seen(string cause, params string[] explainedBy) =>
-        new("seed 1", new LikelyCause(cause, "A guess.", "", ""), ["seen"], "run", "again") { ExplainedBy = explainedBy };
+    private protected static Sighting Seen(string id) => new("seed 1", new LikelyCause(id, "It fails.", "", ""), ["seen"], id, "again");
+
+    /// <summary>A finding of <c>fuzz</c> whose trigger was tested.</summary>
+    private protected static Sighting Explained(string symptom, TriggerClass trigger)
+    {
+        var isCrash = symptom.StartsWith("crash", StringComparison.Ordinal);
+        var seen = Seen(isCrash ? symptom : Triggers.IdOf(symptom, trigger));
+        return seen with { Harm = isCrash ? Harm.NodeEnds : Harm.WrongData, Trigger = new(trigger, IsTested: true) };
+    }
 
     private protected static CaseResult Found(CampaignCase each, params Sighting[] sightings) =>
         new(each.Number, Validity.Invalid) { Details = new() { Sightings = sightings } };
@@ -63,11 +70,15 @@ public abstract class ValidationFixture
             Played.Add(each);
             var result = play(each) ?? each.Method switch
             {
+                _ when each.Replays.Count > 0 => ScriptedPlayer.Valid(each) with
+                {
+                    Details = new() { Replays = [.. each.Replays.Select(known => new ReplayResult(known.Signature, known.PassesLeft ?? 1))] },
+                },
                 Method.Rules => Tested(each, Held),
                 Method.Fuzz => Tested(each, Hit),
                 _ => ScriptedPlayer.Valid(each),
             };
-            seconds += each.Method == Method.Check ? 0 : each.TimeLimitSeconds!.Value;
+            seconds += each.Method == Method.Check || each.Replays.Count > 0 ? 0 : each.TimeLimitSeconds!.Value;
             return result with { Seconds = seconds };
         });
         var run = new CampaignRun(directory.Identity.Plan, directory.Identity.Shard, directory, _ => player, _ => { })

@@ -38,24 +38,6 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_mistake_that_three_methods_meet_has_a_finding_for_each_id_which_point_to_one()
-    {
-        var outcome = await PlayAsync(each => each.Method switch
-        {
-            Method.Rules => Found(each, Broken("own-vote", "a", "b"), Broken("durable-vote", "c", "d", "e")),
-            Method.Fuzz => Found(each, Seen("forgotten-vote", "durable-vote")),
-            Method.Run => Found(each, Seen("forgotten-own-vote", "own-vote")),
-            _ => null,
-        });
-
-        var finding = outcome.Mistakes[0];
-        Assert.That((outcome.Validity, finding.Id, finding.LikelyFrom), Is.EqualTo((Validity.Invalid, "durable-vote", (string?)null)));
-        Assert.That(finding.Result.Sighting!.Story, Is.EqualTo(["c", "d", "e"]));
-        Assert.That(outcome.Mistakes.Skip(1).Select(each => each.LikelyFrom), Is.EqualTo(Enumerable.Repeat("durable-vote", 3)));
-        Assert.That(XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(4));
-    }
-
-    [Test]
     public async Task An_id_that_three_methods_meet_is_one_finding_with_the_shortest_story_of_a_trial()
     {
         string[][] stories = [[], ["a", "b", "c"], ["d", "e"], ["f"]];
@@ -65,19 +47,6 @@ public class ValidationTests : ValidationFixture
 
         Assert.That(outcome.Mistakes.Single().Result.Sighting!.Story, Is.EqualTo(["d", "e"]));
         Assert.That(FileOf(outcome, "report.html"), Does.Contain("seen by rules, fuzz, run"));
-    }
-
-    [Test]
-    public async Task Different_mistakes_are_different_findings_and_an_early_failure_points_to_one()
-    {
-        var early = Seen("no-recovery", explainedBy: "durable-vote");
-
-        var outcome = await PlayAsync(each =>
-            each.Method == Method.Rules ? Found(each, early, Broken("durable-vote", "a"), Broken("deposed-read", "b")) : null);
-
-        Assert.That(
-            outcome.Mistakes.Select(finding => $"{finding.Id} {finding.LikelyFrom}"),
-            Is.EquivalentTo(["durable-vote ", "deposed-read ", "no-recovery durable-vote"]));
     }
 
     [Test]
@@ -107,7 +76,7 @@ public class ValidationTests : ValidationFixture
         Sighting Draw()
         {
             given.Add($"place {given.Count}");
-            return Seen($"cause-{random.Next(5)}", $"cause-{random.Next(8)}") with { Where = given[^1] };
+            return Seen($"cause-{random.Next(5)}") with { Where = given[^1], Directory = $"run-{random.Next(8)}" };
         }
     }
 
@@ -471,7 +440,8 @@ public class ValidationTests : ValidationFixture
         TrendFile.Add(trend, TrendPoint.Of(first, DateTimeOffset.UnixEpoch), Assert.Fail);
         (Campaign, Played) = (TrendFile.Continue(trend, Campaign with { RunFlags = [Validation.StopFlag] }), []);
 
-        var second = await PlayAsync(each => each.Known is { } known ? Found(each, Broken(known.Flags[1], "a")) : null, "second");
+        var second = await PlayAsync(each =>
+            each.Known is null ? null : Found(each, [.. each.Replays.Select(known => Broken(known.Flags[1], "a"))]), "second");
 
         var nights = TrendFile.Add(trend, TrendPoint.Of(second, DateTimeOffset.UnixEpoch.AddDays(1)), Assert.Fail);
         Assert.That(FindingLife.Of(nights).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing, FindingTrend.Ongoing]));

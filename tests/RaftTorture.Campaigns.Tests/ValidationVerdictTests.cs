@@ -66,14 +66,14 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(verdicts, Is.EquivalentTo(Enum.GetValues<Validity>()));
 
         static Sighting Draw(string id, Random random) =>
-            Seen(id, [.. Ids.Where(other => other != id && random.Next(2) == 0)]) with { Harm = (Harm)random.Next(5) };
+            Seen(id) with { Harm = (Harm)random.Next(5), Directory = $"run-{random.Next(3)}" };
     }
 
     [Test]
-    public async Task Lost_data_that_an_expected_rule_might_explain_are_a_finding_in_every_file()
+    public async Task Lost_data_in_the_trial_of_an_expected_rule_are_a_finding_in_every_file()
     {
         Campaign = Expecting("durable-vote");
-        var lost = Seen("diverged-since-restart", explainedBy: "durable-vote") with { Harm = Harm.WrongData };
+        var lost = Seen("diverged-since-restart") with { Harm = Harm.WrongData, Directory = "durable-vote" };
 
         var outcome = await PlayAsync(each => Passing(each, each.Method == Method.Rules ? [Broken("durable-vote", "a")] : [lost]));
 
@@ -83,7 +83,7 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(FileOf(outcome, "results.sarif"), Does.Contain($"\"ruleId\": \"{lost.Id}\""));
         Assert.That(FileOf(outcome, "report.html"), Does.Contain($"<small>{lost.Id}, "));
         var first = JsonDocument.Parse(FileOf(outcome, "results.json")).RootElement.GetProperty("mistakes")[0];
-        Assert.That($"{first.GetProperty("signature")} {first.GetProperty("likelyFrom")}", Is.EqualTo($"{lost.Id} durable-vote"));
+        Assert.That($"{first.GetProperty("signature")}", Is.EqualTo(lost.Id));
     }
 
     [Test]

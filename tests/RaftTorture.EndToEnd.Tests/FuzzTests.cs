@@ -8,9 +8,10 @@ namespace RaftTorture.EndToEnd.Tests;
 public class FuzzTests : SweepFixture
 {
     [Test]
-    public async Task A_finding_is_shrunk_and_has_its_story_its_cause_and_a_command_that_shows_it_again()
+    public async Task A_finding_is_shrunk_and_has_its_timeline_its_trigger_and_a_command_that_shows_it_again()
     {
         const string start = "        whole = 0\n";
+        const string id = "no-restart-assertionerror-old-data-in-tiny-raft-init";
         var system = TinyRaft((start, $"{start}        assert not os.path.exists(self.path), 'old <data>'\n"));
         string[] search = ["--activity", "catch-up/behind", "--stop-at-violation", "--jobs", "1", "--time-limit", "240"];
         using var run = TortureRun.StartFuzz([], ["--system", system, .. search]);
@@ -18,14 +19,14 @@ public class FuzzTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
-        var episode = Fact(run, "unreadable-data", "episode");
-        Assert.That(episode, Does.Match(@"^catch-up/behind(: [^,]+| \w+=\S+)$"));
-        Assert.That(Fact(run, "unreadable-data", "repeat"), Does.Contain($"--episode '{episode}'"));
-        Assert.That(output, Does.Contain("does not start again").And.Contain("AssertionError: old <data>").And.Contain("Likely: "));
+        var episode = Fact(run, id, "episode");
+        Assert.That(episode, Does.Match(@"^catch-up/behind( \w+=\S+)? crash=kill(: [^,]+)?$"));
+        Assert.That(Fact(run, id, "repeat"), Does.Contain($"--episode '{episode}'"));
+        Assert.That(output, Does.Contain("does not start again").And.Contain("AssertionError: old <data>").And.Contain("after a restart"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "report.html")), Does.Contain("old &lt;data&gt;"));
-        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain($"Failed in {episode}"));
+        Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain($"fails: {episode}"));
         var kept = Directory.GetDirectories(Path.Combine(run.RunDirectory, "trials"));
-        Assert.That(kept, Is.EqualTo([Path.Combine(run.RunDirectory, Fact(run, "unreadable-data", "directory"))]));
+        Assert.That(kept, Is.EqualTo([Path.Combine(run.RunDirectory, Fact(run, id, "directory"))]));
 
         using var again = TortureRun.StartFuzz([], "--system", system, "--episode", episode);
         Assert.That((await again.EndAsync()).ExitCode, Is.EqualTo(1));

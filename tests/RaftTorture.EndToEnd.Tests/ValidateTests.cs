@@ -28,7 +28,7 @@ public class ValidateTests : SweepFixture
         var files = Path.Combine(run.Store, "copy-validate", "latest");
         var ids = XDocument.Load(Path.Combine(files, "junit.xml")).Descendants("failure").Select(e => e.Parent!.Attribute("name")!.Value);
         Assert.That(ids.ToList(), Has.Some.EndsWith("-vote"));
-        Assert.That(output, Does.Contain($"invalid  {ids.Count()} finding"));
+        Assert.That(output, Does.Contain("invalid  1 finding").And.Contain("(kill -9 is enough)"));
         Assert.That(output, Does.Contain($"expected:\n  findings:\n{string.Concat(ids.Select(id => $"    {id}: open\n"))}"));
         Assert.That(File.ReadAllText(Path.Combine(files, "report.html")), Does.Contain("both lead term"));
     }

@@ -63,7 +63,7 @@ internal sealed class EpisodeOrderTests
     {
         var search = new EpisodeSearch(Activity.All, seed: 1);
 
-        var first = Enumerable.Range(0, 8).Select(_ => search.Next(isEnding: false)!.Episodes.Single()).ToList();
+        var first = Enumerable.Range(0, 8).Select(_ => search.Next()!.Episodes.Single()).ToList();
 
         Assert.That(first.Count(episode => episode.UsedCommands.Contains(Commands.Remove)), Is.EqualTo(1));
     }
@@ -100,7 +100,7 @@ internal sealed class EpisodeOrderTests
     {
         var (search, given) = (new EpisodeSearch(Activity.Select([activity]), seed: 1, tried), new List<Episode>());
         var c = Play(Operated, "install-snapshot/behind second=rejoin: transfer at message 1").Trial.Conductor;
-        while (given.Count < episodes && search.Next(isEnding: false) is { } batch)
+        while (given.Count < episodes && search.Next() is { } batch)
         {
             for (var episode = batch.Episodes[0]; episode is not null; episode = search.Continue(batch, OutcomeOf(episode), c, 0))
                 given.Add(episode);

@@ -78,7 +78,7 @@ internal sealed class EpisodeTableTests
     [TestCase("recovery/torn")]
     public void A_node_that_does_not_survive_a_crash_during_its_start_is_found(string activity)
     {
-        var finding = Search(Operated with { FailsAfterInterruptedStart = true }, Operated, activity, episodes: 20).Findings.Single();
+        var finding = Search(Operated with { FailsAfterInterruptedStart = true }, Operated, activity, episodes: 20).Triage.Findings.Single();
 
         Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match($@"^{activity}: \S+ at disk \d+$"));
         Assert.That(finding.Repeated, Is.EqualTo((3, 3)));
@@ -87,9 +87,9 @@ internal sealed class EpisodeTableTests
     [Test]
     public void A_node_that_acknowledges_what_only_its_page_cache_has_is_found_by_the_first_accident()
     {
-        var finding = Search(Operated with { TrustsCacheAtStart = true }, Operated, "recovery/killed", episodes: 2).Findings[0];
+        var finding = Search(Operated with { TrustsCacheAtStart = true }, Operated, "recovery/killed", episodes: 2).Triage.Findings[0];
 
-        Assert.That($"{finding.Sightings[0]}", Does.Match("^recovery/killed: power-cut(-lost)? at end$"));
+        Assert.That($"{finding.First.Episodes[^1]}", Does.Match("^recovery/killed: power-cut(-lost)? at end$"));
     }
 
     [Test]
@@ -146,17 +146,17 @@ internal sealed class EpisodeTableTests
     {
         var search = Search(Plain with { HasSnapshots = false }, Plain with { HasSnapshots = false }, activity, episodes: 20);
 
-        Assert.That(search.Tallies, Is.All.Property("IsUntestable").True.And.All.Property("WhyNot").StartsWith(need));
-        Assert.That(search.Next(isEnding: false), Is.Null);
+        Assert.That(search.Episodes.Tallies, Is.All.Property("IsUntestable").True.And.All.Property("WhyNot").StartsWith(need));
+        Assert.That(search.Episodes.Next(), Is.Null);
     }
 
-    [TestCase("M05", "members/deposed", Symptoms.Members)]
-    [TestCase("R11", "take-snapshot/follower", Symptoms.State)]
+    [TestCase("M05", "members/deposed", "lost-members")]
+    [TestCase("R11", "catch-up/behind", TrialFailure.WrongData)]
     [TestCase("D02", "take-snapshot/follower", "crash-exit-code-1")]
-    [TestCase("Q06", "failover/unsent", Symptoms.State)]
+    [TestCase("Q06", "failover/unsent", TrialFailure.WrongData)]
     public void The_search_finds_a_mutant_and_the_finding_is_shrunk_and_repeats(string mutant, string episode, string symptom)
     {
-        var finding = Search(Operated.With(mutant), Operated, Activity.Any, episodes: 200).Findings.First(each => each.IsDone);
+        var finding = Search(Operated.With(mutant), Operated, Activity.Any, episodes: 200).Triage.Findings.First(each => each.IsDone);
 
         Assert.That(($"{finding.Failure.Episodes[^1]}", finding.Failure.Symptom), Is.EqualTo((episode, symptom)));
         Assert.That(finding.Repeated.Failures, Is.Positive);
@@ -165,7 +165,7 @@ internal sealed class EpisodeTableTests
     [Test]
     public void A_search_of_snapshots_finds_one_that_is_not_sent_again_after_a_restart()
     {
-        var finding = Search(Operated.With("S13"), Operated, "install-snapshot", episodes: 200).Findings.First(each => each.IsDone);
+        var finding = Search(Operated.With("S13"), Operated, "install-snapshot", episodes: 200).Triage.Findings.First(each => each.IsDone);
 
         Assert.That((finding.Failure.Episodes[^1].HasRestart, finding.Repeated.Failures), Is.EqualTo((true, 3)));
     }
@@ -175,7 +175,7 @@ internal sealed class EpisodeTableTests
     {
         var search = Search(Operated with { ForgetsJoinedMembers = true }, Operated, "members", episodes: 200);
 
-        Assert.That(search.Findings.Select(finding => finding.Failure.Symptom), Does.Contain(Symptoms.Members));
+        Assert.That(search.Triage.Findings.Select(finding => finding.Symptom), Does.Contain("lost-members"));
     }
 
     [TestCase(Commands.Transfer, "transfer/equal: power-cut at message 1")]
@@ -249,9 +249,9 @@ internal sealed class EpisodeTableTests
     {
         var search = Search(Operated with { SkipsElectionsAfterPowerCut = true }, Operated, "walk/three", episodes: 60);
 
-        var finding = search.Findings.First(each => each.IsDone);
+        var finding = search.Triage.Findings.First(each => each.IsDone);
         var shrunk = finding.Failure.Episodes.Single();
-        Assert.That(finding.Sightings[0].Accidents, Has.Length.GreaterThan(5));
+        Assert.That(finding.First.Episodes[^1].Accidents, Has.Length.GreaterThan(5));
         Assert.That($"{shrunk}", Does.Match(@"^walk/three: (all-)?power-cut \w+ \+\d+$"));
         Assert.That($"{Episode.Parse($"{shrunk}")}", Is.EqualTo($"{shrunk}"));
     }
@@ -352,12 +352,12 @@ internal sealed class EpisodeTableTests
     {
         var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
 
-        var (search, ledger) = SearchWithLedger(system, system, Activity.Any, episodes);
+        var search = Search(system, system, Activity.Any, episodes);
 
-        Assert.That(ledger.Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Unresolved>(), Is.Empty);
-        Assert.That(ledger.AbandonedChecks, Is.Empty);
-        Assert.That(search.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
-        var unbuilt = search.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
+        Assert.That(search.Ledger.Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Unresolved>(), Is.Empty);
+        Assert.That(search.Ledger.AbandonedChecks, Is.Empty);
+        Assert.That(search.Triage.Findings.Select(each => $"{each.Failure.Episodes[^1]}: {each.Failure.Symptom}"), Is.Empty);
+        var unbuilt = search.Episodes.Tallies.Where(tally => tally.Steps.IsEmpty).ToList();
         string[] lacking = system.ListsLearnersAsVoters ? ["members/promote"]
             : system.MinVoters > 1 ? ["members/shrink", "members/grow"] : [];
         Assert.That(unbuilt.Select(each => each.Activity.Id), Is.EqualTo(lacking), string.Join('\n', unbuilt.Select(each => each.WhyNot)));
@@ -380,24 +380,15 @@ internal sealed class EpisodeTableTests
 
     /// <summary>Runs the trials of a sweep, until a finding is shrunk or so many episodes have ended.</summary>
     /// <param name="measured">The same system without its bug.</param>
-    internal static EpisodeSearch Search(
-        MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null) =>
-        SearchWithLedger(system, measured, activity, episodes, given).Search;
-
-    private static (EpisodeSearch Search, Ledger Ledger) SearchWithLedger(
-        MemorySystem system, MemorySystem measured, string activity, int episodes, List<Episode>? given = null)
+    internal static FuzzSearch Search(MemorySystem system, MemorySystem measured, string activity, int episodes)
     {
-        var (search, trials) = (new EpisodeSearch(Activity.Select([activity]), seed: 1), 0);
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"], StopAtViolation = true };
-        var fuzz = new FuzzSearch(plan, search);
-        MemoryCluster.Sweep(fuzz, _ => system, measured.Measure(), (trial, _) =>
+        var (search, trials) = (new FuzzSearch(plan, new EpisodeSearch(Activity.Select([activity]), seed: 1)), 0);
+        MemoryCluster.Sweep(search, _ => system, measured.Measure(), (_, _) =>
         {
             Assert.That(++trials, Is.LessThan(episodes + 50), "the trials end without episodes");
-            given?.AddRange(trial.CompletePlan(trial.Plan).Episodes!.Value.Select(Episode.Parse));
-            return !IsWanted();
+            return search.Triage.All.Count == 0 ? search.Episodes.Episodes >= episodes : search.HasFinding;
         });
-        return (search, fuzz.Ledger);
-
-        bool IsWanted() => search.Findings.Count == 0 ? search.Episodes < episodes : !search.Findings.Any(finding => finding.IsDone);
+        return search;
     }
 }

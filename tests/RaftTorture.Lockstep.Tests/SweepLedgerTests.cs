@@ -28,11 +28,12 @@ internal sealed class SweepLedgerTests
         MemoryCluster.Sweep(search, DrawSystem, Plain.Measure(), (trial, end) =>
         {
             verdicts.Add(trial.Name, end);
-            return verdicts.Count == 20;
-        });
+            return verdicts.Count >= 20 && search is not FuzzSearch { Triage.HasBacklog: true };
+        }, elapsedShare: isFuzz ? 0.5 : 1);
 
         var shown = search is FuzzSearch fuzz
-            ? fuzz.FailedTrials.SelectMany(each => TrialFailure.AllIn(verdicts[each.Trial], each.Begun[^1]))
+            ? fuzz.Triage.Findings.Where(each => search.KeptTrials.Contains(each.Failure.Trial))
+                .Select(each => each.Failure.Observed with { Id = fuzz.Triage.IdOf(each) })
             : ((RuleSearch)search).Failures.Select(each => each.Failure);
         var met = verdicts.Values.SelectMany(verdict => TrialFailure.AllIn(verdict, episode: null)).Select(failure => failure.Harm);
         Assert.That(search.Ledger.Failures.Select(failure => failure.Harm).ToHashSet(), Is.Not.Empty.And.EquivalentTo(met.Distinct()));
@@ -155,8 +156,8 @@ internal sealed class SweepLedgerTests
         var activity = Activity.All.Single(each => each.Id == "catch-up/behind");
         var search = new EpisodeSearch([activity], seed: 1);
 
-        while (search.Next(isEnding: false) is { } batch)
-            search.Add(batch, [new(batch.Episodes.Single(), $"attempt {++attempts} was not built")], failure: null, isCutShort: false);
+        while (search.Next() is { } batch)
+            search.Add(batch, [new(batch.Episodes.Single(), $"attempt {++attempts} was not built")], failed: null, isCutShort: false);
 
         Assert.That(attempts, Is.EqualTo(30));
     }

@@ -82,6 +82,20 @@ public sealed class TortureTests
     }
 
     [Test, Slow]
+    public async Task Saved_reproducers_are_replayed_and_an_empty_folder_passes_nothing()
+    {
+        BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
+        var folder = Directory.CreateTempSubdirectory("raft-torture-reproducers-");
+        var empty = await Torture.RetestAsync(() => Raft(reportsLeader: true), folder.FullName);
+        File.WriteAllText(Path.Combine(folder.FullName, "a.yaml"), "id: wrong-data-after-log-catch-up\nepisodes: [catch-up/behind]\nreproduced: 9 of 9");
+
+        var passing = await Torture.RetestAsync(() => Raft(reportsLeader: true), folder.FullName);
+
+        folder.Delete(recursive: true);
+        Assert.That((empty.Validity, passing.Validity, passing.Summary), Is.EqualTo((Validity.Unknown, Validity.Valid, "1 fixed")));
+    }
+
+    [Test, Slow]
     public async Task Episodes_are_run_in_the_lockstep_world()
     {
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");

@@ -1,5 +1,6 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Tests;
@@ -30,9 +31,23 @@ public class SightingsTests
         var sightings = Sightings.FromRun(run.Diagnosed(), "seed 1", "run");
 
         Assert.That(
-            sightings.Select(seen => (seen.Id, seen.FormerId)),
+            sightings.Select(seen => (seen.Id, seen.FormerIds.Single())),
             Is.EqualTo([("stale-read", "follower-read"), ("the-cluster-did-not-recover", "the-cluster-did-not-recover")]));
         Assert.That(sightings.Select(seen => seen.Story[^1].Contains("out of order", StringComparison.Ordinal)), Is.EqualTo([false, true]));
+    }
+
+    [Test]
+    public void A_guess_is_no_part_of_a_title_and_the_timeline_has_the_unsynced_files_and_the_snapshot()
+    {
+        var run = new ScriptedRun().Leads("n1", term: 1, from: 0, until: 11).Leads("n2", term: 2, from: 13)
+            .Fault(FaultKind.Snapshot, "n2", from: 5, until: 5).Write("n1", "k", 1, at: 10)
+            .Fault(FaultKind.Power, "n1 n2 n3", from: 11, until: 12).Read("n2", "k", null, at: 14).Recorded();
+        run = run with { Receipts = [.. run.Receipts.Select(each => each.Kind == FaultKind.Power ? each with { Losses = ["'wal' lost 2 pages"] } : each)] };
+
+        var seen = Sightings.FromRun(run, "seed 1", "run").Single();
+
+        Assert.That((seen.Title, seen.Cause.Id, seen.Guess), Is.EqualTo(("Acknowledged write lost in a real-time run", "missing-flush", seen.Cause.Sentence)));
+        Assert.That(seen.Story, Has.One.Contains("'wal' lost 2 pages").And.One.Contains("n2 was asked for a snapshot"));
     }
 
     [Test]

@@ -110,6 +110,10 @@ internal sealed record NodeFailure(string Node, long TimeNs, bool IsAtStart = fa
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 
+    /// <summary>The id that earlier versions made from the same output; null if it is the same today.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FormerId { get; init; }
+
     /// <summary>Whether it ended although no exit code is known. A failure at a start with neither is a hang.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasEnded { get; init; }

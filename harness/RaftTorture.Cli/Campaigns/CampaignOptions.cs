@@ -59,31 +59,34 @@ internal sealed class CampaignOptions
     private static string BuildName =>
         Convert.ToHexStringLower(SHA256.HashData([.. Deciding.SelectMany(type => type.Module.ModuleVersionId.ToByteArray())])[..8]);
 
+    /// <summary>The trend file that the flags name, or else the one of this name in the store.</summary>
+    public string TrendOf(ParseResult parsed, string name) =>
+        parsed.GetValue(Trend) ?? Path.Combine(parsed.GetRequiredValue(Store), name, TrendFile.DefaultName);
+
     /// <summary>Opens the directory of a campaign, runs what it lacks, and writes the result.</summary>
     /// <param name="isBisection">Whether it is one of several that must have the same seeds.</param>
     /// <param name="runCasesAsync">Runs the cases, and returns whether the campaign is complete.</param>
     /// <param name="fingerprint">See <see cref="CampaignIdentity.Fingerprint"/>.</param>
+    /// <param name="saved">The reproducers that a validation runs first.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public async Task<int> RunAsync(
         ParseResult parsed, CampaignPlan plan, bool isBisection, Func<CampaignDirectory, CancellationToken, Task<bool>> runCasesAsync,
-        string? fingerprint = null)
+        string? fingerprint = null, IReadOnlyList<KnownFinding>? saved = null)
     {
-        var part = parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
+        var part = plan.IsRetest ? null : parsed.GetValue(Part) ?? Environment.GetEnvironmentVariable(ShardVariable);
         var shard = string.IsNullOrEmpty(part) ? Shard.Whole : Shard.Parse(part);
 
         // Shards have no common history, and must agree on their seeds. So must the versions of a bisection.
         var isWhole = shard == Shard.Whole && !isBisection;
-        var trend = parsed.GetValue(Trend) ?? (isWhole && parsed.GetValue(Out) is null
-            ? Path.GetFullPath(Path.Combine(parsed.GetRequiredValue(Store), plan.Name, TrendFile.DefaultName))
-            : null); // A part of a campaign would say that findings of other parts are gone.
-        var identity = new CampaignIdentity(isWhole && trend is not null ? TrendFile.Continue(trend, plan) : plan, BuildName, shard)
-        {
-            Fingerprint = fingerprint,
-        };
+        var trend = parsed.GetValue(Trend) is not null || (isWhole && parsed.GetValue(Out) is null)
+            ? Path.GetFullPath(TrendOf(parsed, plan.Name))
+            : null; // A part of a campaign would say that findings of other parts are gone.
+        var continued = isWhole && trend is not null && !plan.IsRetest ? TrendFile.Continue(trend, plan) : plan;
+        var identity = new CampaignIdentity(continued.WithSaved(saved ?? []), BuildName, shard) { Fingerprint = fingerprint };
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         var directory = parsed.GetValue(Out) is { } path
             ? CampaignDirectory.At(isBisection ? Path.Combine(path, plan.Name) : path, identity)
-            : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), plan.Name, identity, DateTimeOffset.UtcNow, Warn);
+            : CampaignDirectory.InStore(parsed.GetRequiredValue(Store), FolderOf(plan), identity, DateTimeOffset.UtcNow, Warn);
         using var claim = directory.Claim();
         plan = directory.Identity.Plan;
         var before = directory.Journal(Warn).Results.Count;
@@ -92,18 +95,29 @@ internal sealed class CampaignOptions
             + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
         error.WriteLine(plan.Methods is null
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
+            : plan.IsRetest ? VisibleText.Of($"Retesting {ValidationAnswer.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
             : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
-        using var interrupt = new Interrupt("Stopping. Run the same command again to resume. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt(
+            $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")} Press Ctrl-C again to quit at once.");
         var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
         await Task.WhenAny(running, Task.Delay(Timeout.Infinite, interrupt.Token));
         if (await Task.WhenAny(running, Task.Delay(MaxStopDelay)) != running)
             CampaignOutput.Save(Summarize(), directory.Path, trend, isComplete: false, Warn);
         var isComplete = await running;
-        var exitCode = CampaignResultWriter.Write(Summarize(), directory.Path, trend, output, error, isComplete);
+        string[] retestFlags =
+        [
+            .. from option in new Option[] { Store, Trend }
+               from token in parsed.GetResult(option)?.Tokens ?? []
+               select $"{option.Name}={token.Value}",
+        ];
+        var exitCode = CampaignResultWriter.Write(Summarize(), directory.Path, trend, output, error, isComplete, retestFlags);
         return !parsed.GetValue(DefersVerdict) || !isComplete ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
 
         CampaignSummary Summarize() => CampaignSummary.Of(plan, shard, directory.Journal());
 
         void Warn(string line) => Failure.Say(line, error);
     }
+
+    /// <summary>A retest shares the trend of the validations, but leaves their link <c>latest</c> alone.</summary>
+    private static string FolderOf(CampaignPlan plan) => plan.IsRetest ? Plan.UsualName(plan.Systems[0], "retest") : plan.Name;
 }

@@ -16,12 +16,17 @@ internal static class CampaignResultWriter
     /// <param name="output">Receives the result.</param>
     /// <param name="error">Receives problems with the files, which do not affect the verdict.</param>
     /// <param name="isComplete">False if it was interrupted. Only its findings are certain then.</param>
+    /// <param name="retestFlags">The flags with which <c>retest</c> finds that trend file.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public static int Write(
-        CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error, bool isComplete = true)
+        CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error, bool isComplete = true,
+        IReadOnlyList<string>? retestFlags = null)
     {
         var (lives, summary) = CampaignOutput.Save(outcome, directory, trend, isComplete, line => Failure.Say(line, error));
-        Print(outcome, lives, directory, isComplete, output);
+        if (outcome.Answer is null)
+            Print(outcome, lives, directory, isComplete, output);
+        else
+            ValidationTerminal.Write(Terminal.Open(output), outcome, lives, RunConclusion.Shown(directory), isComplete, trend is null ? null : retestFlags);
         if (summary is not null)
         {
             Try(() => CiJobOutput.Summarize(summary), error);
@@ -48,12 +53,6 @@ internal static class CampaignResultWriter
     private static void Print(
         CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, bool isComplete, TextWriter output)
     {
-        if (outcome.Answer is not null)
-        {
-            ValidationText.Write(Terminal.Open(output), outcome, lives, RunConclusion.Shown(directory), isComplete);
-            return;
-        }
-
         var rest = isComplete ? $"files in {directory}" : "interrupted, run the same command again to resume";
         var verdict = $"{VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}";
         if (outcome.Validity != Validity.Valid)

@@ -35,7 +35,7 @@ public sealed class CampaignDirectory
     public string In(string file) => System.IO.Path.Combine(Path, file);
 
     /// <summary>Opens the newest campaign with this identity if it is incomplete, or else creates a new one.</summary>
-    /// <remarks>The link <c>latest</c> beside it then leads to it.</remarks>
+    /// <remarks>The link <c>latest</c> beside it then leads to it. A retest never resumes, because it asks about today's build.</remarks>
     /// <param name="store">The root of the store.</param>
     /// <param name="name">The name of the campaign.</param>
     /// <param name="identity">The identity of the campaign to run.</param>
@@ -45,7 +45,7 @@ public sealed class CampaignDirectory
     {
         var folder = System.IO.Path.GetFullPath(System.IO.Path.Combine(store, name));
         var begun = (Directory.Exists(folder) ? Directory.EnumerateDirectories(folder) : [])
-            .Where(path => System.IO.Path.GetFileName(path) != Latest)
+            .Where(path => System.IO.Path.GetFileName(path) != Latest && !identity.Plan.IsRetest)
             .OrderDescending(StringComparer.Ordinal)
             .Select(Load)
             .FirstOrDefault(each => each is not null && (each.Identity with { Fingerprint = null }).DifferenceFrom(identity) is null);

@@ -29,6 +29,8 @@ public static class CampaignOutput
         var campaigns = trend is not null && hasTested ? TrendFile.Add(trend, point, warn, replaces: id) : [];
         var files = CampaignFiles.Of(outcome, campaigns, isComplete).ToList();
         Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)));
+        foreach (var finding in outcome.Answer is null ? [] : point.Replays)
+            Try(() => ReproducerFiles.Save(Path.Combine(directory, ReproducerFiles.InValidation), finding, overwrites: true));
         foreach (var (name, text) in files)
             Try(() => AtomicFile.Write(Path.Combine(directory, name), text));
         return (FindingLife.Of(campaigns), files.Find(file => file.Name == RunExports.Summary).Text);

@@ -53,7 +53,7 @@ public sealed class CampaignRun(
                     (ICaseSchedule?)Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, interrupt);
         }
 
-        if (Schedule is not { Answer.HasStopped: true })
+        if (Schedule is not ({ Answer.HasStopped: true } or { Answer.IsRetest: true }))
         {
             await new FailureTriage(plan, shard, directory, RunnerOf, report)
                 .ExamineAsync(() => Budget - (Schedule?.Elapsed ?? Elapsed), interrupt);

@@ -19,25 +19,34 @@ public static class TrendFile
     {
         try
         {
-            TrendPoint[] before = [.. JsonLines.Read<TrendPoint>(path, notice: null).Where(campaign => campaign.Name == plan.Name)];
-            var lives = FindingLife.Of(before).ToDictionary(life => (life.System, life.Signature));
+            var before = CampaignsOf(path, plan.Name);
+            var recent = before.TakeLast(ReplayedFor).SelectMany(each => each.Replays).Select(each => each.Signature).ToHashSet();
 
             // What was not tried comes first, and stays known until it is. One that is gone gets a single replay.
-            var known = before.Reverse().SelectMany(each => each.Replays).Where(each => LifeOf(each)?.Stage == FindingTrend.NotTried)
-                .Concat(before.TakeLast(ReplayedFor).Reverse().SelectMany(campaign => campaign.Replays))
-                .DistinctBy(finding => (finding.World, finding.System, finding.Signature))
-                .Select(each => each with { PassesLeft = LifeOf(each)?.Replays is var (passed, all) ? Math.Max(1, all - passed) : 1 });
-            return before.Max(campaign => campaign.NextSeed) is { } seed
-                ? plan.ContinueAt(seed, known).ContinueAfter(before[^1].Tried)
-                : plan;
-
-            FindingLife? LifeOf(KnownFinding known) => lives.GetValueOrDefault((known.SystemName, known.Signature));
+            var known =
+                from each in FindingsOf(before)
+                where each.Life?.Stage == FindingTrend.NotTried || recent.Contains(each.Finding.Signature)
+                orderby each.Life?.Stage != FindingTrend.NotTried
+                select each.Finding with { PassesLeft = each.Life?.Replays is var (passed, all) ? Math.Max(1, all - passed) : 1 };
+            var last = before.LastOrDefault(campaign => campaign.NextSeed is not null);
+            return last is null && !known.Any() ? plan
+                : plan.ContinueAt(before.Max(campaign => campaign.NextSeed) ?? plan.FirstSeed, known).ContinueAfter(last?.Tried);
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
         {
             return plan; // Add reports that when the campaign ends.
         }
     }
+
+    /// <summary>All findings that the campaigns of a name have ever had, and whether each is still open.</summary>
+    /// <exception cref="JsonException">The file is damaged.</exception>
+    public static IReadOnlyList<(KnownFinding Finding, bool IsOpen)> FindingsOf(string path, string name) =>
+        [.. FindingsOf(CampaignsOf(path, name)).Select(each => (each.Finding, each.Life is { Stage: not FindingTrend.Gone }))];
+
+    /// <summary>Whether the file has a campaign of this system in this world.</summary>
+    /// <inheritdoc cref="FindingsOf(string, string)" path="/exception"/>
+    public static bool HasCampaignOf(string path, CampaignPlan plan) => CampaignsOf(path, plan.Name).SelectMany(each => each.Systems)
+        .Any(system => system.Name == SystemCount.NameOf(plan.Worlds[0], plan.Systems[0], isControl: false));
 
     /// <summary>Adds a campaign, unless the file has it already: a finished campaign may be run again.</summary>
     /// <param name="path">The file. The chart has the same name with <c>.svg</c>, and the badge with <c>.badge.svg</c>.</param>
@@ -79,6 +88,21 @@ public static class TrendFile
     /// <exception cref="JsonException">The file is damaged.</exception>
     internal static IReadOnlyList<TrendPoint> Read(string path, TrendPoint campaign) =>
         UpTo(campaign, [.. JsonLines.Read<TrendPoint>(path, notice: null)]);
+
+    private static TrendPoint[] CampaignsOf(string path, string name) =>
+        [.. JsonLines.Read<TrendPoint>(path, notice: null).Where(campaign => campaign.Name == name)];
+
+    /// <summary>The latest replay of each, without those that have got a newer id.</summary>
+    private static IEnumerable<(KnownFinding Finding, FindingLife? Life)> FindingsOf(TrendPoint[] campaigns)
+    {
+        var lives = FindingLife.Of(campaigns).ToDictionary(life => new CampaignFinding(life.System, life.Signature));
+        var renamed = campaigns.SelectMany(campaign => campaign.Renamed ?? []).Select(each => each.Former).ToHashSet();
+        return
+            from finding in campaigns.Reverse().SelectMany(each => each.Replays).DistinctBy(each => (each.World, each.System, each.Signature))
+            let id = new CampaignFinding(finding.SystemName, finding.Signature)
+            where lives.ContainsKey(id) || !renamed.Contains(id)
+            select (finding, lives.GetValueOrDefault(id));
+    }
 
     private static TrendPoint[] UpTo(TrendPoint campaign, TrendPoint[] campaigns) =>
         campaigns[..(Array.FindLastIndex(campaigns, campaign.IsOfSameCampaignAs) + 1)];

@@ -52,7 +52,7 @@ public sealed class ValidationCases(
         }
 
         var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
-        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs) { Habits = _habits });
+        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs) { Habits = _habits, IsRetest = directory.Identity.Plan.IsRetest });
         _running[each.Number] = files;
         var problem = await startAsync(plan, files, interrupt);
         _running.TryRemove(each.Number, out _);

@@ -2,8 +2,8 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Incidents;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
@@ -217,16 +217,21 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         {
             StepMeaning.Crash => Sightings.FromCrash(
                 ProcessesVerdict.Of([step.Exit!]).NodeFailures![0], step.Exit!.IsAtStart ? [written, restart] : [$"{step.What}."], place),
-            StepMeaning.StaleNode => Sightings.FromMistake(Mistake.FollowerRead, [written, .. answers, finding], place),
-            StepMeaning.StaleAfterRestart => Sightings.FromMistake(
-                Mistake.EarlyRead, [written, restart, "The value is read only after a further write.", finding], place),
-            StepMeaning.LostAfterRestart => Sightings.FromMistake(
-                Mistake.LostInRestart, [written, restart, "It acknowledges another write.", finding],
-                place with { SecondReading = step.Remedy }),
-            StepMeaning.ValueCameBack => Sightings.FromMistake(
-                Mistake.AppliedTwice, ["The cluster acknowledges two writes of one key, one after the other.", finding], place),
-            StepMeaning.WrongLargeValue => Sightings.FromMistake(
-                Mistake.WrongLargeValue, [written, finding], place with { SecondReading = step.Remedy }),
+            StepMeaning.StaleNode => Sightings.FromCheck(
+                "follower-read", "A node answers a read with an old value without any fault", TriggerClass.None,
+                [written, .. answers, finding], place),
+            StepMeaning.StaleAfterRestart => Sightings.FromCheck(
+                "early-read", "Old value read after all nodes restart, until the next write", TriggerClass.Restart | TriggerClass.LeaderChange,
+                [written, restart, "The value is read only after a further write.", finding], place),
+            StepMeaning.LostAfterRestart => Sightings.FromCheck(
+                "lost-in-restart", "Acknowledged write lost after all nodes restart (kill -9 is enough)", TriggerClass.Restart,
+                [written, restart, "It acknowledges another write.", finding], place with { SecondReading = step.Remedy }),
+            StepMeaning.ValueCameBack => Sightings.FromCheck(
+                "applied-twice", "An overwritten value comes back without any fault", TriggerClass.None,
+                ["The cluster acknowledges two writes of one key, one after the other.", finding], place),
+            StepMeaning.WrongLargeValue => Sightings.FromCheck(
+                "wrong-large-value", "A large value is acknowledged but not read back", TriggerClass.LargeWrites,
+                [written, finding], place with { SecondReading = step.Remedy }),
             _ => null,
         };
     }

@@ -8,7 +8,6 @@ using RaftTorture.Engine.Sweeps;
 using RaftTorture.Engine.Verdicts;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
-using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
@@ -60,7 +59,7 @@ public sealed class MethodRun
             {
                 Method.Check => new(await CheckAsync(template, interrupt)),
                 Method.Points => new(await StrikeAsync(template, interrupt)),
-                _ when Sweep.IsFor(template.Plan) => await SweepAsync(template, interrupt),
+                Method.Rules or Method.Fuzz => await SweepAsync(template, interrupt),
                 _ => await RunOnceAsync(template, interrupt),
             });
         }
@@ -79,17 +78,15 @@ public sealed class MethodRun
     internal static CaseResult LeftOut(CampaignCase each, string why, bool isUnusable = false) =>
         new(each.Number, Validity.Unknown) { Sentence = why, Details = new() { IsLeftOut = true, IsUnusable = isUnusable } };
 
-    /// <summary>The result of a single run or trial. A stall on an overloaded machine is unresolved until it is repeated alone.</summary>
+    /// <summary>The result of a real-time run. A stall on an overloaded machine is unresolved until it is repeated alone.</summary>
     internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Sighting[] sightings, bool isCutShort)
     {
-        var (verdict, result, isRun) = (record.Verdict, RealCases.ResultOf(each, record, "."), each.Method == Method.Run);
-        var isLate = isRun && record.ToOverload() != Overload.None;
+        var (verdict, result) = (record.Verdict, RealCases.ResultOf(each, record, "."));
+        var isLate = record.ToOverload() != Overload.None;
         Sighting[] doubtful = [.. sightings.Where(seen => isLate && !each.IsRepeat && seen.Harm == Harm.Stall)];
         Sighting[] certain = [.. sightings.Except(doubtful)];
         var doubt = doubtful is [_, ..] ? LivenessVerdict.Overloaded(verdict.Parts.First(IsStall).Summary)
-            : !isRun && !record.Moves.Any(move => move.Kind == MoveKind.Scenario) ? null
-            : RuleOutcome.WhyUnresolved(verdict, TrialResult.Read(verdict), isCutShort)
-                ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
+            : RuleOutcome.WhyUnresolved(verdict, result: null, isCutShort) ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
         var isComplete = each.Known is null && !isCutShort && verdict.Parts.All(part => part.Validity != Validity.Unknown);
         List<TrialOutcome> outcomes =
             [.. certain.Select(seen => new TrialOutcome.Failed(seen.Id, seen.Harm) { DecidesSubject = isComplete })];
@@ -107,7 +104,7 @@ public sealed class MethodRun
                 Ledger = outcomes is [] ? null
                     : [.. outcomes.Select(outcome => new LedgerEntry(Ledger.WholeMethod, outcome) { Trial = $"case {each.Number}" })],
                 Sightings = certain,
-                Nodes = isRun ? record.Plan.Nodes.Length : null,
+                Nodes = record.Plan.Nodes.Length,
             },
         };
 
@@ -132,6 +129,7 @@ public sealed class MethodRun
     {
         var sweep = Sweep.For(template, isInValidation: true);
         (sweep.Jobs, sweep.Earlier, sweep.Habits) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
+        sweep.Replays = Case.Known is null ? null : [.. Case.Replays.Select(known => known.ToReplay(_request.IsRetest))];
         sweep.Changed = (counts, soFar) =>
             Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts, SettledIds = [.. sweep.SettledIds] });
         var (record, _, startFailure) = await sweep.RunAsync(interrupt);
@@ -142,18 +140,13 @@ public sealed class MethodRun
         return new(result) { Habits = sweep.Habits.ForNextSweep() };
     }
 
-    /// <summary>A paced run, or the episodes of a known finding.</summary>
     private async Task<MethodReport> RunOnceAsync(TestRun template, CancellationToken interrupt)
     {
         var (record, _, startFailure) = await template.RunAsync(interrupt);
-        var isRun = Case.Method == Method.Run;
         if (startFailure is not null)
-            return new(isRun ? RealCases.ResultOf(Case, record, ".") with { IsHarnessFailure = true } : NoStart(record.Verdict));
-        IEnumerable<Sighting> sightings = record.Verdict.Validity != Validity.Invalid ? []
-            : isRun ? Sightings.FromRun(record, Case.Known is null ? $"seed {Case.Seed}" : "a known finding", ".")
-            : Sightings.FromEpisodes(record, ".", RepeatCommand.For(record));
-        var result = ResultOf(Case, record, [.. sightings], isCutShort: interrupt.IsCancellationRequested);
-        return new(result) { Overload = isRun ? record.ToOverload() : default };
+            return new(RealCases.ResultOf(Case, record, ".") with { IsHarnessFailure = true });
+        var sightings = record.Verdict.Validity == Validity.Invalid ? Sightings.FromRun(record, $"seed {Case.Seed}", ".") : [];
+        return new(ResultOf(Case, record, [.. sightings], isCutShort: interrupt.IsCancellationRequested)) { Overload = record.ToOverload() };
     }
 
     private async Task<CaseResult> CheckAsync(TestRun template, CancellationToken interrupt)
@@ -237,6 +230,8 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 {
     /// <summary>What an earlier sweep has learned of the system; null for nothing.</summary>
     public Habits? Habits { get; init; }
+
+    public bool IsRetest { get; init; }
 }
 
 /// <summary>The file that a method leaves.</summary>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using RaftTorture.Campaigns;
 using RaftTorture.Engine.Points;
@@ -76,7 +75,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
                 World = PointSweep.DefaultWorld(system),
                 StopAtViolation = stops,
             },
-            _ => SweepOf(each) with { StopAtViolation = stops },
+            _ => SweepOf(each) with { StopAtViolation = stops && each.Known is null },
         });
         PlanValidation.Demand(plan);
         return plan;
@@ -126,13 +125,9 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
 
     private Plan SweepOf(CampaignCase each)
     {
-        var flags = (each.Known?.Flags ?? []).Chunk(2).ToLookup(pair => pair[0], pair => pair[^1]);
         var plan = WithSystem(
             new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
-        if (int.TryParse(flags["--snapshot-threshold"].FirstOrDefault(), CultureInfo.InvariantCulture, out var threshold))
-            plan = plan with { SnapshotThreshold = threshold };
-        return flags.Contains("--episode") ? plan with { Episodes = [.. flags["--episode"]] }
-            : each.Method == Method.Fuzz ? plan with { Activities = [Activity.Any] }
-            : plan with { Rules = flags.Contains("--rule") ? [.. flags["--rule"]] : each.Rules is { } rules ? [.. rules] : null };
+        var rules = each.Known is null ? each.Rules : each.Replays.Select(known => known.ToReplay().Rule?.Name).OfType<string>().Distinct();
+        return each.Method == Method.Fuzz ? plan with { Activities = [Activity.Any] } : plan with { Rules = rules is null ? null : [.. rules] };
     }
 }

@@ -18,13 +18,12 @@ internal sealed class FuzzSweep : Sweep
     public FuzzSweep(TestRun template) : base(template) => _search = new(() =>
     {
         var isCompose = (Template.System ?? SystemCatalog.Find(Plan))?.ComposeNodes is not null;
-        var episodes = new EpisodeSearch(Activity.Select(Plan.Activities ?? []), Plan.Seed, Earlier.Tried)
+        var episodes = new EpisodeSearch(Activity.Select(Replays is null ? Plan.Activities ?? [] : []), Plan.Seed, Earlier.Tried)
         {
-            IsKnown = failure => failure.Ids.All(Earlier.Explained.Contains),
             HasFixedSize = Plan.Nodes.Length > Episode.NodeCount || isCompose,
             WhyNoBystander = Plan.Nodes.Length == Episode.NodeCount && isCompose ? "the Compose file has three nodes" : null,
         };
-        return new FuzzSearch(Plan, episodes, addsNodes: !isCompose);
+        return new FuzzSearch(Plan, episodes, addsNodes: !isCompose, Earlier.Explained, Replays);
     });
 
     private protected override FuzzSearch Search => _search.Value;
@@ -39,11 +38,9 @@ internal sealed class FuzzSweep : Sweep
         + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} single faults, "
         + $"{Episodes.Tallies.Sum(each => each.Combinations)} combined";
 
-    private protected override IEnumerable<Sighting> Failures =>
-        from failed in Search.FailedTrials
-        let finding = Episodes.Findings.FirstOrDefault(each => Search.TrialOf(each) == failed.Trial)
-        from seen in Sightings.FromEpisodes(Kept(failed.Trial), FolderOf(failed.Trial), RepeatOf(failed.Begun), failed.Begun.Length)
-        select finding?.Repeated is ( > 0 and var runs, var failures) ? seen with { Rate = new(failures, runs) } : seen;
+    internal override IEnumerable<string> SettledIds => Triage.Findings.Where(each => each.IsDone || each.IsCrash).Select(Triage.IdOf);
+
+    private protected override IEnumerable<Sighting> Failures => Triage.Findings.Select(SightingOf);
 
     private protected override IEnumerable<Unlock> Lacks
     {
@@ -75,6 +72,8 @@ internal sealed class FuzzSweep : Sweep
 
     private EpisodeSearch Episodes => Search.Episodes;
 
+    private Triage Triage => Search.Triage;
+
     private IEnumerable<AccidentTally> Accidents => Episodes.Tallies.SelectMany(tally => tally.Accidents);
 
     private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
@@ -96,36 +95,47 @@ internal sealed class FuzzSweep : Sweep
 
     private protected override Verdict Conclude(Ledger ledger)
     {
-        var rows = Episodes.Findings.Select(RowOf).ToList();
-        FuzzRow[] findings =
-            [.. rows.Select((row, n) => rows.FindIndex(e => e.Id == row.Id) < n ? row with { Id = $"{row.Id}-{n + 1}" } : row)];
+        FuzzRow[] findings = [.. Triage.Findings.Select(RowOf)];
         var counts = $"{Counts}, {ValidationAnswer.Count(findings.Length, "finding")}";
         var verdict = FuzzRow.Compose(findings, [.. Episodes.Tallies.Select(tally => RowOf(tally, ledger))], counts);
         return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
     }
 
-    private string RepeatOf(IEnumerable<Episode> episodes) =>
-        (Template with { Plan = Search.PlanOf(episodes) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) } }).Repeat;
+    private Sighting SightingOf(Finding finding)
+    {
+        var (failure, reproducer, (runs, failures)) = (finding.Failure, finding.Reproducer, finding.Repeated);
+        var plan = Search.PlanOf(reproducer, failure.SnapshotThreshold) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) };
+        var place = Sighting.At($"{reproducer[^1]}", FolderOf(failure.Trial), (Template with { Plan = plan }).Repeat) with
+        {
+            Id = Triage.IdOf(finding),
+            FormerIds = [.. AllOf(finding).SelectMany(each => each.First.Observed.FormerIds).Distinct()],
+            ReplayFlags = KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold),
+            Rate = runs > 0 ? new(failures, runs) : null,
+        };
+        return Sightings.FromEpisodes(Kept(failure.Trial), failure.Observed, finding.Trigger, place);
+    }
+
+    /// <summary>All failures with the id of this one.</summary>
+    private List<Finding> AllOf(Finding finding) => Triage.IdOf(finding) is var id ? [.. Triage.All.Where(e => Triage.IdOf(e) == id)] : [];
 
     private FuzzRow RowOf(Finding finding)
     {
-        var (trial, episodes, (runs, failures)) = (Search.TrialOf(finding), finding.Failure.Episodes, finding.Repeated);
-        var (kept, all) = (Kept(trial), TrialFailure.AllIn(Kept(trial).Verdict, episodes[^1]));
-        var cause = EpisodeCause.Describe(all[0]);
-        var others = finding.Sightings.Select(episode => episode.Activity).Distinct().ToList();
-        return new FuzzRow(cause.Id, FuzzState.Finding, Story.Describe(all[0]))
+        var (seen, kept, episodes, all) = (SightingOf(finding), Kept(finding.Failure.Trial), finding.Reproducer, AllOf(finding));
+        var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe).ToList();
+        var activities = string.Join(", ", all.Select(each => each.First.Episodes[^1].Activity).Distinct());
+        var repeated = seen.Rate is { } rate ? $"It failed in {rate} replays on a new cluster." : "The time was up before a replay.";
+        return new FuzzRow(seen.Id, FuzzState.Finding, Story.Describe(finding.Failure.Observed))
         {
-            Trials = finding.Sightings.Count,
+            Trials = all.Count,
             Episode = $"{episodes[^1]}{(episodes.Length > 1 ? $", after {episodes.Length - 1} more" : "")}",
-            Cause = cause.Sentence,
-            OtherFailures = all.Length > 1 ? string.Join("; ", all.Skip(1).Select(Story.Describe)) : null,
-            Repeated = (runs == 0 ? "the time was up before a second run" : $"failed again in {failures} of {runs} runs on a new cluster")
-                + $"; the search met it in {finding.Sightings.Count} {(finding.Sightings.Count == 1 ? "episode" : "episodes")} "
-                + $"of {string.Join(", ", others)}",
-            Directory = FolderOf(trial),
-            Repeat = RepeatOf(episodes),
+            Cause = seen.Title,
+            PassingTests = string.Join('\n', FindingTitle.PassingTests(seen.Trigger)),
+            OtherFailures = others is [] ? null : string.Join("; ", others),
+            Repeated = $"{repeated} The search hit it in {ValidationAnswer.Count(all.Count, "episode")} of {activities}.",
+            Directory = seen.Directory,
+            Repeat = seen.Repeat,
             FoundBy = [.. kept.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
-            Story = Story.Sentences(kept),
+            Story = seen.Story,
         };
     }
 

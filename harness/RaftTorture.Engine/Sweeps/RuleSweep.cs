@@ -10,43 +10,45 @@ namespace RaftTorture.Engine.Sweeps;
 /// <summary>Tests the rules of a plan, and makes rows and sightings of what its <see cref="RuleSearch"/> has recorded.</summary>
 internal sealed class RuleSweep : Sweep
 {
-    private readonly RuleSearch _search;
+    private readonly Lazy<RuleSearch> _search;
 
-    public RuleSweep(TestRun template, bool isInValidation) : base(template)
+    public RuleSweep(TestRun template, bool isInValidation) : base(template) => _search = new(() =>
     {
-        _search = new(Plan, Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true), comeAgain: isInValidation && !AreNamed);
+        var rules = Rule.All.Where(rule => Plan.Rules?.Contains(rule.Name) ?? true);
+        var search = new RuleSearch(Plan, rules, comeAgain: isInValidation && !AreNamed, Replays);
         var services = (template.System is { } system ? system.ComposeNodes : SystemCatalog.ComposeNodesOf(Plan))?.Length;
         var but = services is null ? "" : $", but the Compose file has {services}";
-        foreach (var tally in _search.Tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length || tally.Rule.NodeCount < services))
+        foreach (var tally in search.Tallies.Where(tally => tally.Rule.NodeCount > Plan.Nodes.Length || tally.Rule.NodeCount < services))
             tally.Settle(new RuleOutcome(RuleState.Untestable, $"needs {tally.Rule.NodeCount} nodes{but}"));
-    }
+        return search;
+    });
 
-    private protected override TrialSearch Search => _search;
+    private protected override RuleSearch Search => _search.Value;
 
     private protected override bool AreNamed => Plan.Rules is not null;
 
     private protected override string Tally =>
-        $"{Count(RuleState.Held)} of {_search.Tallies.Length} rules held, "
+        $"{Count(RuleState.Held)} of {Search.Tallies.Length} rules held, "
         + $"{Count(RuleState.Broken) + Count(RuleState.FailedEarlier)} failed";
 
-    internal override IEnumerable<string> SettledIds => _search.Failures.Where(_search.IsSettled).Select(each => each.Failure.Id);
+    internal override IEnumerable<string> SettledIds => Search.Failures.Where(Search.IsSettled).Select(each => each.Failure.Id);
 
-    private protected override IEnumerable<Sighting> Failures => _search.Failures.Select(SightingOf);
+    private protected override IEnumerable<Sighting> Failures => Search.Failures.Select(SightingOf);
 
     private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
-        from tally in _search.Tallies
+        from tally in Search.Tallies
         let row = new RuleRow(tally.Rule, OutcomeOf(tally, ledger))
         select new TestedItem(row.Name, row.Validity, row.Why)
         {
             IsSkipped = row.IsSkipped,
-            LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && _search.LacksTime(tally),
+            LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && Search.LacksTime(tally),
             Obstacle = row.IsSkipped && tally.Rule.WhyUntestable(Habits) == Habits.NeedOfTerms ? Habits.TermProblem : row.Outcome.Obstacle,
         };
 
     private protected override Verdict Conclude(Ledger ledger)
     {
-        var crashes = _search.Failures.Where(each => each.Failure.Crash is not null).ToList();
-        return RuleRow.Compose([.. _search.Tallies.Select(tally => RowOf(tally, ledger)), .. crashes.Select(RowOfCrash)]);
+        var crashes = Search.Failures.Where(each => each.Failure.Crash is not null).ToList();
+        return RuleRow.Compose([.. Search.Tallies.Select(tally => RowOf(tally, ledger)), .. crashes.Select(RowOfCrash)]);
 
         RuleRow RowOfCrash(RuleFailure each, int index)
         {
@@ -62,7 +64,7 @@ internal sealed class RuleSweep : Sweep
         }
     }
 
-    private int Count(RuleState state) => _search.Tallies.Count(tally => tally.Outcome?.State == state);
+    private int Count(RuleState state) => Search.Tallies.Count(tally => tally.Outcome?.State == state);
 
     private RuleOutcome OutcomeOf(RuleTally tally, Ledger ledger) =>
         !(tally.Outcome?.State > RuleState.Held)
@@ -73,12 +75,13 @@ internal sealed class RuleSweep : Sweep
 
     private Sighting SightingOf(RuleFailure each)
     {
+        var tally = Search.Tallies.First(tally => tally.Rule == each.Rule);
         var place = Sighting.At(each.Rule.Name, FolderOf(each.Trial), RepeatOf(each.Rule)) with
         {
-            ReplayFlags = ["--rule", each.Rule.Name],
-            Rate = new(1, 1 + _search.Tallies.First(tally => tally.Rule == each.Rule).PassedTrials),
+            ReplayFlags = KnownFinding.FlagsOf(each.Rule, each.Number % each.Rule.Variants),
+            Rate = new(1, 1 + tally.PassesOf(each.Number)),
         };
-        return Sightings.FromRule(Kept(each.Trial), each, place);
+        return Sightings.FromRule(Kept(each.Trial), each, tally.Trigger, place);
     }
 
     private string RepeatOf(Rule rule) => (Template with { Plan = Plan with { Rules = [rule.Name], StopAtViolation = false } }).Repeat;
@@ -86,11 +89,12 @@ internal sealed class RuleSweep : Sweep
     /// <summary>The row has the story of one failure, and names the others.</summary>
     private RuleRow RowOf(RuleTally tally, Ledger ledger)
     {
-        var (outcome, trial) = (OutcomeOf(tally, ledger), _search.ExplainingTrial(tally.Rule));
-        var others = _search.Failures.Where(each => each.Rule == tally.Rule && each.Failure.Crash is null)
+        var (outcome, trial) = (OutcomeOf(tally, ledger), Search.ExplainingTrial(tally.Rule));
+        var others = Search.Failures.Where(each => each.Rule == tally.Rule && each.Failure.Crash is null)
             .Skip(outcome.State > RuleState.Held ? 1 : 0)
             .Select(each => $". Also, in {FolderOf(each.Trial)}: {Story.Describe(each.Failure)}");
-        return Row(tally.Rule, outcome with { Why = outcome.Why + string.Concat(others) }, trial) with
+        var trigger = outcome.State == RuleState.Broken && tally.Trigger is { } tested ? FindingTitle.WhatItTakes(tested) : "";
+        return Row(tally.Rule, outcome with { Why = outcome.Why + trigger + string.Concat(others) }, trial) with
         {
             Trials = tally.Trials,
             BuiltVariants = tally.BuiltVariants,

@@ -28,9 +28,13 @@ public abstract class Sweep
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _measured = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<string, TestRunResult> _kept = [];
+
+    /// <summary>Completes when the next trial has ended, which may give an idle job something to do.</summary>
+    private TaskCompletionSource _trialEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private TestRunResult? _first;
     private string? _whyUnmeasured;
-    private int _trials, _failedMeasurements;
+    private int _trials, _running, _failedMeasurements;
 
     private protected Sweep(TestRun template)
     {
@@ -50,6 +54,9 @@ public abstract class Sweep
     /// <summary>The episodes that earlier searches have tried, and the ids of the findings that they have explained.</summary>
     internal (IReadOnlyList<string> Tried, IReadOnlyList<string> Explained) Earlier { get; set; } = ([], []);
 
+    /// <summary>The known findings that it replays in place of its rules or its search; null for none.</summary>
+    internal IReadOnlyList<Replay>? Replays { get; set; }
+
     /// <summary>What is known of the system. If an earlier sweep has measured it, all trials begin at once.</summary>
     internal Habits Habits { get; set; } = new();
 
@@ -60,7 +67,10 @@ public abstract class Sweep
         {
             var ledger = Search.Ledger;
             string[] lacks = [.. Lacks.Select(each => each.Id)];
-            return new() { Ledger = ledger.Entries, Sightings = [.. Failures], Items = [.. Items(ledger)], Lacks = lacks };
+            var replays = Replays is null ? null : Search.ReplayResults.Select(WithReason).ToList();
+            return new() { Ledger = ledger.Entries, Sightings = [.. Failures], Items = [.. Items(ledger)], Lacks = lacks, Replays = replays };
+
+            ReplayResult WithReason(ReplayResult replay) => replay with { WhyNotTriggered = replay.WhyNotTriggered ?? WhyNotRun };
         }
     }
 
@@ -123,7 +133,7 @@ public abstract class Sweep
         await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
         if (!Habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
-        (IsCutShort, WhyNotRun) = stop.IsCancellationRequested
+        (IsCutShort, WhyNotRun) = stop.IsCancellationRequested || Search.IsOutOfTime
             ? (true, WhyStopped())
             : (false, $"no test got as far as its scenario{(_whyUnmeasured is { } why ? $": {why}" : "")}");
         return Finish(Decide());
@@ -136,7 +146,7 @@ public abstract class Sweep
         {
             try
             {
-                while (!stop.IsCancellationRequested && TakeNext() is { } trial)
+                while (await TakeNextAsync(stop.Token) is { } trial)
                     await RunAsync(trial, () => stop.IsCancellationRequested ? WhyStopped() : null, stop.Token);
                 if (IsStopped)
                     await stop.CancelAsync();
@@ -182,10 +192,26 @@ public abstract class Sweep
         return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. facts] };
     }
 
-    private SweepTrial? TakeNext()
+    /// <returns>Null if no trial is wanted, and none is running whose end could change that.</returns>
+    private async Task<SweepTrial?> TakeNextAsync(CancellationToken stop)
     {
-        lock (_gate)
-            return IsStopped || _failedMeasurements >= MaxFailedMeasurements ? null : Search.Next(ElapsedShare);
+        while (true)
+        {
+            stop.ThrowIfCancellationRequested();
+            Task ended;
+            lock (_gate)
+            {
+                if (IsStopped || _failedMeasurements >= MaxFailedMeasurements)
+                    return null;
+                var next = Search.Next(ElapsedShare);
+                _running += next is null ? 0 : 1;
+                if (next is not null || _running == 0)
+                    return next;
+                ended = _trialEnded.Task;
+            }
+
+            await ended.WaitAsync(stop);
+        }
     }
 
     private void Enter(Action<double> action)
@@ -234,6 +260,8 @@ public abstract class Sweep
             _whyUnmeasured = Habits.IsMeasured ? null : RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
             _kept[trial.Name] = result;
+            _running--;
+            Interlocked.Exchange(ref _trialEnded, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             foreach (var name in _kept.Keys.Except(Search.KeptTrials).ToList())
             {
                 Directory.Delete(_kept[name].Directory.Path, recursive: true);

@@ -112,13 +112,11 @@ internal static class RunVerdict
     public static Verdict FirstInvalid(Verdict verdict) =>
         verdict.Parts.FirstOrDefault(part => part.Validity == Validity.Invalid) ?? verdict;
 
-    private static NodeFailure ToNodeFailure(ClusterException failure) => new("a node", 0, IsAtStart: true)
+    private static NodeFailure ToNodeFailure(ClusterException failure)
     {
-        HasEnded = failure.HasNodeEnded,
-        Log = failure.Log,
-        Error = failure.Crash?.Error,
-        Place = failure.Crash?.Place,
-    };
+        var end = new NodeFailure("a node", 0, IsAtStart: true) { HasEnded = failure.HasNodeEnded, Log = failure.Log };
+        return failure.Crash?.AddTo(end) ?? end;
+    }
 
     /// <summary>The prefix keeps a user's checker from being taken for a built-in one of the same name.</summary>
     private static Verdict CheckCustom(IChecker checker, IReadOnlyList<HistoryEvent> history, CheckLimits limits) =>

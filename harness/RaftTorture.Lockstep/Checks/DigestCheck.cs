@@ -19,6 +19,16 @@ internal static class DigestCheck
         if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is not { } differing)
             return byPosition is [var only] && only.Count() == c.All.Length - witnesses.Count;
         var values = string.Join(", ", differing.Select(digest => $"{digest.Node} has {digest.Value}"));
-        throw new FindingException(RuleOutcome.Replicas, $"the digests of the nodes differ at position {differing.Key}: {values}");
+        throw new FindingException(RuleOutcome.Replicas, $"the digests of the nodes differ at position {differing.Key}: {values}")
+        {
+            Investigate = c.IsSearching ? null : () => ReadEachNode(c),
+        };
+    }
+
+    /// <summary>Gets the keys that differ into the history. A search leaves that to the replay of its failure.</summary>
+    private static void ReadEachNode(Conductor c)
+    {
+        var leader = c.Stabilize();
+        LeaderReadCheck.Read(c, [leader, .. Voters.Among(c, c.Others(leader))], areDigestsEnough: true);
     }
 }

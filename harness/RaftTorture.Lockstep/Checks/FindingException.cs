@@ -20,6 +20,9 @@ internal sealed class FindingException(string check, string message) : Exception
     /// not count. Null if the violation is certain.
     /// </summary>
     public Func<string?>? FindDoubt { get; init; }
+
+    /// <summary>Collects more evidence after the violation is recorded; null for nothing. It may fail without changing that.</summary>
+    public Action? Investigate { get; init; }
 }
 
 /// <summary>The kinds of findings that one check tells apart. A verdict has its own as a fact.</summary>

@@ -108,7 +108,12 @@ internal sealed class Conductor
     public bool NeverReconnected => _hasLostConnection && !_hasReconnected;
 
     /// <summary>Whether a restart loses what was not flushed.</summary>
-    public bool CutsPower => Abilities.WhyNoPowerCut is null && !Habits.FailsAfterPowerCut;
+    public bool CutsPower => Abilities.WhyNoPowerCut is null && !Habits.FailsAfterPowerCut && WorstCrash >= CrashLimit.PowerCut;
+
+    public CrashLimit WorstCrash { get; set; } = CrashLimit.Any;
+
+    /// <summary>The kinds of crashes and disk errors since the scenario began.</summary>
+    public TriggerClass Crashes { get; set; }
 
     /// <summary>Whether the last restart did.</summary>
     public bool HasCutPower { get; private set; }
@@ -138,7 +143,7 @@ internal sealed class Conductor
     {
         foreach (var node in All)
             (node.TickedNs, node.CausalNs, node.ReconnectTicks, node.HasSentSnapshot, node.WasReplaced) = (0, 0, 0, false, false);
-        (EarlierWrites, HasBegunScenario) = (Clients.Writes, true);
+        (EarlierWrites, HasBegunScenario, Crashes) = (Clients.Writes, true, TriggerClass.None);
         Checks.Reset();
         Checks.Publish(new ClusterEvent.ScenarioStarted());
         foreach (var burst in Held)
@@ -488,6 +493,8 @@ internal sealed class Conductor
         Checks.Publish(new ClusterEvent.NodeStopping(node));
         Supervisor.Forget(node);
         HasCutPower = CutsPower && tail is not null;
+        Crashes |= HasCutPower ? TriggerClass.PowerCut : TriggerClass.Restart;
+        tail = WorstCrash < CrashLimit.Any && tail != PowerTail.Metadata ? PowerTail.Lost : tail;
         var how = HasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
         Awaited = $"{node} to start again";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });

@@ -2,6 +2,18 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
+/// <summary>The worst that may happen to a node in a test. Anything worse is replaced by this, to show whether a failure needs it.</summary>
+internal enum CrashLimit
+{
+    /// <summary>Activities and disk faults leave out their own restarts. Any other restart is a kill.</summary>
+    None,
+    Kill,
+
+    /// <summary>Power cuts tear no write, and no disk fails.</summary>
+    PowerCut,
+    Any,
+}
+
 /// <summary>The moves that make a disk fail. The node may then end or stop working, so it must be restarted before the audit.</summary>
 internal static class DiskMoves
 {
@@ -10,6 +22,7 @@ internal static class DiskMoves
     {
         c.Cluster.AllowExit(node.Name);
         (node.HasDiskFailed, node.IsReportOld) = (true, true);
+        c.Crashes |= TriggerClass.DiskError;
         foreach (var peer in c.Others(node))
             peer.Miss(node.Name);
         var text = fault switch

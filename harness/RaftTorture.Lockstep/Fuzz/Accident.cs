@@ -131,6 +131,8 @@ public sealed record Accident(string Name, StepKind Steps)
 
     public override string ToString() => Name;
 
+    internal static Accident Named(string name) => All.First(accident => accident.Name == name);
+
     /// <summary>Whether a search tries it at a step.</summary>
     internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call))
         && (!CoversLaterSteps || seen.Step == new StepId(Message, 1));
@@ -166,7 +168,7 @@ public sealed record Accident(string Name, StepKind Steps)
         HitsWrites = fault != DiskFault.IoError,
     };
 
-    private static void UseLargeValues(EpisodeRun run) => run.Conductor.Chains.HasLargeValues = true;
+    private static void UseLargeValues(EpisodeRun run) => run.Conductor.Chains.HasLargeValues = run.Start.WorstCrash == CrashLimit.Any;
 
     private static Func<bool> Restart(EpisodeRun run, params Member[] nodes) => Restart(run, PowerTail.Metadata, nodes);
 

@@ -10,7 +10,9 @@ internal static class DiskAccidents
     /// <summary>A node that only skips a torn record starts once. It then appends behind that record, and loses the rest.</summary>
     public static bool Tear(EpisodeRun run, PowerTail tail)
     {
-        if (run.Node.IsLeaving || !run.Restart(run.Node, tail).IsTorn)
+        if (run.Conductor.WorstCrash == CrashLimit.None)
+            return CommitAndCutOff(run);
+        if (run.Node.IsLeaving || !(run.Restart(run.Node, tail).IsTorn || run.Conductor.WorstCrash < CrashLimit.Any))
             return false;
         CutPowerAndCutOff(run, PowerTail.Lost, CommitAfterRestart(run));
         return true;
@@ -39,6 +41,8 @@ internal static class DiskAccidents
         var (c, node, nodes) = (run.Conductor, run.Node, run.Conductor.Cluster.Nodes);
         if (node.IsLeaving)
             return false;
+        if (c.WorstCrash < CrashLimit.Any)
+            return CommitAndCutOff(run);
         if (fault == DiskFault.IoError && nodes.HeldDiskCall(node.Name) is not { CanFail: true })
         {
             run.Restart(node, PowerTail.Metadata); // It may be in the middle of a start, for which nobody waits any more.
@@ -81,11 +85,21 @@ internal static class DiskAccidents
         }
     }
 
+    /// <summary>What follows a disk fault, without that fault. This shows whether a failure needs it.</summary>
+    private static bool CommitAndCutOff(EpisodeRun run)
+    {
+        var c = run.Conductor;
+        c.Step(() => c.Cluster.Nodes.HoldDisk(run.Node.Name, DiskHold.None));
+        CutPowerAndCutOff(run, PowerTail.Metadata, CommitWithNode(run));
+        return true;
+    }
+
     /// <summary>After the power cut the other copy of the last writes is cut off, so they are lost if the node lacks them.</summary>
     /// <param name="other">Null if no write was acknowledged.</param>
     private static void CutPowerAndCutOff(EpisodeRun run, PowerTail tail, Member? other)
     {
-        run.Restart(run.Node, tail);
+        if (run.Conductor.WorstCrash != CrashLimit.None || run.Activity.IsFirstStart)
+            run.Restart(run.Node, tail);
         if (other is not null)
             Accident.CutOff(run, other);
     }

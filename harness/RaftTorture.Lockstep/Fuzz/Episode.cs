@@ -103,6 +103,20 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
 
     public override string ToString() => Accidents.IsEmpty ? $"{Activity}{Start}" : $"{Activity}{Start}: {string.Join(", ", Accidents)}";
 
+    /// <summary>Moves each fault whose step did not come, or does not suit it, to the nearest step that does.</summary>
+    /// <param name="seen">The steps of a run of this episode.</param>
+    /// <returns>Null if no fault can be moved.</returns>
+    internal Episode? AtNearest(ImmutableArray<SeenStep> seen)
+    {
+        ImmutableArray<AccidentAt> moved = [.. Accidents.Select(fault => fault.Role is null ? fault with { Step = Nearest(fault) } : fault)];
+        return moved.SequenceEqual(Accidents) ? null : this with { Accidents = moved };
+
+        StepId Nearest(AccidentAt fault) => seen.Where(fault.Accident.Suits).Select(each => each.Step)
+            .Where(step => step.Kind == fault.Step.Kind || step.Kind == StepKind.End)
+            .OrderBy(step => (step.Kind != fault.Step.Kind, step with { Number = 0 } != fault.Step with { Number = 0 }))
+            .ThenBy(step => Math.Abs(step.Number - fault.Step.Number)).FirstOrDefault(fault.Step);
+    }
+
     private static StepId? ParseStep(string[] words) => words switch
     {
         ["end"] => StepId.End,

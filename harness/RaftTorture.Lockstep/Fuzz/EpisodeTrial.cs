@@ -176,6 +176,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     private static void Build(EpisodeRun run)
     {
         var (c, start) = (run.Conductor, run.Start);
+        c.WorstCrash = start.WorstCrash;
         if (run.Activity.Name == "install-snapshot")
             LogActivities.LearnSnapshotEntries(run); // That needs values of the default size.
         Past.Build(run);

@@ -5,10 +5,13 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Makes trials of the episodes that an <see cref="EpisodeSearch"/> chooses, and records what they show.</summary>
-/// <remarks>It keeps the shortest trial of each finding, a trial for each id of a failure, and those that stay unresolved.</remarks>
+/// <summary>Makes trials of episodes, and records what they show. It explains failures first, then replays known findings, then searches.</summary>
+/// <remarks>It keeps the shortest trial of each finding, and those that stay unresolved.</remarks>
 /// <param name="addsNodes">False if the cluster has the same nodes whatever the episodes need.</param>
-internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNodes = true) : TrialSearch
+/// <param name="knownIds">See <see cref="Fuzz.Triage"/>.</param>
+internal sealed class FuzzSearch(
+    Plan plan, EpisodeSearch episodes, bool addsNodes = true, IReadOnlyCollection<string>? knownIds = null, IEnumerable<Replay>? replays = null)
+    : TrialSearch
 {
     /// <summary>For the systems that take it from the plan. Some episodes then have a snapshot that nobody asked for.</summary>
     private const int SnapshotThreshold = 100;
@@ -16,9 +19,17 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
     /// <summary>The accident of an unresolved episode may miss in a repeat, which resolves nothing.</summary>
     private const int MaxRepeats = 4;
 
-    private readonly List<LedgerEntry> _entries = [];
-    private readonly Dictionary<Finding, string> _shortest = [];
-    private readonly OrderedDictionary<string, (string Trial, ImmutableArray<Episode> Begun)> _trialOfFailure = [];
+    /// <summary>Once there are findings, the search ends this much earlier, so that its last failures can be compared with them.</summary>
+    private const double ReserveSeconds = 20, MaxReserveShare = 1.0 / 3;
+
+    /// <summary>A failure gets its id only when the ledger is read, because later replays decide it.</summary>
+    private readonly List<(LedgerEntry Entry, Finding? Failure)> _entries = [];
+
+    private readonly List<EpisodeReplay> _replays =
+    [
+        .. (replays ?? []).GroupBy(each => (string.Join(';', each.Episodes), each.SnapshotThreshold)).Select(same => new EpisodeReplay([.. same])),
+    ];
+
     private readonly Dictionary<string, (string Trial, int Repeats)> _unresolved = [];
     private readonly Queue<Episode> _repeats = new();
     private readonly HashSet<string> _stalls = [], _completed = [];
@@ -26,30 +37,28 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
 
     public EpisodeSearch Episodes => episodes;
 
+    public Triage Triage { get; } = new(knownIds ?? []);
+
     public override Ledger Ledger => new([
         .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new LedgerEntry(
             tally.Activity.Id, tally.IsUntestable ? new TrialOutcome.Needs(tally.WhyNot!) : new TrialOutcome.Missed("it had no trial"))),
-        .. _entries,
+        .. _entries.Select(each => each.Failure is { } failure ? EntryOf(each.Entry, failure) : each.Entry),
     ]);
 
-    public override bool HasFinding => episodes.Findings.Any(finding => finding.IsDone);
+    public override bool HasFinding => Triage.All.Any(finding => finding.IsDone);
 
     public override IEnumerable<string> KeptTrials =>
-        FailedTrials.Select(each => each.Trial).Union(_unresolved.Values.Select(each => each.Trial));
+        Triage.Kept.Select(finding => finding.Failure.Trial).Union(_unresolved.Values.Select(each => each.Trial));
 
-    /// <summary>Together they have every failure that was met. Those of the findings come first.</summary>
-    public IEnumerable<(string Trial, ImmutableArray<Episode> Begun)> FailedTrials =>
-        episodes.Findings.Select(each => (Trial: TrialOf(each), each.Failure.Episodes)).UnionBy(_trialOfFailure.Values, each => each.Trial);
+    public override IEnumerable<ReplayResult> ReplayResults => _replays.SelectMany(replay => replay.Results(Triage));
 
-    public string TrialOf(Finding finding) => _shortest[finding];
-
-    public Plan PlanOf(IEnumerable<Episode> batch)
+    public Plan PlanOf(IEnumerable<Episode> batch, int? snapshotThreshold = null)
     {
         var own = plan with
         {
             Activities = null,
             Episodes = [.. batch.Select(episode => $"{episode}")],
-            SnapshotThreshold = Math.Min(plan.SnapshotThreshold, SnapshotThreshold),
+            SnapshotThreshold = snapshotThreshold ?? Math.Min(plan.SnapshotThreshold, SnapshotThreshold),
             StopAtViolation = false,
         };
         return addsNodes ? own with { Nodes = Episode.NodesFor(own) } : own;
@@ -57,30 +66,21 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
 
     public override SweepTrial? Next(double elapsedShare)
     {
+        if (Triage.Next() is { } finding)
+        {
+            var attempt = new EpisodeBatch(finding.BeginAttempt());
+            return Create("shrink", attempt, ended => EndAttempt(finding, attempt, ended), finding.First.SnapshotThreshold);
+        }
+
+        if (_replays.Where(each => each.WantsTrial).MinBy(each => (each.Trials, each.Cost)) is { } replay)
+        {
+            var (known, isNeighbour) = replay.Begin();
+            return Create("replay", new(known), ended => EndReplay(replay, isNeighbour, ended), replay.Known[0].SnapshotThreshold);
+        }
+
         var isRepeat = _repeats.TryDequeue(out var again);
-        if ((isRepeat ? episodes.Repeat(again!) : episodes.Next(isEnding: plan.StopAtViolation, elapsedShare)) is not { } batch)
-            return null;
-        var name = $"{(isRepeat ? "repeat" : batch.Shrinks is null ? "search" : "shrink")}-{++_trials}";
-        var (own, stalls, trial) = (PlanOf(batch.Episodes), _stalls.ToArray(), (EpisodeTrial?)null);
-        return new SweepTrial(name, own, Create, end => Add(name, batch, trial, end))
-        {
-            CompletePlan = begun => begun with { Episodes = PlanOf(batch.Episodes).Episodes },
-        };
-
-        SteppedTrial Create(ILockstepCluster cluster, Habits known)
-        {
-            trial = new EpisodeTrial(own, cluster, known) { AskForNext = batch.IsOpen ? AskForNext : null };
-            trial.Conductor.KnownStalls = stalls;
-            Enter(_ => trial.Conductor.Habits = episodes.Learn(trial.Conductor));
-            return trial;
-        }
-
-        Episode? AskForNext(EpisodeOutcome last)
-        {
-            Episode? next = null;
-            Enter(share => (next, trial!.Conductor.KnownStalls) = (episodes.Continue(batch, last, trial.Conductor, share), [.. _stalls]));
-            return next;
-        }
+        var batch = isRepeat ? episodes.Repeat(again!) : MaySearch(elapsedShare) ? episodes.Next(elapsedShare) : null;
+        return batch is null ? null : Create(isRepeat ? "repeat" : "search", batch, ended => EndSearch(batch, ended));
     }
 
     /// <summary>The outcomes of the episodes that a trial has ended, and of the one in which it got stuck.</summary>
@@ -106,59 +106,120 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
             part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) };
     }
 
-    private static EpisodeFailure FailureOf(ImmutableArray<Episode> begun, TrialFailure[] failures)
+    /// <summary>Explaining comes before searching, so no new episode begins while a failure waits for a replay.</summary>
+    private bool MaySearch(double elapsedShare)
     {
-        ImmutableArray<string> ids = [.. failures.Select(failure => failure.Id)];
-        var symptom = string.Join(", ", failures.Select(failure => failure.Part is { } part ? Symptoms.Find(part) : failure.Id));
-
-        // A follower that stays behind without conflicting entries most likely has another bug than one with them.
-        var hasConflict = symptom == Symptoms.Behind && begun[^1].Activity.HasConflict;
-        return new(begun, symptom, $"{string.Join(' ', ids)} {hasConflict}") { Ids = ids };
+        IsOutOfTime |= Triage.HasTriggers && elapsedShare > 1 - Math.Min(ReserveSeconds / plan.TimeLimitSeconds, MaxReserveShare);
+        return !IsOutOfTime && !Triage.HasBacklog && !(plan.StopAtViolation && Triage.All.Count > 0);
     }
 
-    /// <param name="trial">Null if its cluster was never made.</param>
-    private string Add(string name, EpisodeBatch batch, EpisodeTrial? trial, TrialEnd end)
+    private LedgerEntry EntryOf(LedgerEntry entry, Finding failure) => Triage.DoubtAbout(failure) is { } other
+        ? entry with
+        {
+            Outcome = new TrialOutcome.Unresolved(
+                $"{failure.Failure.Episodes[^1]} failed, and the time was up before replays could show whether that is {other}"),
+            Trial = failure.First.Trial,
+        }
+        : entry with { Outcome = new TrialOutcome.Failed(Triage.IdOf(failure), failure.First.Observed.Harm) };
+
+    private SweepTrial Create(string purpose, EpisodeBatch batch, Action<EndedTrial> record, int? snapshotThreshold = null)
     {
-        var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict, end.Result), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
-        var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Obstacle = obstacle });
-        foreach (var outcome in batch.Shrinks is null ? outcomes : [])
-            Record(outcome, name);
-
-        // A warning is given only once, so it must be recorded whatever else became of its trial.
-        foreach (var outcome in trial?.Outcomes ?? [])
-            RecordChecks(outcome.Episode, outcome.CheckOutcomes);
-        if (trial is not null && trial.Outcomes.Count < begun.Length)
-            RecordChecks(begun[^1], trial.Conductor.Checks.Outcomes);
-        var failures = TrialFailure.AllIn(end.Verdict, begun[^1]);
-        foreach (var each in failures)
+        var (name, own) = ($"{purpose}-{++_trials}", PlanOf(batch.Episodes, snapshotThreshold));
+        var (stalls, trial) = (_stalls.ToArray(), (EpisodeTrial?)null);
+        return new SweepTrial(name, own, CreateTrial, Add)
         {
-            Record(begun[^1], new TrialOutcome.Failed(each.Id, each.Harm));
-            _trialOfFailure.TryAdd(each.Id, (name, begun));
+            CompletePlan = begun => begun with { Episodes = PlanOf(batch.Episodes).Episodes },
+        };
+
+        SteppedTrial CreateTrial(ILockstepCluster cluster, Habits known)
+        {
+            trial = new EpisodeTrial(own, cluster, known) { AskForNext = batch.IsOpen ? AskForNext : null };
+            trial.Conductor.KnownStalls = stalls;
+            Enter(_ => trial.Conductor.Habits = episodes.Learn(trial.Conductor));
+            return trial;
         }
 
-        var failure = failures is [] ? null : FailureOf(begun, failures);
-        if (failure is not null)
+        Episode? AskForNext(EpisodeOutcome last)
         {
-            _stalls.Add(Symptoms.Find(end.Verdict));
-            _unresolved.Remove($"{begun[^1]}");
+            Episode? next = null;
+            Enter(share =>
+            {
+                next = episodes.Continue(batch, last, trial!.Conductor, share, mayGoOn: MaySearch(share));
+                trial.Conductor.KnownStalls = [.. _stalls];
+            });
+            return next;
         }
 
-        if (episodes.Add(batch, outcomes, failure, isCutShort: end.WhyStopped is not null, end.Seconds) is { } explained)
+        string Add(TrialEnd end)
         {
-            _shortest[explained] = name;
-            foreach (var id in failure!.Ids)
-                _trialOfFailure[id] = (name, begun);
-        }
+            var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict, end.Result), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
+            var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Obstacle = obstacle });
+            EpisodeFailure[] failures =
+            [
+                .. TrialFailure.AllIn(end.Verdict, begun[^1])
+                    .Select(each => new EpisodeFailure(begun, each, name) { SnapshotThreshold = own.SnapshotThreshold }),
+            ];
+            RecordChecks(trial, begun);
+            record(new(name, end, outcomes, failures, trial?.Conductor.Abilities));
+            if (failures is [_, ..])
+            {
+                _stalls.Add(Symptoms.Find(end.Verdict));
+                _unresolved.Remove($"{begun[^1]}");
+            }
 
-        if (trial is not null)
-            episodes.Learn(trial.Conductor);
-        return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"))
-            + (failure is not null ? $"\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}"
-                : outcomes.Count < begun.Length ? $"\n    {begun[^1]}: cut short while it waited for {trial?.Conductor.Awaited}"
-                : "");
+            if (trial is not null)
+                episodes.Learn(trial.Conductor);
+            return string.Concat(outcomes.Select(outcome => $"\n    {outcome.Episode}: {Describe(outcome)}"))
+                + (failures is [_, ..] ? $"\n    {begun[^1]}: failed, {Symptoms.FailedPart(end.Verdict).Summary}"
+                    : outcomes.Count < begun.Length ? $"\n    {begun[^1]}: cut short while it waited for {trial?.Conductor.Awaited}"
+                    : "");
+        }
 
         static string Describe(EpisodeOutcome outcome) =>
             outcome.WhyNot ?? $"{outcome.Steps.Length} steps in {outcome.ElapsedNs / 1e9:0.0} s";
+    }
+
+    private void EndSearch(EpisodeBatch batch, EndedTrial ended)
+    {
+        foreach (var outcome in ended.Outcomes)
+            Record(outcome, ended.Name);
+        foreach (var failure in ended.Failures)
+            Record(failure);
+        episodes.Add(batch, ended.Outcomes, ended.Failures.FirstOrDefault()?.Episodes, ended.IsCutShort, ended.End.Seconds);
+    }
+
+    /// <summary>Any other failure that an attempt meets is a finding of its own.</summary>
+    private void EndAttempt(Finding finding, EpisodeBatch attempt, EndedTrial ended)
+    {
+        var same = Array.Find(ended.Failures, failure => failure.Symptom == finding.Symptom);
+        episodes.CountEpisodes(ended.Failures.FirstOrDefault()?.Episodes.Length ?? ended.Outcomes.Count);
+        if (ended.IsCutShort && same is null)
+            finding.CancelAttempt();
+        else
+            finding.EndAttempt(same, ended.Outcomes.ElementAtOrDefault(attempt.Episodes.Length - 1));
+        Triage.Update();
+        foreach (var other in ended.Failures.Where(failure => failure != same))
+            Record(other);
+    }
+
+    private void EndReplay(EpisodeReplay replay, bool isNeighbour, EndedTrial ended)
+    {
+        var findings = ended.Failures.Select(failure => Record(
+            failure, replay.Known.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure) && known.Trigger is not null)?.Trigger));
+        replay.End(isNeighbour, ended.Outcomes, [.. findings], ended.Abilities);
+        if (isNeighbour || ended.Outcomes is not [.., var last] || !(last.IsUnresolved || last.WhyNot is null))
+            return;
+        TrialOutcome outcome = last.IsUnresolved
+            ? new TrialOutcome.Unresolved($"{last.Episode}: {last.WhyNot}")
+            : new TrialOutcome.Passed(CountsForSubject: false);
+        _entries.Add((new(Ledger.WholeMethod, outcome) { Trial = replay.Known[0].Id }, null));
+    }
+
+    private Finding Record(EpisodeFailure failure, TriggerEvidence? known = null)
+    {
+        var finding = Triage.Add(failure, known);
+        _entries.Add((EntryOf(failure.Episodes[^1], new TrialOutcome.Failed(failure.Symptom, failure.Observed.Harm)), finding));
+        return finding;
     }
 
     private void Record(EpisodeOutcome outcome, string trial)
@@ -166,12 +227,12 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
         var (episode, text) = (outcome.Episode, $"{outcome.Episode}");
         if (outcome.IsUnresolved)
             _unresolved[text] = (trial, _unresolved.GetValueOrDefault(text).Repeats);
-        Record(episode, outcome switch
+        _entries.Add((EntryOf(episode, outcome switch
         {
             { IsUnresolved: true } => new TrialOutcome.Unresolved($"{text}: {outcome.WhyNot}"),
             { WhyNot: { } why } => new TrialOutcome.Missed(why),
             _ => new TrialOutcome.Passed(CountsForSubject: !episode.Accidents.IsEmpty),
-        });
+        }), null));
         if (outcome.WhyNot is null)
         {
             _unresolved.Remove(text);
@@ -184,12 +245,32 @@ internal sealed class FuzzSearch(Plan plan, EpisodeSearch episodes, bool addsNod
         }
     }
 
+    /// <summary>A warning is given only once, so it must be recorded whatever else became of its trial.</summary>
+    private void RecordChecks(EpisodeTrial? trial, ImmutableArray<Episode> begun)
+    {
+        foreach (var outcome in trial?.Outcomes ?? [])
+            RecordChecks(outcome.Episode, outcome.CheckOutcomes);
+        if (trial is not null && trial.Outcomes.Count < begun.Length)
+            RecordChecks(begun[^1], trial.Conductor.Checks.Outcomes);
+    }
+
     /// <summary>Records each completed check only once, so that the ledger of a long search stays small.</summary>
     private void RecordChecks(Episode episode, IEnumerable<TrialOutcome> outcomes) => _entries.AddRange(
         from outcome in outcomes
         where outcome is not TrialOutcome.Checked(var check) || _completed.Add(check)
-        select new LedgerEntry(episode.Activity.Id, outcome.WithCommand($"fuzz --episode '{episode}'")));
+        select (new LedgerEntry(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")), (Finding?)null));
 
-    private void Record(Episode episode, TrialOutcome outcome) =>
-        _entries.Add(new(episode.Activity.Id, outcome) { Trial = _unresolved.ContainsKey($"{episode}") ? $"{episode}" : "" });
+    private LedgerEntry EntryOf(Episode episode, TrialOutcome outcome) =>
+        new(SubjectOf(episode), outcome) { Trial = _unresolved.ContainsKey($"{episode}") ? $"{episode}" : "" };
+
+    /// <summary>A replay, or a weaker form of a failure, can have an activity that the search was not asked to decide.</summary>
+    private string SubjectOf(Episode episode) =>
+        episodes.Tallies.Any(tally => tally.Activity == episode.Activity) ? episode.Activity.Id : Ledger.WholeMethod;
+
+    /// <param name="Abilities">Null if its cluster was never made.</param>
+    private sealed record EndedTrial(
+        string Name, TrialEnd End, List<EpisodeOutcome> Outcomes, EpisodeFailure[] Failures, LockstepAbilities? Abilities)
+    {
+        public bool IsCutShort => End.WhyStopped is not null;
+    }
 }

@@ -14,7 +14,10 @@ internal static class LogActivities
     public const int SomeWrites = 60;
 
     /// <summary>A state of this size takes several messages or reads. Each key is written three times, so that the log is larger.</summary>
-    private const int LargeKeys = 10, LargeValueBytes = 60_000, WritesOfLargeKey = 3;
+    private const int LargeKeys = 10, WritesOfLargeKey = 3;
+
+    /// <inheritdoc cref="LargeKeys"/>
+    public const int LargeValueBytes = 60_000;
 
     public static void CatchUp(EpisodeRun run, int count)
     {
@@ -99,7 +102,7 @@ internal static class LogActivities
             command = c.Clients.Operate(node, Commands.Snapshot, node);
             c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Snapshot), until);
         }, countsMessages: false);
-        if (run.HasRestartedNode || node.IsLeaving)
+        if (run.HasRestartedNode || node.IsLeaving || run.Start.WorstCrash == CrashLimit.None)
             return;
         c.Elapse(c.All, LongestTimeout, () => !command!.IsOpen);
         run.Restart(node, PowerTail.Metadata);

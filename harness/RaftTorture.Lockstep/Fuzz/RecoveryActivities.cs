@@ -19,6 +19,15 @@ internal static class RecoveryActivities
     {
         var (c, leader, node, _) = run;
         var followers = run.FollowersWithNode(leader);
+        if (c.WorstCrash == CrashLimit.None)
+        {
+            c.Commit(leader, followers);
+            c.Lose([leader], c.Others([leader, .. followers]));
+            run.Steps.Add(new(StepId.End));
+            Accident.CutOff(run, leader);
+            return;
+        }
+
         c.HoldFlushes(node);
         var write = c.Write(leader, bytes: Clients.TearingBytes)[0];
         var key = write.Operation.Key;
@@ -26,7 +35,7 @@ internal static class RecoveryActivities
         c.Elapse([leader, .. followers], elections: 0.3, () => !write.IsOpen || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
         var flush = c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call ? $" {node} is about to call {call}." : "";
         c.Say($"{leader} gets a write of {key}, and reaches only {Member.Names(followers)}.{flush}");
-        if (!c.Stop(node, tail).IsTorn && tail is not null)
+        if (!c.Stop(node, tail).IsTorn && tail is not null && c.WorstCrash == CrashLimit.Any)
             c.Checks.Waive(Waivers.DiskFaultMissed,
                 $"a torn write needs {(c.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");
 

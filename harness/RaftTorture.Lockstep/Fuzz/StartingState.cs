@@ -7,7 +7,13 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>How an episode's start differs from the default of its activity, as in <c>lag=3 tail=90 second=led+restart</c>.</summary>
 internal sealed record StartingState(ImmutableArray<(string Name, string Value)> Settings)
 {
+    /// <summary>The setting that limits the crashes of an episode. Only weakening sets it, and no search draws it.</summary>
+    public const string Crash = "crash";
+
     public static readonly StartingState Default = new([]);
+
+    /// <summary>The values of <see cref="Crash"/>, in the order of <see cref="CrashLimit"/>.</summary>
+    private static readonly string[] CrashLimits = ["none", "kill", "power-cut"];
 
     /// <summary>The settings that have a <see cref="Past"/>, in the order of <see cref="EpisodeRun"/>'s nodes.</summary>
     private static readonly string[] Roles = ["leader", "second", "third"];
@@ -40,6 +46,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <inheritdoc cref="LinkFaults.BufferBytes"/>
     public int? BufferBytes => Number("buffer");
 
+    public CrashLimit WorstCrash => Text(Crash) is { } limit ? (CrashLimit)Array.IndexOf(CrashLimits, limit) : CrashLimit.Any;
+
     /// <summary>What the nodes go through before the episode, each with the index of its role.</summary>
     public IEnumerable<(int Role, Past Past)> Pasts =>
         from setting in Settings
@@ -67,8 +75,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public static StartingState Parse(Activity activity, string[] words, Func<string, Exception> refusal)
     {
         var quantities = Array.FindAll(Quantities, each => each.Applies(activity));
-        string[] names = [.. quantities.Select(each => each.Name), .. activity.IsFirstStart ? [] : Roles];
-        var known = names is [] ? "none" : $"{string.Join("=, ", names)}=";
+        var names = NamesFor(activity);
+        var known = $"{string.Join("=, ", names)}=";
         var settings = new List<(string Name, string Value)>();
         foreach (var word in words)
         {
@@ -78,6 +86,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
                 throw refusal($"'{name}' is set twice");
             if (Array.Find(quantities, each => each.Name == name) is { } quantity && !quantity.Allows(value))
                 throw refusal($"'{name}' must be a number from {quantity.Min} to {quantity.Max}, not '{value}'");
+            if (name == Crash && !CrashLimits.Contains(value))
+                throw refusal($"'{Crash}' must be power-cut, kill or none, not '{value}'");
             if (Roles.Contains(name) && value.Split('+').Except(Past.All.Select(past => past.Name)).FirstOrDefault() is { } unknown)
                 throw refusal($"unknown past '{unknown}': choose from {string.Join(", ", Past.All)}, joined by '+'");
             settings.Add((name, value));
@@ -89,8 +99,21 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>With a space before each setting.</summary>
     public override string ToString() => string.Concat(Settings.Select(each => $" {each.Name}={each.Value}"));
 
-    private int? Number(string name) =>
-        Settings.FirstOrDefault(each => each.Name == name).Value is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
+    /// <summary>Without the settings that an activity does not have.</summary>
+    public StartingState For(Activity activity) => new(Settings.RemoveAll(each => !NamesFor(activity).Contains(each.Name)));
+
+    public StartingState With(string name, string value) => new(Without(name).Settings.Add((name, value)));
+
+    public StartingState Without(string name) => new(Settings.RemoveAll(each => each.Name == name));
+
+    public StartingState WithWorstCrash(CrashLimit limit) => With(Crash, CrashLimits[(int)limit]);
+
+    private static string[] NamesFor(Activity activity) =>
+        [.. Quantities.Where(each => each.Applies(activity)).Select(each => each.Name), .. activity.IsFirstStart ? [] : Roles, Crash];
+
+    private string? Text(string name) => Settings.FirstOrDefault(each => each.Name == name).Value;
+
+    private int? Number(string name) => Text(name) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
 
     private sealed record Quantity(string Name, int Min, int MaxDrawn, int Max, Predicate<Activity> Applies)
     {

@@ -69,18 +69,21 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A follower's conflicting entries were not replaced correctly.",
             Prevents = [Harm.WrongData, Harm.Stall],
+            Trigger = TriggerClass.LogConflict,
             Scenario = LogScenarios.PreviousEntry, DecisiveMove = "the conflicting entries",
         },
         new("late-request", "A late request truncates nothing.", "figure 2")
         {
             Violation = "A late request damaged a follower's log.",
             Prevents = [Harm.WrongData, Harm.Stall],
+            Trigger = TriggerClass.NetworkFault,
             Scenario = LogScenarios.LateRequest, DecisiveMove = "the late request", Cases = ["", ""],
         },
         new("follower-commit", "A follower commits only what it has matched.", "figure 2")
         {
             Violation = "A follower committed entries that its leader does not have.",
             Prevents = [Harm.WrongData, Harm.Stall],
+            Trigger = TriggerClass.LogConflict,
             Scenario = LogScenarios.FollowerCommit, DecisiveMove = "the conflicting entries", Needs = Leader,
             Cases = ["the newest connection first", "another connection first", "a long log", "a long log and a further leader"],
             FollowsFrom = ["previous-entry"],
@@ -141,12 +144,14 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A late snapshot damaged a follower's state or log.",
             Prevents = [Harm.WrongData, Harm.Stall],
+            Trigger = TriggerClass.SnapshotInstall | TriggerClass.NetworkFault,
             Scenario = SnapshotScenarios.LateSnapshot, DecisiveMove = "the late snapshot", Needs = Snapshots,
         },
         new("snapshot-conflict", "A snapshot replaces a conflicting log.", "§7")
         {
             Violation = "A node kept conflicting entries beside a snapshot.",
             Prevents = [Harm.WrongData, Harm.Stall],
+            Trigger = TriggerClass.SnapshotInstall | TriggerClass.LogConflict,
             Scenario = SnapshotScenarios.SnapshotConflict, DecisiveMove = "the conflicting entries", Needs = Snapshots,
             Cases = ["while it runs", "also after a restart, if nodes can restart"],
         },
@@ -178,6 +183,9 @@ public sealed record Rule(string Name, string Statement, string Source)
 
     /// <summary>The names of other rules. A node that breaks one of those breaks this one too, without a second mistake.</summary>
     public ImmutableArray<string> FollowsFrom { get; private init; } = [];
+
+    /// <summary>What an episode needs to meet the same mistake. The trigger of a rule with restarts is tested instead.</summary>
+    internal TriggerClass Trigger { get; private init; } = TriggerClass.LeaderChange;
 
     public int NodeCount { get; private init; } = 3;
 

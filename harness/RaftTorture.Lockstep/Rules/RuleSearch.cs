@@ -7,7 +7,9 @@ namespace RaftTorture.Lockstep;
 /// <summary>Gives each rule its trials, and records what they show.</summary>
 /// <remarks>For each rule it keeps the trial that explains the outcome, and the first trial of any other failure.</remarks>
 /// <param name="comeAgain">See <see cref="RuleTally.ComesAgain"/>.</param>
-internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAgain = false) : TrialSearch
+/// <param name="replays">Known findings of these rules.</param>
+internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAgain = false, IReadOnlyList<Replay>? replays = null)
+    : TrialSearch
 {
     /// <summary>For the systems that take it from the plan. A snapshot is then due after a few batches of writes.</summary>
     private const int SnapshotThreshold = 50;
@@ -17,9 +19,13 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
 
     private readonly Dictionary<Rule, string> _explaining = [];
     private readonly HashSet<Rule> _cutShort = [];
+
+    /// <summary>Why a kill stood in for the power cuts in a trial of a rule.</summary>
+    private readonly Dictionary<Rule, string> _whyKilled = [];
+
     private int _baselines;
 
-    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => new RuleTally(rule) { ComesAgain = comeAgain })];
+    public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => CreateTally(rule, comeAgain, replays ?? []))];
 
     /// <remarks>A failure gets the name of its rule only here, because the baselines after it decide whether that is to blame.</remarks>
     public override Ledger Ledger => new([
@@ -39,6 +45,19 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
 
     public override IEnumerable<string> KeptTrials => _explaining.Values.Union(Failures.Select(each => each.Trial));
 
+    public override IEnumerable<ReplayResult> ReplayResults =>
+        from known in replays ?? []
+        let tally = Tallies.First(each => each.Rule == known.Rule)
+        let failures = _entries.Select(each => each.Failure).OfType<RuleFailure>().Where(each => each.Rule == known.Rule).Select(Blame)
+        let same = failures.Where(each => each.Failure.FormerIds.Append(each.Failure.Id).Contains(known.Id)).Select(each => each.Failure.Id)
+        let whyKilled = known.NeedsPowerCut ? _whyKilled.GetValueOrDefault(tally.Rule) : null
+        select new ReplayResult(known.Id, whyKilled is null ? tally.PassesOf(known.Trial) : 0)
+        {
+            FailedAgainAs = same.FirstOrDefault(),
+            OtherFailures = [.. failures.Select(each => each.Failure.Id).Except(same)],
+            WhyNotTriggered = whyKilled ?? (tally.Outcome is { State: < RuleState.Held } outcome ? outcome.Why : null),
+        };
+
     /// <summary>The trial that failed, or the last one that was not built; null if there is none.</summary>
     public string? ExplainingTrial(Rule rule) => _explaining.GetValueOrDefault(rule);
 
@@ -54,15 +73,16 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         // Every rule has a trial before any has a second. Only a sweep that is to stop at a finding first confirms that.
         var wanted =
             from each in Tallies
-            let next = each.Next(elapsedShare)
+            let next = each.Next(replays is null ? elapsedShare : 1)
             where next is not null
-            orderby !(plan.StopAtViolation && next.Value.Choice.IsBaseline), each.HasBegun, next.Value.Rank
+            orderby !(plan.StopAtViolation && next.Value.Rank < 0), each.HasBegun, next.Value.Rank
             select (each, next.Value.Choice);
         if (wanted.FirstOrDefault() is not ({ } tally, { } choice))
             return null;
         tally.Begin(choice);
         var (rule, trial) = (tally.Rule, (RuleTrial?)null);
-        var name = $"{rule.Name}-{choice.Number}{(choice.IsBaseline ? $"-baseline-{++_baselines}" : "")}";
+        var name = $"{rule.Name}-{choice.Number}"
+            + (choice.IsBaseline ? $"-baseline-{++_baselines}" : choice.IsKill ? $"-kill-{++_baselines}" : "");
         var own = plan with
         {
             Rules = [rule.Name],
@@ -71,9 +91,38 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
             StopAtViolation = false,
         };
-        return new SweepTrial(
-            name, own, (cluster, known) => trial = new RuleTrial(rule, own, cluster, known, choice.IsBaseline),
-            end => Add(tally, choice, name, trial, end));
+        return new SweepTrial(name, own, Create, end => choice.IsKill ? AddKill(tally, name, choice, end) : Add(tally, choice, name, trial, end));
+
+        SteppedTrial Create(ILockstepCluster cluster, Habits known)
+        {
+            trial = new RuleTrial(rule, own, cluster, known, choice.IsBaseline);
+            trial.Conductor.WorstCrash = choice.IsKill ? CrashLimit.Kill : CrashLimit.Any;
+            return trial;
+        }
+    }
+
+    private static RuleTally CreateTally(Rule rule, bool comesAgain, IEnumerable<Replay> replays)
+    {
+        var tally = new RuleTally(rule) { ComesAgain = comesAgain };
+        foreach (var known in replays.Where(each => each.Rule == rule))
+            tally.WantPasses(known.Trial, known.Passes);
+        return tally;
+    }
+
+    /// <summary>If it breaks the rule too, that is the same finding. Any other failure is one of its own.</summary>
+    private string AddKill(RuleTally tally, string name, TrialChoice choice, TrialEnd end)
+    {
+        var outcome = RuleOutcome.From(end.Verdict, end.Result, tally.Rule);
+        var hasPassed = end is { Verdict.Validity: not Validity.Invalid, WhyStopped: null, Result: { HasReachedTest: true } result }
+            && (result.IsSetUp || result.IsUntestable);
+        tally.AddKill(outcome.State == RuleState.Broken ? true : hasPassed ? false : null);
+        foreach (var failure in TrialFailure.AllIn(end.Verdict, episode: null).Skip(outcome.State == RuleState.Broken ? 1 : 0))
+        {
+            var entry = new LedgerEntry(tally.Rule.Name, new TrialOutcome.Failed(failure.Id, failure.Harm));
+            _entries.Add((entry, new(tally.Rule, name, failure, IsBroken: false) { Number = choice.Number, Crashes = TriggerClass.Restart }));
+        }
+
+        return hasPassed ? "it passes after a kill" : $"{outcome.State}, {outcome.Why}";
     }
 
     /// <param name="trial">Null if its cluster was never made.</param>
@@ -93,11 +142,13 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Obstacle = obstacle };
         }
 
+        var crashes = trial?.Conductor.Crashes.WithoutImplied() ?? TriggerClass.None;
         var own = new LedgerEntry(rule.Name, new TrialOutcome.Passed()) { Trial = rule.Cases[choice.Number % rule.Variants] ?? "optional" };
         foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
         {
             var isBroken = n == 0 && outcome.State == RuleState.Broken && !choice.IsBaseline;
-            _entries.Add((own with { Outcome = new TrialOutcome.Failed(failure.Id, failure.Harm) }, new(rule, name, failure, isBroken)));
+            var found = new RuleFailure(rule, name, failure, isBroken) { Number = choice.Number, Crashes = crashes };
+            _entries.Add((own with { Outcome = new TrialOutcome.Failed(failure.Id, failure.Harm) }, found));
         }
 
         // One guess may find something missing that another does not. So only the tally can say that a rule needs something.
@@ -106,7 +157,9 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             : [outcome.IsUnresolved ? new TrialOutcome.Unresolved(outcome.Why) : new TrialOutcome.Missed(outcome.Why)];
         var checks = (trial?.CheckOutcomes ?? []).Select(each => each.WithCommand($"rules --rule {rule.Name}"));
         _entries.AddRange(others.Concat(checks).Select(each => (own with { Outcome = each }, (RuleFailure?)null)));
-        if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome) && !outcome.HasCrashed)
+        if (trial?.Conductor is { CutsPower: false } killing)
+            _whyKilled[rule] = Replay.WhyKillIsNotEnough(killing.Abilities);
+        if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome, crashes) && !outcome.HasCrashed)
             _explaining[rule] = name;
         else if (tally.Outcome?.State is RuleState.Held or RuleState.Untestable)
             _explaining.Remove(rule);
@@ -122,4 +175,11 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
 
 /// <param name="Trial">The name of the trial that has it.</param>
 /// <param name="IsBroken">Whether the rule is to blame.</param>
-internal sealed record RuleFailure(Rule Rule, string Trial, TrialFailure Failure, bool IsBroken);
+internal sealed record RuleFailure(Rule Rule, string Trial, TrialFailure Failure, bool IsBroken)
+{
+    /// <summary>As for <c>--trial</c>.</summary>
+    public int Number { get; init; }
+
+    /// <summary>The kinds of crashes and disk errors that the trial had.</summary>
+    public TriggerClass Crashes { get; init; }
+}

@@ -3,6 +3,7 @@ namespace RaftTorture.Lockstep;
 /// <summary>Decides which trials one rule gets, and what they show together.</summary>
 /// <remarks>
 /// A rule is held if each of its cases was built. It is broken if a trial fails, and the same scenario passes without its decisive move.
+/// If the failed trial had a power cut, a further one with a kill in its place shows whether an fsync is missing.
 /// </remarks>
 internal sealed class RuleTally(Rule rule)
 {
@@ -39,6 +40,14 @@ internal sealed class RuleTally(Rule rule)
 
     public int PassedTrials => _variants.Sum(variant => variant.Built);
 
+    /// <summary>The crash that breaks the rule, as far as trials have shown; null unless a rule with restarts is broken.</summary>
+    public TriggerEvidence? Trigger => _suspicion is not { Fault: not TriggerClass.None and var crash } suspicion ? null : suspicion.FailsAfterKill switch
+    {
+        true => new(TriggerClass.Restart, IsTested: true),
+        false => new(crash, IsTested: true) { PassingTests = [new(TriggerClass.PowerCut, "the same scenario")] },
+        null => new(crash, IsTested: crash == TriggerClass.Restart),
+    };
+
     public int BuiltVariants => _variants.Count(variant => variant.Built > 0);
 
     /// <summary>Whether a case was not built in any of the ways that attempts take in turn. More time would hardly help then.</summary>
@@ -54,6 +63,19 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>Gives the rule an outcome without further trials.</summary>
     public void Settle(RuleOutcome outcome) => _fixed = outcome;
 
+    /// <summary>Makes it replay a known failure until that has passed often enough.</summary>
+    /// <param name="trial">The number of the trial that had failed; null to share the passes among all cases.</param>
+    public void WantPasses(int? trial, int passes)
+    {
+        Variant[] failed = trial is { } number ? [VariantOf(new(number))] : [.. _variants.DistinctBy(variant => variant.Case)];
+        foreach (var variant in failed)
+            variant.Wanted = Math.Max(variant.Wanted, (passes + failed.Length - 1) / failed.Length);
+    }
+
+    /// <summary>How often the variant of a trial has passed. If the trial is not known, all variants count once the rule has held.</summary>
+    public int PassesOf(int? trial) =>
+        trial is { } number ? StandInOf(VariantOf(new(number))).Built : Outcome?.State == RuleState.Held ? PassedTrials : 0;
+
     /// <summary>The trial that is most wanted, with its rank among those of all rules; null if none is.</summary>
     /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
     public (TrialChoice Choice, int Rank)? Next(double elapsedShare)
@@ -61,7 +83,9 @@ internal sealed class RuleTally(Rule rule)
         if (_suspicion is { } suspicion)
         {
             var isWanted = suspicion.Passed + suspicion.Running < WantedBaselines && suspicion.Attempts < MaxAttempts;
-            return isWanted ? (new TrialChoice(suspicion.Number, IsBaseline: true), -1) : null;
+            return isWanted ? (new TrialChoice(suspicion.Number, IsBaseline: true), -1)
+                : suspicion is { WantsKill: true, Kills.Running: 0 } ? (new TrialChoice(suspicion.Number) { IsKill = true }, -1)
+                : null;
         }
 
         var ranked =
@@ -74,17 +98,29 @@ internal sealed class RuleTally(Rule rule)
     }
 
     /// <summary>Whether a trial of this variant has come to an end before.</summary>
-    public bool HasOutcomeOf(TrialChoice choice) => choice.IsBaseline || VariantOf(choice).Outcome is not null;
+    public bool HasOutcomeOf(TrialChoice choice) => choice.IsBaseline || choice.IsKill || VariantOf(choice).Outcome is not null;
 
     public void Begin(TrialChoice choice)
     {
-        var attempts = choice.IsBaseline ? _suspicion! : (Attempted)VariantOf(choice);
+        var attempts = choice.IsBaseline ? _suspicion! : choice.IsKill ? _suspicion!.Kills : VariantOf(choice);
         attempts.Attempts++;
         attempts.Running++;
     }
 
+    /// <summary>Records the trial in which a kill stood in for the power cut.</summary>
+    /// <param name="hasFailed">Null if it has not reached the test.</param>
+    public void AddKill(bool? hasFailed)
+    {
+        Trials++;
+        if (_suspicion is not { } suspicion)
+            return;
+        suspicion.Kills.Running--;
+        suspicion.FailsAfterKill = hasFailed;
+    }
+
+    /// <param name="fault">The worst crash that the trial had.</param>
     /// <returns>Whether this trial is now the one that explains the outcome, so that its files are worth keeping.</returns>
-    public bool Add(TrialChoice choice, RuleOutcome outcome)
+    public bool Add(TrialChoice choice, RuleOutcome outcome, TriggerClass fault = TriggerClass.None)
     {
         Trials++;
         if (choice.IsBaseline)
@@ -102,7 +138,7 @@ internal sealed class RuleTally(Rule rule)
         if (_suspicion is not null)
             return false;
         if (outcome.State == RuleState.Broken)
-            _suspicion = new Suspicion(choice.Number, outcome);
+            _suspicion = new Suspicion(choice.Number, outcome, rule.RestartsNodes ? fault : TriggerClass.None);
         else if (outcome.State == RuleState.FailedEarlier && _failure is null)
             _failure = outcome;
         else
@@ -125,10 +161,21 @@ internal sealed class RuleTally(Rule rule)
 
     private Variant VariantOf(TrialChoice choice) => _variants[choice.Number % rule.Variants];
 
+    /// <summary>A fix can make another guess of a case the one that works.</summary>
+    private Variant StandInOf(Variant failed) => failed.Built == 0 && failed.Attempts - failed.Running >= MaxAttempts
+        ? Array.Find(_variants, each => each.Case == failed.Case && each.Built > 0) ?? failed
+        : failed;
+
+    private bool LacksPasses(Variant variant) =>
+        _failure is null && variant.Untestable < FewAttempts && variant.Attempts < MaxAttempts * (variant.Built + 1)
+        && variant.Built + variant.Running < _variants.Where(each => StandInOf(each) == variant).Sum(each => each.Wanted);
+
     /// <summary>Each case comes first, then further guesses and attempts of those that were not built, and repetitions last.</summary>
     private int? RankOf(Variant variant, int maxAttempts)
     {
         var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
+        if (LacksPasses(variant))
+            return variant.Attempts;
         if (ofCase.Any(each => each.Running > 0 || each.HasFailed))
             return null;
         if (variant.Untestable >= FewAttempts || variant.Unresolved > FewAttempts || variant.Attempts >= maxAttempts)
@@ -176,7 +223,7 @@ internal sealed class RuleTally(Rule rule)
             ?? guesses.LastOrDefault();
     }
 
-    private abstract class Attempted
+    private class Attempted
     {
         public int Attempts { get; set; }
 
@@ -191,6 +238,9 @@ internal sealed class RuleTally(Rule rule)
 
         public int Built { get; set; }
 
+        /// <summary>How many passes the replay of a known failure needs.</summary>
+        public int Wanted { get; set; }
+
         public int Untestable { get; set; }
 
         public bool HasFailed { get; set; }
@@ -203,7 +253,7 @@ internal sealed class RuleTally(Rule rule)
     }
 
     /// <summary>A trial has failed after its decisive move, and baselines are to show whether it needed that.</summary>
-    private sealed class Suspicion(int number, RuleOutcome outcome) : Attempted
+    private sealed class Suspicion(int number, RuleOutcome outcome, TriggerClass fault) : Attempted
     {
         public int Number => number;
 
@@ -213,10 +263,23 @@ internal sealed class RuleTally(Rule rule)
 
         public RuleOutcome? Crash { get; set; }
 
-        public bool IsDecided => Passed >= WantedBaselines || (Attempts >= MaxAttempts && Running == 0);
+        public TriggerClass Fault => fault;
+
+        public Attempted Kills { get; } = new();
+
+        /// <summary>Null until a trial with a kill has reached the test.</summary>
+        public bool? FailsAfterKill { get; set; }
+
+        public bool WantsKill => fault > TriggerClass.Restart && FailsAfterKill is null && Kills.Attempts - Kills.Running < FewAttempts;
+
+        public bool IsDecided => !WantsKill && (Passed >= WantedBaselines || (Attempts >= MaxAttempts && Running == 0));
     }
 }
 
 /// <param name="Number">As for <c>--trial</c>.</param>
 /// <param name="IsBaseline">Whether it leaves out the decisive move.</param>
-internal sealed record TrialChoice(int Number, bool IsBaseline = false);
+internal sealed record TrialChoice(int Number, bool IsBaseline = false)
+{
+    /// <summary>Whether a kill stands in for its power cut.</summary>
+    public bool IsKill { get; init; }
+}

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
@@ -28,7 +29,8 @@ public static class CampaignJson
                 new SystemEntry(system.World, system.System, system.IsControl, system.Asked, system.Played, system.Valid, system.Invalid, system.Unknown, system.HarnessFailures))],
             [.. outcome.Mistakes.Select(EntryOf)],
             outcome.Answer is null ? null : [.. ValidationText.Tested(outcome.Answer).Select(each => $"{each.Method.Word()}: {each.Text}")],
-            outcome.Answer?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray()),
+            outcome.Answer?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
+            outcome.Answer?.Retests is [_, ..] known ? [.. known.Select(e => new RetestEntry(e.Finding.Signature, e.Status, e.Evidence))] : null),
         Options) + "\n";
 
     private static MistakeEntry EntryOf(FoundBug foundBug) => new(
@@ -45,14 +47,18 @@ public static class CampaignJson
         foundBug.Story?.IsSmallest,
         foundBug.Story?.Rate?.ToString(),
         foundBug.Cause,
-        foundBug.Result.Sighting is null ? null : ValidationText.CommandOf(foundBug),
+        foundBug.Result.Sighting is null ? null : EntryText.CommandOf(foundBug),
         foundBug.Result.Sighting is null ? null : foundBug.Harm,
         foundBug.Expected,
-        foundBug.LikelyFrom);
+        foundBug.GroupedUnder,
+        foundBug.Result.Sighting?.Title,
+        foundBug.Trigger is { IsTested: true } tested ? [.. tested.Classes.Names()] : null);
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes,
-        string[]? Tested, GapEntry[]? Untested);
+        string[]? Tested, GapEntry[]? Untested, RetestEntry[]? Retested);
+
+    private sealed record RetestEntry(string Id, RetestStatus Status, string Evidence);
 
     private sealed record GapEntry(string Title, string Gain, IReadOnlyList<string> Names);
 
@@ -75,5 +81,7 @@ public static class CampaignJson
         string? Repeat,
         Harm? Harm,
         string? Expected,
-        string? LikelyFrom);
+        string? LikelyFrom,
+        string? Title,
+        string[]? Trigger);
 }

@@ -12,7 +12,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     /// <summary>What was found, besides controls; null in lines of earlier versions.</summary>
     public IReadOnlyList<CampaignFinding>? Findings { get; init; }
 
-    /// <summary>The seed after the last one that ran; null in lines of earlier versions.</summary>
+    /// <summary>The seed after the last one that ran; null for a retest, and in lines of earlier versions.</summary>
     public long? NextSeed { get; init; }
 
     /// <summary>How later campaigns run its findings again.</summary>
@@ -50,9 +50,10 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
         {
             Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl)
                 .Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
-            NextSeed = outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
+            NextSeed = outcome.Answer is { IsRetest: true } ? null
+                : outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
             Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome))],
-            Tried = TriedPairs.After(outcome),
+            Tried = outcome.Answer is { IsRetest: true } ? null : TriedPairs.After(outcome),
             Passed = outcome.Answer?.Passed.Select(id => new CampaignFinding(outcome.Systems[0].Name, id)).ToList(),
             Merged = outcome.Answer is null ? null : [],
             Passes = outcome.Plan.Known?.Select(known => new PassedReplays(

@@ -8,7 +8,7 @@ using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary><c>report.html</c> of a validation. Folded, it has a line for each finding, each method, and each thing to unlock.</summary>
+/// <summary><c>report.html</c> of a validation. Folded, it has a line for each entry, the next step, and a line for each method.</summary>
 internal static class ValidationPage
 {
     /// <inheritdoc cref="CampaignPage.Render"/>
@@ -18,22 +18,25 @@ internal static class ValidationPage
         var validity = CampaignPage.ValidityOf(outcome, isComplete);
         var notes = isComplete ? ValidationText.Undecided(outcome, isComplete) : ["It is still running, or the same command resumes it."];
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
+        var (command, budget) = answer.IsRetest ? ("retest", "retest") : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
         var time = trend is [.., var last] ? $" · {last.Time}" : "";
-        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · validate", [], Html.Of(
+        return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}", [], Html.Of(
             $"""
             <div class="answer">
             <header class="verdict {VerdictWords.Word(validity)}">
-              <p class="eyebrow">{plan.Systems[0]} · {plan.BudgetMinutes} min from seed {plan.FirstSeed}{shard}{time}</p>
+              <p class="eyebrow">{plan.Systems[0]} · {budget}{shard}{time}</p>
               <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
               <p class="sentence">{answer.Summary}</p>
               {notes.Select(line => Html.Of($"<p class=\"moment\">{line}</p>"))}
             </header>
             {Section("Check of the description", Listing(answer.CheckLines))}
-            {Section("Findings", [.. answer.Findings.Select(each => Finding(each, lives))])}
+            {Section("Retest", [.. answer.Retests.Where(_ => answer.IsRetest).Select(Retested)])}
+            {Section(ValidationText.FindingsHeading(answer), [.. answer.Entries.Select((entry, n) => Entry(n + 1, entry, lives))])}
+            {Section("Next step", NextStep(outcome, hasTrend: trend.Count > 0))}
             {ValidationText.Remarks(answer, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {(ValidationText.ToExpect(answer) is { } yaml ? ToExpect(yaml) : Html.Empty)}
             {Section("Tested", [.. ValidationText.Tested(answer).Select(each => Tested(outcome, each.Method, each.Text))])}
-            {Section(ValidationText.GapsHeading, Gaps(answer))}
+            {(Gaps(answer) is [_, ..] gaps ? Fold(Html.Of($"{ValidationText.GapsHeading}"), Html.Of($"{gaps}")) : Html.Empty)}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
             </div>
             """));
@@ -57,7 +60,30 @@ internal static class ValidationPage
         Html.Of($"{ValidationText.ExpectHeading}"),
         Html.Of($"<pre class=\"command\" tabindex=\"0\"><code>{yaml.Select(line => Html.Of($"{line}\n"))}</code></pre>"));
 
-    private static Html Finding(FoundBug finding, IReadOnlyList<FindingLife> lives)
+    private static Html Retested(RetestResult result) => Html.Of(
+        $"""
+        <p class="line"><b class="{VerdictWords.Word(result.Validity)}">{VerdictWords.Symbol(result.Validity)} {result.Word}</b>
+        {result.Finding.Title} <small>{result.Finding.Signature}</small><br><span class="muted">{result.Evidence}</span></p>
+        """);
+
+    private static Html[] NextStep(CampaignSummary outcome, bool hasTrend) => EntryText.NextStep(outcome, hasTrend ? [] : null) switch
+    {
+        (var sentence, { } command) => [Line(sentence), Html.Of($"<pre class=\"command\" tabindex=\"0\"><code>{command}</code></pre>")],
+        (var sentence, _) => [Line(sentence)],
+        null => [],
+    };
+
+    private static Html Entry(int number, IReadOnlyList<FoundBug> entry, IReadOnlyList<FindingLife> lives)
+    {
+        var symptoms = entry.Count == 1 ? Html.Empty : Html.Of(
+            $"""
+            <p class="hint">These may be the same bug. They have the same trigger, come from the same test, or follow from this rule:</p>
+            {entry.Skip(1).Select(finding => Finding("", finding, lives, Html.Empty, 0))}
+            """);
+        return Finding($"{number}. ", entry[0], lives, symptoms, entry.Count - 1);
+    }
+
+    private static Html Finding(string number, FoundBug finding, IReadOnlyList<FindingLife> lives, Html symptoms, int symptomCount)
     {
         var (seen, all) = (finding.Result.Sighting!, finding.Seen.SelectMany(group => group.Runs).ToList());
         var status = finding.Expected is not null ? Html.Of($"<span class=\"status\">expected</span>")
@@ -67,21 +93,23 @@ internal static class ValidationPage
         var places =
             from each in all.DistinctBy(each => (each.Result.Sighting!.Where, each.Result.Signature))
             let place = each.Result.Sighting!
-            let other = place.Cause.Id == seen.Cause.Id ? "" : $" {place.Cause.Sentence}"
+            let other = place.Guess is null || place.Guess == seen.Guess ? "" : $" A guess: {place.Guess}"
             let anchor = each.Case.Method is Method.Rules or Method.Fuzz ? StorySection.DecisiveAnchor : ""
             select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report, anchor)}{other}</li>");
-        var about = Html.Of($"<small>{finding.Id}, seen by {methods}</small>");
-        return Fold(Html.Of($"{status} <b class=\"invalid\">{ValidationText.Title(finding)}</b> {about}"), Html.Of(
+        var more = symptomCount == 0 ? "" : $"; {ValidationAnswer.Count(symptomCount, "further symptom")}";
+        var about = Html.Of($"<small>{finding.Id}, seen by {methods}{more}</small>");
+        return Fold(Html.Of($"{status} <b class=\"invalid\">{number}{EntryText.Title(finding)}</b> {about}"), Html.Of(
             $"""
             <ol>{seen.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
             {Listing(seen.Log)}
-            {ValidationText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
-            {(seen.Cause.Rule == "" ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
+            {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
+            {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
             {(finding.Story is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FoundBugText.Remarks(story)}.</p>") : Html.Empty)}
             <p class="hint">To show it again{(finding.Story is null ? "" : ", in the directory of this page")}:</p>
-            <pre class="command" tabindex="0"><code>{ValidationText.CommandOf(finding)}</code></pre>
+            <pre class="command" tabindex="0"><code>{EntryText.CommandOf(finding)}</code></pre>
             <p class="hint">Diagrams, histories and logs:</p>
             <ul>{places}</ul>
+            {symptoms}
             """));
     }
 

@@ -43,8 +43,8 @@ public static class Diagnosis
     }
 
     /// <summary>Each different failure of each incident, without crashes, so that none hides another.</summary>
-    /// <returns>Only the worst failure of an incident has its likely cause. The others have the id of that failure.</returns>
-    internal static IEnumerable<(string Id, Failure First, Incident Incident, string? WorstId)> WithoutCrashes(RunSummary run)
+    /// <returns>Only the worst failure of an incident has its likely cause.</returns>
+    internal static IEnumerable<(string Id, Failure First, Incident Incident)> WithoutCrashes(RunSummary run)
     {
         var cluster = new ClusterTimeline(run);
         var causes = new CauseFinder(run, cluster);
@@ -54,7 +54,7 @@ public static class Diagnosis
             from same in byHarm.GroupBy(IdOf)
             let isWorst = same.Key == IdOf(byHarm[0])
             let incident = Explain([.. same], isWorst ? causes.Find(byHarm) : null, run, cluster)
-            select (same.Key, same.First(), incident, isWorst ? null : IdOf(byHarm[0]));
+            select (same.Key, same.First(), incident);
 
         static string IdOf(Failure failure) => TrialFailure.IdOf(failure.Part.Checker, failure.Violation);
     }

@@ -25,7 +25,6 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "durable-entry",
             "up-to-date"),
         MinorityCommit = new("minority-commit", "A leader counts an entry as committed without a majority.", "majority"),
-        MinorityLeader = new("minority-leader", "A node counts its votes wrongly, or has lost members from its configuration.", "majority"),
         KeptConflict = new("kept-conflict", "A deposed leader kept its own entries where its successor had others.", "previous-entry"),
         DivergedReplica = new("diverged-replica", "One replica has skipped or lost an entry that the others have applied.", SameState),
         DivergedSinceRestart = new("diverged-since-restart", "One replica differs since a restart or a snapshot.", SameState),
@@ -54,37 +53,7 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "stuck-replication",
             "The leader does not bring a follower up to date, by entries or by a snapshot.",
             "A leader retries until every follower has its log (§5.3, §7)."),
-        StuckLeader = new(
-            "stuck-leader",
-            "A leader goes on refusing writes, or does not commit them with a follower that answers.",
-            "A connected majority serves (§2)."),
-        LostMembers = new(
-            "lost-members",
-            "A restart, a snapshot or a truncation has lost a change of members, or rolled it back.",
-            "A node uses the latest configuration in its log or its snapshot (§6, §7)."),
-        StuckCommand = new(
-            "stuck-command",
-            "A change of members, a transfer or a snapshot that was disturbed keeps later ones from working.",
-            "A healthy cluster completes changes of members, transfers and snapshots (§6, §7; thesis §3.10)."),
-        FalseTransfer = new(
-            "false-transfer",
-            "A leader takes writes during a transfer, or reports success before its successor can win.",
-            "A leader takes no requests while it hands over (thesis §3.10)."),
-        AppliedFalls = new(
-            "applied-falls",
-            "A running node has gone back in its log, for example to an old snapshot.",
-            "The applied index increases monotonically (figure 2)."),
-        WrongLargeValue = new(
-            "wrong-large-value", "A large value is acknowledged, and is not read back.", "A read returns the last write (§8)."),
-        UnexpectedState = new(
-            "unexpected-state", "A node met a state that its code does not expect. Its log has the details.",
-            "A node ends only by a fault."),
         NoElection = new("no-election", "Elections do not end with a leader.", "A connected majority elects a leader (§5.2).");
-
-    public static IEnumerable<Mistake> All => typeof(Mistake).GetFields().Select(each => each.GetValue(null)).OfType<Mistake>();
-
-    /// <returns>Null if there is no such mistake.</returns>
-    public static Mistake? Find(string id) => All.FirstOrDefault(mistake => mistake.Id == id);
 }
 
 /// <summary>A mistake that fits a failure.</summary>

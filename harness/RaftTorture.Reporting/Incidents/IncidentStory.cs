@@ -12,7 +12,10 @@ namespace RaftTorture.Reporting.Incidents;
 /// <param name="decisiveNs">The moment at which the likely cause acted; null if there is none.</param>
 internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, List<Failure> failures, long? decisiveNs)
 {
-    private const int MaxFaults = 4;
+    private const int MaxFaults = 4, MaxLosses = 3;
+
+    /// <summary>The same as <see cref="RecentNs"/> for a command of the operator.</summary>
+    private const long CommandNs = 10_000_000_000;
 
     /// <summary>A fault that ended at most this long before a moment is told with it.</summary>
     private const long RecentNs = 1_000_000_000;
@@ -62,9 +65,13 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         // Of the crashes between a write and the read that missed it, the widest one has most likely taken it.
         var between = cluster.Crashes.Where(crash => First.Known is not null && crash.InForceNs >= First.SinceNs && IsBefore(crash))
             .OrderByDescending(crash => (crash.Nodes.Count, crash.Kind == FaultKind.Power)).Take(1);
-        foreach (var fault in between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults))
+
+        // A snapshot or a membership change acts long after its command has ended, so the last one is told whatever has come since.
+        var command = run.Faults.Where(fault => fault.Kind is FaultKind.Snapshot or FaultKind.Membership or FaultKind.Transfer)
+            .Where(fault => IsBefore(fault) && fault.EndNs + CommandNs >= Moments().Min()).TakeLast(1);
+        foreach (var fault in between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults).Union(command))
         {
-            yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - Since(fault))}");
+            yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - Since(fault))}{Unsynced(fault)}");
             if (fault.HealNs < First.SeenNs && FaultWords.Heal(fault, nodes) is { } heal)
                 yield return (fault.HealNs, heal);
         }
@@ -74,6 +81,11 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         // Nodes crash one after the other, and the last still answers meanwhile.
         static long Since(FaultPeriod fault) => fault.Kind is FaultKind.Kill or FaultKind.Power ? fault.InForceNs : fault.StartNs;
     }
+
+    private string Unsynced(FaultPeriod fault) =>
+        run.Record.Receipts.FirstOrDefault(receipt => receipt.StartNs == fault.StartNs)?.Losses is [_, ..] losses
+            ? $". On disk, {string.Join("; ", losses.Take(MaxLosses))}"
+            : "";
 
     private IEnumerable<(long, string)> Elections()
     {

@@ -4,21 +4,24 @@ using RaftTorture.Lockstep.Fuzz;
 namespace RaftTorture.Reporting.Rules;
 
 /// <summary>A result of fuzzing: one activity, or one finding.</summary>
-/// <param name="Id">That of the activity, or of the finding's likely cause.</param>
+/// <param name="Id">That of the activity or the finding.</param>
 /// <param name="Text">What was tried, why nothing was, or what has failed.</param>
 public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 {
     private const string Checker = "fuzz", EpisodeFact = "episode", CauseFact = "likely cause", RepeatedFact = "repeated";
-    private const string AccidentFact = "steps hit by ", PartialFact = "pairs left", OthersFact = "other failures";
+    private const string AccidentFact = "steps hit by ", PartialFact = "pairs left", PassesFact = "passes", OthersFact = "other failures";
 
     /// <summary>Of a finding: the episode that fails.</summary>
     public string? Episode { get; init; }
 
-    /// <summary>Of a finding: the mistake that fits it, as a sentence.</summary>
+    /// <summary>Of a finding: its title. Earlier versions have a guess at the cause here.</summary>
     public string? Cause { get; init; }
 
     /// <summary>Of a finding: what else has failed in its trial; null for nothing.</summary>
     public string? OtherFailures { get; init; }
+
+    /// <summary>Of a finding: the nearest tests that pass, one on each line; null in files of earlier versions.</summary>
+    public string? PassingTests { get; init; }
 
     /// <summary>Of a finding: how often it was seen.</summary>
     public string? Repeated { get; init; }
@@ -53,7 +56,7 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
 
     public override string Title => State switch
     {
-        FuzzState.Finding => $"Failed in {Episode}",
+        FuzzState.Finding => PassingTests is null ? $"Failed in {Episode}" : $"{Cause}",
         FuzzState.Passed or FuzzState.Failed => $"{Id} {Word}.",
         _ => $"{Id} was not tested.",
     };
@@ -66,7 +69,10 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
                 yield break;
             if (OtherFailures is { } others)
                 yield return ("also", others);
-            yield return ("cause", $"Likely: {Cause}");
+            yield return PassingTests is null ? ("cause", $"Likely: {Cause}") : ("fails", $"{Episode}");
+            foreach (var test in PassingTests?.Split('\n', StringSplitOptions.RemoveEmptyEntries) ?? [])
+                yield return ("passes", test);
+            yield return ("id", Id);
             yield return ("seen", $"{Repeated}");
         }
     }
@@ -90,6 +96,7 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
         Episode = Fact(part, EpisodeFact),
         Cause = Fact(part, CauseFact),
         OtherFailures = Fact(part, OthersFact),
+        PassingTests = Fact(part, PassesFact),
         Repeated = Fact(part, RepeatedFact),
         IsPartial = Fact(part, PartialFact) is not null,
         Accidents = part.Facts.Where(fact => fact.Key.StartsWith(AccidentFact, StringComparison.Ordinal))
@@ -99,7 +106,8 @@ public sealed record FuzzRow(string Id, FuzzState State, string Text) : SweepRow
     private (string, string?)[] OwnFacts() =>
     [
         (EpisodeFact, Episode), (CauseFact, Cause), (RepeatedFact, Repeated), (PartialFact, IsPartial ? "yes" : null),
-        (OthersFact, OtherFailures), .. Accidents.Select(accident => ($"{AccidentFact}{accident.Key}", $"{accident.Value}")),
+        (OthersFact, OtherFailures), (PassesFact, PassingTests),
+        .. Accidents.Select(accident => ($"{AccidentFact}{accident.Key}", $"{accident.Value}")),
     ];
 }
 

@@ -172,6 +172,7 @@ internal sealed class Nemesis(
         {
             Cause = faultCause?.Name,
             Step = fault.IsHeal ? null : FaultText.Write(fault),
+            Losses = effect.Losses.IsEmpty ? null : [.. effect.Losses.Distinct()],
         };
         _receipts = _receipts.Add(receipt);
         journal.Applied(receipt);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Scenarios.Faults;
 
@@ -16,7 +17,10 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
 
     private const int Aborted = 128 + 6;
 
-    private const string Traceback = "Traceback (most recent call last):";
+    internal const string Traceback = "Traceback (most recent call last):";
+
+    /// <summary>How earlier versions have read the same output, if that differs. Users still have that id.</summary>
+    public CrashReport? Former { get; init; }
 
     /// <summary>What a line begins, from the weakest to the strongest sign of why a process ended.</summary>
     private enum Sign
@@ -52,8 +56,23 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
         var isTraceBetter = fatal is null || fatal.Distance - trace?.Distance is (>= -2 and <= 2) or > Near;
         var chosen = FirstOfLastGroup(starts.FindAll(start => start.Sign >= Sign.ThreadDied))
             ?? (isTraceBetter ? trace : null) ?? fatal ?? starts.FirstOrDefault();
-        return chosen is null ? new("") : Read(lines, chosen.Index);
+        var report = chosen is null ? new("") : Read(lines, chosen.Index);
+        var better = CrashForms.ReadGlog(lines) ?? CrashForms.ReadExceptionGroup(lines) ?? CrashForms.ReadNodeJs(lines)
+            ?? (chosen is null or { Sign: Sign.Error } && exitCode is > 0 and var code && !NodeExit.IsCrash(code)
+                ? CrashForms.ReadLastLine(lines, code, chosen?.Index)
+                : null);
+        return better is null || better == report ? report : better with { Former = report };
     }
+
+    /// <summary>Adds this to what is known of a node's end.</summary>
+    public NodeFailure AddTo(NodeFailure failure) => failure with
+    {
+        Error = Error,
+        Place = Place,
+        FormerId = Former is null ? null : LoggedError.IdOf(Former.AddTo(failure)),
+    };
+
+    public static bool IsHarmless(string line) => Harmless().IsMatch(line);
 
     /// <summary>Reads the report that a line begins, or the traceback that it ends.</summary>
     public static CrashReport Read(IReadOnlyList<string> lines, int index)
@@ -159,7 +178,7 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
         return body;
     }
 
-    private static bool IsOrdinary(string line) =>
+    public static bool IsOrdinary(string line) =>
         line is [not (' ' or '\t' or '*' or '='), ..] && !StackFrames.IsFrame(LoggedError.Start(line));
 
     /// <summary>Without a backtrace, Rust names only the file.</summary>
@@ -167,7 +186,8 @@ internal sealed partial record CrashReport(string Error, string? Place = null)
     {
         var message = panic.Groups["message"].Success ? panic.Groups["message"].Value : body.FirstOrDefault();
         var file = string.Join('/', panic.Groups["file"].Value.Split('/', '\\').TakeLast(2));
-        return new(LoggedError.MessageOf($"panic: {message}"), StackFrames.FirstFunction(body) ?? file);
+        var inFile = new CrashReport(LoggedError.MessageOf($"panic: {message}"), file);
+        return StackFrames.FirstFunction(body) is { } function ? inFile with { Place = function, Former = inFile } : inFile;
     }
 
     /// <summary>C++ prints the whole signature of the function.</summary>

@@ -48,20 +48,27 @@ public static partial class LoggedError
         return PrefixOf(failure) + error + (report.Place is { } place ? $"-in-{SlugOfPlace(place)}" : "");
     }
 
-    /// <summary>The id from before ids had a place, which users still have under <c>expected</c> and in trends.</summary>
+    /// <summary>The ids of earlier versions, which users still have under <c>expected</c> and in trends.</summary>
+    internal static string[] FormerIdsOf(NodeFailure failure) => [.. new[] { failure.FormerId, FormerIdOf(failure) }.OfType<string>()];
+
+    /// <summary>Whether an id has only a signal or an exit code, so that all crashes without a message share it.</summary>
+    internal static bool IsBareId(string id) => BareId().IsMatch(id);
+
+    /// <summary>The id from before ids had a place.</summary>
     internal static string FormerIdOf(NodeFailure failure) => PrefixOf(failure)
         + ((FindLine(failure.Log ?? []) ?? MatchedLine(failure)) is { } line ? Slug(MessageOf(line)) : SlugOfEnd(failure));
 
     /// <summary>Such as "A node ended by itself (SIGABRT) in log.c:append: Assertion 'n' failed."</summary>
     /// <param name="subject">Stands for the node.</param>
-    internal static string Describe(NodeFailure failure, string subject = "A node")
+    /// <param name="circumstances">Such as " after a power cut".</param>
+    internal static string Describe(NodeFailure failure, string subject = "A node", string circumstances = "")
     {
         if (IsHang(failure))
-            return $"{subject} did not start again: it ran, but did not become ready.";
+            return $"{subject} did not start again{circumstances}: it ran, but did not become ready.";
         var ((error, place), code) = (ReportOf(failure), failure.ExitCode);
         var what = failure.IsAtStart ? "did not start again" : code is null && error != "" ? "logged a failure" : "ended by itself";
         var how = code is not null && (error == "" || NodeExit.IsCrash(code.Value)) ? $" ({HowEnded(code)})" : "";
-        return $"{subject} {what}{how}{(place is null ? "" : $" in {place}")}{(error == "" ? "." : $": {error}")}";
+        return $"{subject} {what}{how}{(place is null ? "" : $" in {place}")}{circumstances}{(error == "" ? "." : $": {error}")}";
     }
 
     /// <summary>The lines of the stack in a line of JSON, as zap writes it; empty if there is none.</summary>
@@ -152,6 +159,9 @@ public static partial class LoggedError
         + @"|(?<![\w-])([\w-]*\d|rehearsal|nobody-reads-this|unread\b)[\w-]*",
         RegexOptions.ExplicitCapture)]
     private static partial Regex Values();
+
+    [GeneratedRegex(@"^(crash|no-restart)-(sig[a-z0-9]+|exit-code-\d+)$", RegexOptions.ExplicitCapture)]
+    private static partial Regex BareId();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Spaces();

@@ -37,14 +37,11 @@ public static class ProcessesVerdict
     public static (string Node, long AtNs)? FirstCrash(Verdict run) =>
         run.Parts.FirstOrDefault(part => part.Checker == Name)?.NodeFailure is { } first ? (first.Node, first.TimeNs) : null;
 
-    private static NodeFailure ToFailure(NodeExit exit, long startNs) =>
-        new(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart)
-        {
-            ExitCode = exit.Code,
-            Log = exit.Log,
-            Error = exit.Crash?.Error,
-            Place = exit.Crash?.Place,
-        };
+    private static NodeFailure ToFailure(NodeExit exit, long startNs)
+    {
+        var failure = new NodeFailure(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart) { ExitCode = exit.Code, Log = exit.Log };
+        return exit.Crash?.AddTo(failure) ?? failure;
+    }
 
     private static KeyValuePair<string, string> Fact(NodeExit exit, long startNs) =>
         new($"{exit.Node} ended", string.Create(CultureInfo.InvariantCulture, $"{(exit.ClockNs - startNs) / 1e9:0.000} s"));

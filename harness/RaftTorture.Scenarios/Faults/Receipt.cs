@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Serialization;
 
 namespace RaftTorture.Scenarios.Faults;
 
@@ -41,6 +42,10 @@ public sealed record Receipt(
 
     /// <summary>The name of a partition's shape, such as <c>halves</c>; null for other faults.</summary>
     public string? Shape { get; init; }
+
+    /// <summary>For a power cut: a clause for each change of a file that had not been fsynced, and was lost. Null if there was none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Losses { get; init; }
 
     /// <summary>Whether the fault ends by itself, so that there is nothing to heal.</summary>
     public bool IsMomentary() => Kind.IsMomentary() || this is { Kind: FaultKind.Custom, IsHeal: false, HealedBy: null };

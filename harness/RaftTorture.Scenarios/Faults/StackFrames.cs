@@ -16,6 +16,10 @@ internal static partial class StackFrames
         .Select(frame => $"{frame.Groups["module"].Value}.{frame.Groups["name"].Value}")
         .LastOrDefault(IsOwn);
 
+    /// <summary>The same among the function names of a C or C++ stack.</summary>
+    public static string? FirstNativeFunction(IEnumerable<string> names) =>
+        names.Where(name => !NativeRuntime().IsMatch(name)).Select(WithoutTypeArguments).FirstOrDefault(IsOwn);
+
     public static string WithoutTypeArguments(string name) => TypeArguments().Replace(name, "");
 
     private static string? Go(IReadOnlyList<string> lines)
@@ -52,8 +56,7 @@ internal static partial class StackFrames
             .Select(name => Generated().Replace(name, ""))
             .FirstOrDefault(IsOwn);
 
-    private static string? Native(IEnumerable<string> lines) =>
-        Names(lines, SanitizerFrame()).Where(name => !NativeRuntime().IsMatch(name)).Select(WithoutTypeArguments).FirstOrDefault(IsOwn);
+    private static string? Native(IEnumerable<string> lines) => FirstNativeFunction(Names(lines, SanitizerFrame()));
 
     private static bool IsOwn(string name) => !Helper().IsMatch(name);
 
@@ -141,7 +144,9 @@ internal static partial class StackFrames
     [GeneratedRegex(@"^ +#\d+ (0x[\da-f]+ in )?(?<name>[A-Za-z_][^\s(]*)", RegexOptions.ExplicitCapture)]
     private static partial Regex SanitizerFrame();
 
-    [GeneratedRegex(@"^(__|std::|operator$|(free|[mc]alloc|realloc|mem(cpy|move|set|cmp)|strlen)$)", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"^(__|std::|google::|operator$|(free|[mc]alloc|realloc|mem(cpy|move|set|cmp)|strlen|raise|gsignal|pthread_kill)$)",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex NativeRuntime();
 
     [GeneratedRegex(@"^\s+(at |File ""|\d+: |#\d+ )|^\t\S+:\d+( |$)|^(created by |goroutine \d+ )", RegexOptions.ExplicitCapture)]

@@ -116,7 +116,7 @@ public static partial class LogsVerdict
         // A streaming check no longer has the first line of a report.
         var index = nearby.FindIndex(line => line.Number == match.Number);
         var report = index < 0 ? CrashReport.Read([match.Text], 0) : CrashReport.Read(nearby.ConvertAll(line => line.Text), index);
-        return new(match.Node, match.TimeNs) { Log = [match.Text], Error = report.Error, Place = report.Place };
+        return report.AddTo(new(match.Node, match.TimeNs) { Log = [match.Text] });
     }
 
     private static string Place(LogLine line) => string.Create(

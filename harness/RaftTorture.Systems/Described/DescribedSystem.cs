@@ -24,6 +24,10 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// <summary>The longest time that a node may need for a page about itself.</summary>
     private static readonly TimeSpan PageLimit = TimeSpan.FromSeconds(3);
 
+    /// <summary>Only with a backtrace does a panic of Rust name its function. Errors that are handled need none, which would be slow.</summary>
+    private static readonly ImmutableSortedDictionary<string, string> Backtraces =
+        ImmutableSortedDictionary<string, string>.Empty.Add("RUST_BACKTRACE", "1").Add("RUST_LIB_BACKTRACE", "0");
+
     private readonly ConcurrentDictionary<string, RoleQuery> _roles = new();
     private readonly ClientErrorOutput _clientErrorOutput = new();
     private readonly DescriptionMonitor _monitor = new();
@@ -195,7 +199,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         {
             Directory = target.Directory?.Fill(words),
             SharedDirectory = shared,
-            Environment = target.Environment.ToImmutableSortedDictionary(each => each.Key, each => each.Value.Fill(words)),
+            Environment = Backtraces.SetItems(target.Environment.Select(each => KeyValuePair.Create(each.Key, each.Value.Fill(words)))),
         };
     }
 

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.TestData;
+using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
@@ -120,10 +121,15 @@ internal static class TargetYaml
             throw new PlanException(missing);
         return target with
         {
-            Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct()],
+            Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct(), .. BareIdWarnings(fields)],
             WhyIncomplete = forms.Missing is [var first, ..] ? $"{first}. `raft-torture target check` finds that by experiment" : null,
         };
     }
+
+    private static IEnumerable<string> BareIdWarnings(YamlFieldReader fields) =>
+        from findings in new[] { fields.FieldsUnlessEmpty("expected")?.FieldsUnlessEmpty("findings") }.OfType<YamlFieldReader>()
+        from id in findings.Names.Where(LoggedError.IsBareId)
+        select findings.Refusal(id, "excuses every crash that prints no message: let the node print a message or a stack").Message;
 
     private static ImmutableSortedDictionary<string, string> ReasonsOf(YamlFieldReader? fields) =>
         (fields?.Names ?? []).ToImmutableSortedDictionary(

@@ -39,6 +39,10 @@ public sealed class CrashNameTests
     [TestCase("erlang", "boot", "process-crashed-badkey", "kv-install", "kv-hand-over")]
     [TestCase("c", "assert", "assertion-entry-null-failed", "node-c-install", "node-c-hand-over")]
     [TestCase("c", "c++", "assertion-entry-null-failed", "node-cpp-kv-install", "node-cpp-kv-hand-over")]
+    [TestCase("task_group", "assert", "assertionerror", "node-install", "node-hand-over")]
+    [TestCase("nodejs", "plain", "typeerror-cannot-read-properties-of-undefined-reading", "node-install", "node-handover")]
+    [TestCase("glog", "fatal", "cannot-apply", "kv-install", "kv-hand-over")]
+    [TestCase("glog", "segfault", "sigsegv", "kv-install", "kv-hand-over")]
     public void Two_places_have_two_ids_whatever_the_lines_and_values(string language, string kind, string error, string one, string other)
     {
         var crashes = Recorded(language, kind);
@@ -48,6 +52,33 @@ public sealed class CrashNameTests
         Assert.That(crashes.Select(crash => IdOfExit(crash.ExitCode, crash.Lines)), Is.EqualTo([.. ids, .. ids]));
         Assert.That(crashes.Select(crash => Logged(crash.Lines)).OfType<NodeFailure>().Select(LoggedError.IdOf).Except(ids), Is.Empty);
     }
+
+    [Test]
+    public void A_fatal_line_of_Go_names_the_exit_whatever_else_is_logged([Values("plain", "after-error")] string kind)
+    {
+        const string routine = "2026/03/01 10:00:00 applied entry 7";
+        string[] ids = ["crash-snapshot-is-older-than-the-log", "crash-successor-is-no-voter"];
+        var crashes = Recorded("go_fatal", kind);
+
+        Assert.That(crashes.Select(crash => IdOfExit(crash.ExitCode, crash.Lines)), Is.EqualTo([.. ids, .. ids]));
+        Assert.That(crashes.Select(crash => IdOfExit(1, [routine, .. crash.Lines, routine])), Is.EqualTo([.. ids, .. ids]));
+    }
+
+    [TestCase("became follower in term 3")]
+    [TestCase("2026/03/01 10:00:00 [INFO] snapshot saved")]
+    [TestCase("heartbeat failed", "a", "b", "heartbeat failed")]
+    [TestCase("error: dial tcp: connection refused", "stopping")]
+    public void An_unrelated_last_line_does_not_name_a_silent_exit(params string[] lines) =>
+        Assert.That(IdOfExit(1, lines), Is.EqualTo("crash-exit-code-1"));
+
+    [TestCase("go_fatal", "plain", "crash-exit-code-1")]
+    [TestCase("go_fatal", "after-error", "crash-raft-error-heartbeat-to-peer-failed")]
+    [TestCase("glog", "fatal", "crash-sigabrt")]
+    [TestCase("glog", "segfault", "crash-sigsegv")]
+    [TestCase("task_group", "assert", "crash-assertionerror")]
+    [TestCase("rust", "backtrace", $"crash-{Unwrap}-in-snapshot-rs")]
+    public void A_crash_remembers_the_id_of_the_last_release(string language, string kind, string id) =>
+        Assert.That(Recorded(language, kind)[0] is var (code, lines) ? Exit(code, lines).FormerId : null, Is.EqualTo(id));
 
     [TestCase("process")]
     [TestCase("proc_lib")]

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Records what runtimes print when a program crashes: record.sh go rust java dotnet python erlang c
+# Records what runtimes print when a program crashes: record.sh go rust java dotnet python erlang c go_fatal task_group nodejs glog
 # Each program crashes in `install` and in `hand over`. It is built twice, the second time with other line numbers and another value.
 # Go needs zap and logrus in GOPATH, for example Debian's packages with GO111MODULE=off GOPATH=/usr/share/gocode.
 set -euo pipefail
@@ -197,6 +197,69 @@ END
     -e 's/? hand_over : install/? kv::hand_over<int> : kv::install<int>/' node.c > node.cpp
   g++ -o node node.cpp
   record c++ ./node
+}
+
+record_go_fatal() {
+  source_file main.go <<'END'
+package main
+import ("log"; "os")
+PAD
+func main() {
+	log.Printf("node %s is ready", os.Args[3])
+	if os.Args[1] == "after-error" { log.Print("raft error: heartbeat to peer failed") }
+	if os.Args[2] == "install" { log.Fatalf("snapshot %q is older than the log", os.Args[3]) }
+	log.Fatalf("successor %q is no voter", os.Args[3])
+}
+END
+  GO111MODULE=off go build -o node main.go
+  for kind in plain after-error; do record "$kind" ./node; done
+}
+
+record_task_group() {
+  source_file node.py <<'END'
+import asyncio, sys
+PAD
+async def install(): assert not sys.argv[3]
+async def hand_over(): assert not sys.argv[3]
+async def main():
+    async with asyncio.TaskGroup() as tasks:
+        tasks.create_task(install() if sys.argv[2] == "install" else hand_over())
+asyncio.run(main())
+END
+  record assert /usr/bin/python3 node.py
+}
+
+record_nodejs() {
+  source_file node.js <<'END'
+PAD
+class Node {
+  install() { return this.next.term; }
+  handOver() { return this.next.term; }
+}
+setTimeout(() => process.argv[3] === "install" ? new Node().install() : new Node().handOver());
+END
+  record plain node node.js
+}
+
+record_glog() {
+  source_file node.cc <<'END'
+#include <glog/logging.h>
+#include <string>
+PAD
+namespace kv {
+int *next;
+void install(bool crashes, const char *value) { if (crashes) ++*next; LOG(FATAL) << "cannot apply " << value; }
+void hand_over(bool crashes, const char *value) { if (crashes) --*next; LOG(FATAL) << "cannot apply " << value; }
+}
+int main(int, char **words) {
+  FLAGS_logtostderr = true;
+  google::InitGoogleLogging(words[0]);
+  google::InstallFailureSignalHandler();
+  (std::string(words[2]) == "install" ? kv::install : kv::hand_over)(std::string(words[1]) == "segfault", words[3]);
+}
+END
+  g++ -o node node.cc -lglog
+  for kind in fatal segfault; do record "$kind" ./node; done
 }
 
 for language in "$@"; do

@@ -1,0 +1,94 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>The answer to "is it fixed?", from the worst to the best.</summary>
+public enum RetestStatus
+{
+    StillFailing,
+
+    /// <summary>Its own failure did not show, but its replay has another one, which may hide it.</summary>
+    FailingDifferently,
+
+    /// <summary>Too few replays came to a result, for example because a fault never fired.</summary>
+    NotTriggered,
+    Fixed,
+}
+
+/// <summary>What became of one known finding.</summary>
+/// <param name="Evidence">What was observed, as a sentence.</param>
+public sealed record RetestResult(KnownFinding Finding, RetestStatus Status, string Evidence)
+{
+    /// <summary>Whether the target file expects it, so that it does not change the verdict.</summary>
+    public bool IsExpected { get; init; }
+
+    public string Word => Status switch
+    {
+        RetestStatus.StillFailing => "still failing",
+        RetestStatus.FailingDifferently => "failing differently",
+        RetestStatus.NotTriggered => "not triggered",
+        _ => "fixed",
+    };
+
+    public Validity Validity => Status switch
+    {
+        RetestStatus.Fixed => Validity.Valid,
+        RetestStatus.NotTriggered => Validity.Unknown,
+        _ => Validity.Invalid,
+    };
+}
+
+/// <summary>The campaign of <c>retest</c>: a <see cref="Validation"/> that has only the replays of known findings.</summary>
+public static class Retest
+{
+    /// <summary>A retest ends as soon as all is decided. Only findings of real-time runs take minutes.</summary>
+    public const int DefaultMinutes = 15;
+
+    /// <param name="validation">Has the system, and what its target file expects.</param>
+    /// <param name="areNamed">Whether the user has named these findings. They decide the verdict then, also if they are expected.</param>
+    public static CampaignPlan Create(CampaignPlan validation, IReadOnlyCollection<KnownFinding> findings, bool areNamed)
+    {
+        var cheapestFirst = findings.Select(each => each with { PassesLeft = each.PassesToClear }).OrderBy(each => (each.Method, each.PassesLeft));
+        var expected = (validation.Expected ?? Expectations.None).Findings
+            .Where(entry => !areNamed || findings.All(each => each.Signature != entry.Key));
+        return validation with
+        {
+            IsRetest = true,
+            Known = [.. cheapestFirst],
+            Methods = [.. findings.Select(each => each.Method ?? Method.Run).Distinct()],
+            Expected = Expectations.None with { Findings = expected.ToDictionary() },
+        };
+    }
+
+    /// <summary>Such as "2 fixed, 1 still failing".</summary>
+    public static string Summarize(IEnumerable<RetestResult> results) => string.Join(", ",
+        from result in results
+        orderby result.Status
+        group result by (result.Word, IsExpected: result is { IsExpected: true, Status: RetestStatus.StillFailing }) into same
+        select $"{same.Count()} {same.Key.Word}{(same.Key.IsExpected ? " as expected" : "")}");
+
+    /// <param name="seen">The finding that it is in this campaign, under its own id or a newer one; null if it did not show.</param>
+    internal static RetestResult Decide(KnownFinding known, ReplayResult replays, FoundBug? seen)
+    {
+        var needed = known.PassesLeft ?? 1;
+        if (seen is not null || replays.FailedAgainAs is not null)
+        {
+            var failure = seen?.Result.Sighting!.Story[^1].Replace("Finding: ", "", StringComparison.Ordinal) ?? "it has failed again.";
+            var renamed = seen is null || seen.Id == known.Signature ? "" : $" Its id is now {seen.Id}.";
+            return new(known, RetestStatus.StillFailing, $"{char.ToUpperInvariant(failure[0])}{failure[1..]}{renamed}");
+        }
+
+        if (replays.OtherFailures.Count > 0)
+            return new(known, RetestStatus.FailingDifferently, $"Its replay now fails with {string.Join(" and ", replays.OtherFailures)}.");
+        if (replays.Passed >= needed)
+        {
+            var before = known.Rate is { Runs: > 0 } rate ? $" Before, it failed in {rate}." : "";
+            return new(known, RetestStatus.Fixed, $"It passed {ValidationAnswer.Count(replays.Passed, "replay")}.{before}");
+        }
+
+        var passed = replays.Passed == 0 ? "No replay counts" : $"Only {replays.Passed} of the {needed} replays that it needs have passed";
+        return new(known, RetestStatus.NotTriggered, $"{passed}, because {(replays.WhyNotTriggered ?? "the time was up").TrimEnd('.')}.");
+    }
+}

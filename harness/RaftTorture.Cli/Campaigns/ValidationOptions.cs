@@ -1,0 +1,143 @@
+using System.CommandLine;
+using RaftTorture.Campaigns;
+using RaftTorture.Cli.Commands;
+using RaftTorture.Cli.Help;
+using RaftTorture.Cli.Progress;
+using RaftTorture.Docker;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Engine.Jobs;
+using RaftTorture.Engine.Methods;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems;
+
+namespace RaftTorture.Cli.Campaigns;
+
+/// <summary>What <c>validate</c> and <c>retest</c> share: the flags that describe the system, and running the cases with a progress line.</summary>
+internal sealed class ValidationOptions
+{
+    private const string SystemHeading = "The system", RunHeading = "Runs in real time";
+
+    /// <summary>The flags of <c>run</c> that it passes on, each with another description or null.</summary>
+    private static readonly (string Heading, string Flag, string? Description)[] PassedOn =
+    [
+        (SystemHeading, "--system-option", null), (SystemHeading, "--node-arg", null), (SystemHeading, "--snapshot-threshold", null),
+        (SystemHeading, "--liveness-limit", null), (SystemHeading, "--mutant", null),
+        (RunHeading, "--node-count", "The number of nodes. Default: 5, 3 and 4 in turn."),
+        (RunHeading, "--workload", "What the clients do."),
+        (RunHeading, "--rate", null), (RunHeading, "--timeout", null), (RunHeading, "--min-ok", null),
+        (RunHeading, "--world", "Where they run: netns, docker or local. Default: as for run."),
+    ];
+
+    private readonly List<Option> _passedOn = [];
+
+    public Argument<string> System { get; } = new("system")
+    {
+        HelpName = "SYSTEM",
+        Description = $"A target file, or a shipped system: {string.Join(", ", SystemCatalog.Names)}.",
+    };
+
+    public CampaignOptions Campaign { get; } = new();
+
+    public void AddFlagsOfRun(DocumentedCommand command)
+    {
+        var all = PlanOptions.Create().ToDictionary(each => each.Option.Name, each => each.Option);
+        foreach (var (heading, flag, description) in PassedOn)
+        {
+            all[flag].Description = description ?? all[flag].Description;
+            command.Add(heading, all[flag]);
+            _passedOn.Add(all[flag]);
+        }
+    }
+
+    /// <summary>Reads the target file, and makes the plan of its validation.</summary>
+    /// <exception cref="PlanException">The target file or a flag is wrong.</exception>
+    public PreparedValidation Prepare(ParseResult parsed, int minutes, params string[] moreFlags)
+    {
+        var system = parsed.GetRequiredValue(System);
+        string[] flags =
+        [
+            .. _passedOn.SelectMany(option => (parsed.GetResult(option)?.Tokens ?? []).Select(token => $"{option.Name}={token.Value}")),
+            .. moreFlags,
+        ];
+        var written = RunCommand.Parse([.. CampaignDefaults.FlagsOf(system), .. flags]);
+        var run = ResolvedPlan.Resolve(written, PlanOrigin.CommandLine);
+        PlanValidation.Demand(run.Plan);
+        if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
+            throw new PlanException($"--world {run.World.Name} is not for {parsed.CommandResult.Command.Name}: choose netns, docker or local");
+        var subject = new ValidationSubject(
+            written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan);
+        return new(run, subject, subject.CreateCampaign(system, minutes) with { RunFlags = [.. flags] });
+    }
+
+    /// <returns>One of <see cref="ExitCode"/>.</returns>
+    public async Task<int> RunAsync(ParseResult parsed, PreparedValidation validation)
+    {
+        var (run, subject, plan) = validation;
+        if (string.Join('\n', plan.Problems()) is { Length: > 0 } problems)
+            throw new PlanException(problems);
+        foreach (var warning in run.Notes.AddRange(run.System?.Warnings ?? []))
+            Failure.Say(warning, parsed.InvocationConfiguration.Error);
+        var saved = plan.IsRetest ? [] : ReproducerFiles.Read(ReproducerFiles.FolderOf(plan.Systems[0]), plan);
+        using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
+        return await Campaign.RunAsync(parsed, plan, isBisection: false, RunUntilLostAsync, subject.Fingerprint(images?.ImageIds ?? []), saved);
+
+        async Task<bool> RunUntilLostAsync(CampaignDirectory directory, CancellationToken interrupt)
+        {
+            var lost = images?.Watchdog.Lost ?? CancellationToken.None;
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lost);
+            await using var _ = lost.Register(() => Failure.Say(images!.Watchdog.WhyLost!, parsed.InvocationConfiguration.Error));
+            return await RunCasesAsync(parsed, subject, directory, end.Token);
+        }
+    }
+
+    private static async Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt) =>
+        await ChildRun.RunAsync([.. OwnProgram.Command(), ValidateCommand.MethodCommand, files.Path], interrupt) is
+            { ExitCode: not ExitCode.Valid } child
+            ? $"its process failed: {child.LastError}"
+            : null;
+
+    private static string Describe(CampaignCase each) => each switch
+    {
+        { Replays.Count: > 0 and var count } => $"replays of {ValidationAnswer.Count(count, "known finding")}",
+        { Known: { } known } => $"a replay of {known.Signature}",
+        { Method: Method.Run } => $"run of seed {each.Seed}",
+        _ => each.Method!.Value.Word(),
+    };
+
+    private async Task<bool> RunCasesAsync(
+        ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, CancellationToken interrupt)
+    {
+        var (plan, maxJobs) = (directory.Identity.Plan, parsed.GetValue(Campaign.Jobs));
+        var cases = new ValidationCases(subject, directory, StartAsync, maxJobs)
+        {
+            Shrinker = new RealCases(
+                plan, directory, OwnProgram.Command(), CampaignDefaults.FlagsOf, JobPool.For(plan.Worlds[0], maxJobs, _ => { })),
+        };
+        var run = new CampaignRun(plan, directory.Identity.Shard, directory, _ => cases, report: _ => { });
+        var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
+        using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
+        var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
+        string[] ids = []; // They are kept here, because a sweep that has just ended is not yet in the answer.
+        while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)
+        {
+            if (run.Schedule is not { Elapsed: var elapsed, Answer: var answer })
+                continue;
+            var sweep = run.Running.Select(cases.ProgressOf).FirstOrDefault(progress => progress is not null && !plan.IsRetest);
+            ids = [.. ids.Union(answer.Findings.Select(finding => finding.Id)).Union(sweep?.Findings ?? [])];
+            var found = plan.IsRetest ? Retest.Summarize(answer.Retests.Where(result => result.Status != RetestStatus.NotTriggered))
+                : ids is [] ? ""
+                : $"found {string.Join(", ", ids)}";
+            var doing = run.Running.OrderByDescending(each => each.Method).Select(Describe).Distinct();
+            var state = $"{(found == "" ? "" : $"{found}; ")}{string.Join(", ", doing.DefaultIfEmpty("finishing"))}";
+            var time = $"{(int)elapsed.TotalMinutes}:{elapsed.Seconds:00}{(plan.IsRetest ? "" : $" of {plan.BudgetMinutes}:00")}";
+            line.Show(VisibleText.Of($"{time}  {state}{(sweep is var (counts, _) ? $": {counts}" : "")}"), state);
+        }
+
+        return await running;
+    }
+}
+
+/// <param name="Run">The plan of its real-time runs, and the system.</param>
+internal sealed record PreparedValidation(ResolvedPlan Run, ValidationSubject Subject, CampaignPlan Plan);

@@ -1,0 +1,122 @@
+using System.CommandLine;
+using System.Text.Json;
+using RaftTorture.Campaigns;
+using RaftTorture.Cli.Campaigns;
+using RaftTorture.Cli.Help;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Cli.Commands;
+
+/// <summary><c>raft-torture retest</c>: replays the known findings of a system, and says of each whether it is fixed.</summary>
+public sealed class RetestCommand
+{
+    private readonly ValidationOptions _options = new();
+
+    private readonly Argument<string[]> _ids = new("id")
+    {
+        HelpName = "ID",
+        Arity = ArgumentArity.ZeroOrMore,
+        Description = "The findings to replay, also fixed or expected ones. Default: the open ones, and all saved reproducers.",
+    };
+
+    private readonly Option<bool> _saves = new("--save")
+    {
+        Description = "First write a reproducer for each finding, open or fixed, into SYSTEM.reproducers beside the target file. "
+            + "Findings of real-time runs take minutes to replay, so they are saved only if you name them.",
+    };
+
+    private readonly Option<int> _budget = new("--budget")
+    {
+        HelpName = "MIN",
+        Description = $"The most minutes that it may take. Default: {Retest.DefaultMinutes}.",
+        DefaultValueFactory = _ => Retest.DefaultMinutes,
+    };
+
+    public static Command Create()
+    {
+        var flags = new RetestCommand();
+        var common = flags._options.Campaign;
+        common.Jobs.Description = "At most so many clusters at once. Default: two more than the processors.";
+        common.Trend.Description = "The trend file of the validations. Default: the one in the store.";
+        var command = new DocumentedCommand("retest", "Replay the findings of earlier validations, and say of each whether it is fixed.")
+        {
+            flags._options.System,
+            flags._ids,
+            new Example("raft-torture retest my-raft.yaml", "Replays all open findings and saved reproducers."),
+            new Example("raft-torture retest my-raft.yaml durable-vote --save", "Saves one reproducer for committing, and replays it."),
+            { "Options", flags._saves, flags._budget, common.Jobs, common.Store, common.Trend },
+        };
+        flags._options.AddFlagsOfRun(command);
+        command.SetAction(flags.RunAsync);
+        return command;
+    }
+
+    /// <summary>The trend may have the same target file under another spelling of its path.</summary>
+    private static List<(KnownFinding Finding, bool IsOpen)> ReadTrend(string trend, CampaignPlan plan)
+    {
+        try
+        {
+            return [.. TrendFile.FindingsOf(trend, plan.Name).Where(each => IsSame(each.Finding.System, plan.Systems[0]))];
+        }
+        catch (JsonException damage)
+        {
+            throw new PlanException($"{trend} is damaged: {damage.Message}");
+        }
+
+        static bool IsSame(string one, string other) => Path.GetFullPath(one) == Path.GetFullPath(other);
+    }
+
+    private static KnownFinding Find(string id, List<KnownFinding> all) => all.Find(each => each.Signature == id)
+        ?? throw new PlanException($"there is no finding '{id}'" + (
+            all.Count == 0 ? ": no validation in this store has had one, and no reproducer is saved"
+            : NearestName.Of(id, all.ConvertAll(each => each.Signature)) is { } near ? $": did you mean {near}?"
+            : $": choose from {string.Join(", ", all.Select(each => each.Signature))}"));
+
+    private static void Save(IEnumerable<KnownFinding> findings, string folder, bool areNamed, TextWriter output)
+    {
+        foreach (var finding in findings.Where(each => !each.IsSaved))
+        {
+            var line = finding.Method == Method.Run && !areNamed
+                ? $"{finding.Signature} is not saved, because it takes real-time runs. Name it to save it."
+                : ReproducerFiles.Save(folder, finding) is { } path ? $"Saved {path}"
+                : $"{finding.Signature} is not saved, because {Path.Combine(folder, ReproducerFiles.NameOf(finding))} exists.";
+            output.WriteLine(VisibleText.Of(line));
+        }
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed)
+    {
+        var (output, ids) = (parsed.InvocationConfiguration.Output, parsed.GetValue(_ids) ?? []);
+        if (ids.FirstOrDefault(id => id.StartsWith('-')) is { } flag)
+            throw new PlanException($"'{flag}' is not a flag of retest: see raft-torture retest --help");
+        var validation = _options.Prepare(parsed, parsed.GetValue(_budget));
+        var (plan, trend) = (validation.Plan, _options.Campaign.TrendOf(parsed, validation.Plan.Name));
+        var history = ReadTrend(trend, plan);
+        if (history is [var (latest, _), ..])
+            plan = plan with { Systems = [latest.System] };
+        var folder = ReproducerFiles.FolderOf(validation.Plan.Systems[0]);
+        var (saved, saves) = (ReproducerFiles.Read(folder, plan), parsed.GetValue(_saves));
+
+        // A finding of another world belongs to another line of the trend, which a retest in this one cannot close.
+        if (history.Where(each => each.IsOpen).Select(each => each.Finding.World).Except(plan.Worlds).FirstOrDefault() is { } world)
+            Failure.Say($"Some findings are of --world {world}. Give that flag to retest them.", parsed.InvocationConfiguration.Error);
+        history.RemoveAll(each => each.Finding.World != plan.Worlds[0]);
+        List<KnownFinding> all = [.. saved.UnionBy(history.Select(each => each.Finding), finding => finding.Signature)];
+        if (saves)
+            Save(ids is [] ? all : [.. ids.Select(id => Find(id, all))], folder, areNamed: ids is not [], output);
+        var chosen = ids is not [] ? [.. ids.Distinct().Select(id => Find(id, all))]
+            : all.FindAll(finding => finding.IsSaved || (saves && finding.Method != Method.Run) || history.Contains((finding, true)));
+        if (chosen.Count > 0)
+            return await _options.RunAsync(parsed, validation with { Plan = Retest.Create(plan, chosen, areNamed: ids is not []) });
+
+        var hasValidated = TrendFile.HasCampaignOf(trend, plan);
+        output.WriteLine(VisibleText.Of(hasValidated
+            ? $"There is nothing to retest: {validation.Plan.Systems[0]} has no open finding, and there is no reproducer in {folder}."
+            : $"There is nothing to retest: {trend} has no validation of {plan.Systems[0]}, and there is no reproducer in {folder}. "
+                + "Run `raft-torture validate` first."));
+        return hasValidated ? ExitCode.Valid : ExitCode.Unknown;
+    }
+}

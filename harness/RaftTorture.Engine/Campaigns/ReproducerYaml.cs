@@ -1,0 +1,156 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using RaftTorture.Campaigns;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Systems.Described;
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
+
+namespace RaftTorture.Engine.Campaigns;
+
+/// <summary>Reads and writes a reproducer: the id of a finding, and the one test that shows it.</summary>
+internal static partial class ReproducerYaml
+{
+    private const string Header = "# `raft-torture retest` and `raft-torture validate` replay this file. Commit it, so that the bug stays fixed.\n";
+
+    private const int MaxEpisodes = 100;
+
+    /// <summary>A file has exactly one of these fields.</summary>
+    private static readonly string[] Tests = ["episodes", "rule", "plan", "run", "target-check"];
+
+    public static string Write(KnownFinding finding)
+    {
+        var replay = finding.Method is Method.Rules or Method.Fuzz ? finding.ToReplay() : null;
+        var trigger = finding.Trigger is { IsTested: true } tested && Triggers.ParseId(finding.Signature) is null ? tested : null;
+        (string Name, YamlNode? Value)[] fields =
+        [
+            ("id", Text(finding.Signature)),
+            ("title", finding.Title is { } title ? Quoted(title) : null),
+            ("trigger", trigger is null ? null : new YamlSequenceNode(trigger.Classes.Names().Select(name => (YamlNode)name)) { Style = YamlDotNet.Core.Events.SequenceStyle.Flow }),
+            ("episodes", replay is { Episodes.IsEmpty: false } ? new YamlSequenceNode(replay.Episodes.Select(each => Quoted($"{each}"))) : null),
+            ("snapshot-threshold", Text(replay?.SnapshotThreshold)),
+            ("rule", Text(replay?.Rule?.Name)),
+            ("trial", Text(replay?.Trial)),
+            ("plan", finding.Plan is { } plan ? YamlFile.RootOf(plan, finding.Signature) : null),
+            ("run", finding is { Method: Method.Run, Plan: null } ? Mapping(
+                ("workload", Text(finding.Workload)), ("nemesis", Text(finding.Nemesis)), ("node-count", Text(finding.Nodes)),
+                ("time-limit-seconds", Text(finding.TimeLimitSeconds))) : null),
+            ("target-check", finding.Method == Method.Check ? Text("true") : null),
+            ("seed", finding.Plan is null && finding.Method != Method.Check ? Text(finding.Seed) : null),
+            ("reproduced", finding.Rate is { Runs: > 0 } rate ? Text(rate) : null),
+        ];
+        return Header + YamlFile.TextOf(Mapping(fields));
+
+        static YamlScalarNode Quoted(string text) => new(text) { Style = ScalarStyle.DoubleQuoted };
+    }
+
+    /// <param name="plan">Has the system and the world for which it is read.</param>
+    /// <exception cref="PlanException">The text is malformed. The message has the file and the line.</exception>
+    public static KnownFinding Parse(string yaml, string file, CampaignPlan plan)
+    {
+        var fields = new YamlFieldReader(file, "a reproducer", YamlFile.RootOf(yaml, file))
+            .Only(["id", "title", "trigger", .. Tests, "snapshot-threshold", "trial", "seed", "reproduced"]);
+        var id = fields.Demand("id");
+        if (!Id().IsMatch(id))
+            throw fields.Refusal("id", "must have only small letters, digits and dashes");
+        if (Tests.Where(fields.Has).ToList() is not [var test])
+            throw fields.Refusal($"a reproducer needs exactly one of {string.Join(", ", Tests)}");
+        var finding = new KnownFinding(plan.Worlds[0], plan.Systems[0], id, SeedOf(fields))
+        {
+            Title = fields.Text("title"),
+            Trigger = TriggerOf(fields, id),
+            Rate = RateOf(fields),
+            IsSaved = true,
+        };
+        finding = test switch
+        {
+            "episodes" => finding with { Method = Method.Fuzz, Flags = EpisodeFlags(fields, file) },
+            "rule" => finding with { Method = Method.Rules, Flags = RuleFlags(fields) },
+            "plan" => finding with { Method = Method.Run, Plan = PlanOf(fields) },
+            "run" => WithRun(finding, fields.Fields("run")!),
+            _ => fields.Boolean(test) is true ? finding with { Method = Method.Check } : throw fields.Refusal(test, "must be true"),
+        };
+        return finding with { PassesLeft = finding.PassesToClear };
+    }
+
+    private static YamlScalarNode? Text(object? value) => value is null ? null : new(Convert.ToString(value, CultureInfo.InvariantCulture));
+
+    private static YamlMappingNode Mapping(params (string Name, YamlNode? Value)[] fields) =>
+        new(fields.Where(each => each.Value is not null).Select(each => KeyValuePair.Create((YamlNode)each.Name, each.Value!)));
+
+    private static long SeedOf(YamlFieldReader fields) =>
+        long.TryParse(fields.Text("seed") ?? "1", NumberStyles.None, CultureInfo.InvariantCulture, out var seed)
+            ? seed
+            : throw fields.Refusal("seed", "must be a whole number");
+
+    /// <summary>A saved finding is never explained again, so that its id stays the one in the file.</summary>
+    private static TriggerEvidence TriggerOf(YamlFieldReader fields, string id)
+    {
+        var named = fields.Texts("trigger").Select(name => Triggers.Find(name)
+            ?? throw fields.Refusal("trigger", $"has no class '{name}': choose from {string.Join(", ", Triggers.AllNames)}"));
+        var classes = named.Aggregate(TriggerClass.None, (all, each) => all | each);
+        return Triggers.ParseId(id) is var (_, trigger) ? new(trigger, IsTested: true) : new(classes, IsTested: fields.Has("trigger"));
+    }
+
+    private static FailureRate? RateOf(YamlFieldReader fields)
+    {
+        if (fields.Text("reproduced") is not { } text)
+            return null;
+        int[] counts = [.. Rate().Match(text).Groups.Values.Skip(1).Where(e => e.Success).Select(e => int.Parse(e.Value, CultureInfo.InvariantCulture))];
+        return counts is [var failed, > 0 and var runs] && failed <= runs
+            ? new(failed, runs)
+            : throw fields.Refusal("reproduced", "must say in how many of how many runs it failed, such as 2 of 3");
+    }
+
+    private static string[] EpisodeFlags(YamlFieldReader fields, string file)
+    {
+        var items = fields.List("episodes");
+        if (items.Length is 0 or > MaxEpisodes)
+            throw fields.Refusal("episodes", $"must list from 1 to {MaxEpisodes} episodes");
+        var episodes = items.Select((item, index) => item is not YamlScalarNode { Value: { } text }
+            ? throw YamlFieldReader.Refusal(file, item, $"an episode needs quotes, as in \"{Episode.Example}\"")
+            : Episode.WhyInvalid(text) is { } why ? throw YamlFieldReader.Refusal(file, item, why)
+            : index > 0 && Episode.Parse(text).Activity.IsFirstStart ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first")
+            : text);
+        return [.. KnownFinding.FlagsOf(episodes, fields.Number("snapshot-threshold"))];
+    }
+
+    private static string[] RuleFlags(YamlFieldReader fields) =>
+        KnownFinding.FlagsOf(Rule.Find(fields.Choice("rule", [.. Rule.All.Select(rule => rule.Name)]))!, fields.Number("trial"));
+
+    private static string PlanOf(YamlFieldReader fields)
+    {
+        var yaml = YamlFile.TextOf(fields.Find("plan") as YamlMappingNode ?? throw fields.Refusal("plan", "must have the fields of a plan file"));
+        try
+        {
+            PlanYaml.Parse(yaml, "it");
+            return yaml;
+        }
+        catch (PlanException wrong)
+        {
+            throw fields.Refusal("plan", $"is no plan file: {Place().Replace(wrong.Message, "")}");
+        }
+    }
+
+    private static KnownFinding WithRun(KnownFinding finding, YamlFieldReader run) => finding with
+    {
+        Method = Method.Run,
+        Workload = run.Only("workload", "nemesis", "node-count", "time-limit-seconds").Text("workload"),
+        Nemesis = run.Text("nemesis"),
+        Nodes = run.Number("node-count") is 0 or > 99 ? throw run.Refusal("node-count", "must be from 1 to 99") : run.Number("node-count"),
+        TimeLimitSeconds = run.Number("time-limit-seconds"),
+    };
+
+    [GeneratedRegex(@"^[a-z0-9][a-z0-9-]{0,299}\z")]
+    private static partial Regex Id();
+
+    [GeneratedRegex(@"^([0-9]{1,6}) of ([0-9]{1,6})\z")]
+    private static partial Regex Rate();
+
+    /// <summary>The lines of a plan's own text are not those of the file.</summary>
+    [GeneratedRegex(@"^it, line \d+: ", RegexOptions.Multiline)]
+    private static partial Regex Place();
+}

@@ -1,0 +1,95 @@
+using System.Collections.Immutable;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Replays the episodes that some known findings share, until they fail or have passed often enough.</summary>
+/// <remarks>A change of the system can add or remove a message or an fsync, so the faults are also tried at the neighbouring steps.</remarks>
+internal sealed class EpisodeReplay
+{
+    /// <summary>Steps vary a little with the timeouts that nodes draw, so a fault that did not fire gets further attempts.</summary>
+    private const int MaxMisses = 4;
+
+    private static readonly int[] Shifts = [1, -1, 2, -2];
+
+    private readonly Queue<ImmutableArray<Episode>> _neighbours;
+    private readonly List<(Finding Finding, bool IsNeighbour)> _failures = [];
+    private readonly int _wanted;
+    private ImmutableArray<Episode> _episodes;
+    private int _passed, _missed, _running, _runningNeighbours;
+    private string? _whyNot, _whyKilled;
+
+    /// <param name="known">They have the same episodes.</param>
+    public EpisodeReplay(IReadOnlyList<Replay> known)
+    {
+        (Known, _episodes, _wanted) = (known, known[0].Episodes, known.Max(each => each.Passes));
+        var last = _episodes[^1];
+        _neighbours = new(
+            from shift in _wanted > 1 ? Shifts : []
+            from fault in last.Accidents
+            where fault.Step.Kind is StepKind.Message or StepKind.Disk && fault.Step.Number + shift > 0
+            let shifted = fault with { Step = fault.Step with { Number = fault.Step.Number + shift } }
+            select _episodes.SetItem(_episodes.Length - 1, last with { Accidents = last.Accidents.Replace(fault, shifted) }));
+    }
+
+    public IReadOnlyList<Replay> Known { get; }
+
+    /// <summary>The number of trials that it has begun.</summary>
+    public int Trials { get; private set; }
+
+    /// <summary>The number of episodes that it takes to show that it is fixed.</summary>
+    public int Cost => (_wanted + _neighbours.Count) * _episodes.Length;
+
+    public bool WantsTrial => !HasFailed && _missed < MaxMisses + _passed && (_passed + _running < _wanted || _neighbours.Count > 0);
+
+    private bool HasFailed => _failures.Exists(each => !each.IsNeighbour || Known.Any(known => IsSame(known, each.Finding.First)));
+
+    /// <summary>Whether a failure has the symptom of a known finding. An id of an earlier version has no separate symptom.</summary>
+    public static bool IsSame(Replay known, EpisodeFailure failure) =>
+        (Triggers.ParseId(known.Id)?.Symptom ?? known.Id) == failure.Symptom || failure.Observed.FormerIds.Contains(known.Id);
+
+    public (ImmutableArray<Episode> Episodes, bool IsNeighbour) Begin()
+    {
+        var isNeighbour = _passed + _running >= _wanted;
+        Trials++;
+        (_running, _runningNeighbours) = (_running + (isNeighbour ? 0 : 1), _runningNeighbours + (isNeighbour ? 1 : 0));
+        return (isNeighbour ? _neighbours.Dequeue() : _episodes, isNeighbour);
+    }
+
+    /// <param name="outcomes">Of the episodes that have ended without a failure.</param>
+    /// <param name="abilities">Null if the cluster did not start.</param>
+    public void End(bool isNeighbour, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<Finding> failures, LockstepAbilities? abilities)
+    {
+        (_running, _runningNeighbours) = (_running - (isNeighbour ? 0 : 1), _runningNeighbours - (isNeighbour ? 1 : 0));
+        _failures.AddRange(failures.Select(finding => (finding, isNeighbour)));
+        _whyKilled = abilities is { WhyNoPowerCut: not null } ? Replay.WhyKillIsNotEnough(abilities) : _whyKilled;
+        if (isNeighbour || failures.Count > 0)
+            return;
+        if (outcomes.Count == _episodes.Length && outcomes.All(outcome => outcome.WhyNot is null))
+        {
+            _passed++;
+            return;
+        }
+
+        (_missed, _whyNot) = (_missed + 1, outcomes.Select(outcome => outcome.WhyNot).OfType<string>().FirstOrDefault() ?? _whyNot);
+        if (_passed == 0 && outcomes.Count == _episodes.Length)
+            _episodes = [.. outcomes.Select(outcome => outcome.Episode.AtNearest(outcome.Steps) ?? outcome.Episode)];
+    }
+
+    /// <summary>Passes count only when the neighbouring steps have been tried too.</summary>
+    public IEnumerable<ReplayResult> Results(Triage triage) =>
+        from known in Known
+        let same = _failures.Select(each => each.Finding).Where(finding => IsSame(known, finding.First)).ToList()
+        let whyNot = known.NeedsPowerCut && _whyKilled is not null ? _whyKilled
+            : _passed > 0 && _neighbours.Count + _runningNeighbours > 0 ? "the neighbouring steps were not all tried"
+            : null
+        select new ReplayResult(known.Id, whyNot is null ? _passed : 0)
+        {
+            FailedAgainAs = same.Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding)).FirstOrDefault(),
+            OtherFailures =
+            [
+                .. _failures.Where(each => !each.IsNeighbour || Known.Any(other => IsSame(other, each.Finding.First)))
+                    .Select(each => each.Finding).Except(same).Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding)).Distinct(),
+            ],
+            WhyNotTriggered = whyNot ?? _whyNot,
+        };
+}

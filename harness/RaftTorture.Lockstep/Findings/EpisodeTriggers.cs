@@ -1,0 +1,158 @@
+using System.Collections.Immutable;
+using static RaftTorture.Lockstep.TriggerClass;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Says which trigger classes an episode contains, and makes the next weaker episode without one of them.</summary>
+internal static class EpisodeTriggers
+{
+    /// <summary>The simplest activity with messages and disk calls. It takes over the faults of an activity that is left out.</summary>
+    private const string Simplest = "catch-up/behind", SimplestWithConflict = "catch-up/deposed";
+
+    /// <summary>More entries than this count as a large batch.</summary>
+    private const int FewEntries = 2 * Chains.Count;
+
+    public static TriggerClass Of(IEnumerable<Episode> episodes) => episodes.Aggregate(None, (all, each) => all | Of(each)).WithoutImplied();
+
+    /// <summary>Requests of clients have no class, because every test has them. A leader that is cut off is replaced.</summary>
+    public static TriggerClass Of(AccidentAt fault) => fault.Accident.Name switch
+    {
+        "peer-cut-off" or "new-leader" => LeaderChange,
+        "cut-off" or "isolate" when fault.Role == "leader" => LeaderChange,
+        "writes" or "requests" or "read" or "steady-writes" or "heal" => None,
+        "torn-head" or "torn-rest" or "torn-gap" => TornWrite,
+        "disk-error" or "disk-full" or "short-write" => DiskError,
+        "slow-disk" or "hang" or "peer-hang" => StalledFsync,
+        "compaction" or "left-behind" or "bystander-left-behind" => SnapshotInstall,
+        _ when fault.Accident is { Restarts: true } or { Command: not null } =>
+            (fault.Accident.Restarts ? PowerCut : None) | OfCommand(fault.Accident.Command),
+        _ => NetworkFault,
+    };
+
+    /// <summary>The same episodes with one class weakened by one step, or removed if it has no weaker form.</summary>
+    /// <returns>Null if they cannot be written without it.</returns>
+    public static ImmutableArray<Episode>? Without(ImmutableArray<Episode> episodes, TriggerClass single)
+    {
+        ImmutableArray<Episode> weaker = [.. episodes.Select(each => Of(each).HasFlag(single) ? Without(each, single).Tidy() : each)];
+        return weaker.Any(each => Of(each).WithoutImplied().HasFlag(single) || Episode.WhyInvalid($"{each}") is not null) ? null : weaker;
+    }
+
+    /// <summary>Removes the faults and settings that the activity cannot have, and a limit for crashes that it no longer needs.</summary>
+    public static Episode Tidy(this Episode episode)
+    {
+        var tidy = episode with
+        {
+            Accidents = episode.Accidents.RemoveAll(each => !each.Accident.Suits(episode.Activity) && each.Role is not null),
+            Start = episode.Start.For(episode.Activity),
+        };
+        var unlimited = tidy with { Start = tidy.Start.Without(StartingState.Crash) };
+        return Of(unlimited) == Of(tidy) ? unlimited : tidy;
+    }
+
+    private static TriggerClass Of(Episode episode)
+    {
+        var limit = episode.Start.WorstCrash;
+        var parts = episode.Accidents.Select(each => Of(each, limit)).Append(Of(episode.Activity, limit))
+            .Concat(episode.Start.Settings.Select(each => OfSetting(each.Name, each.Value)));
+        var classes = parts.Aggregate(None, (all, each) => all | each);
+        var worst = limit <= CrashLimit.Kill ? Restart : classes.WithImplied() & (PowerCut | Restart);
+        return limit == CrashLimit.Any || (classes & Triggers.Crashes) == None ? classes : (classes & ~Triggers.Crashes) | worst;
+    }
+
+    /// <summary>Without its crashes, a disk fault still cuts off the other node that has the last writes, which is mostly the leader.</summary>
+    private static TriggerClass Of(AccidentAt fault, CrashLimit limit) =>
+        limit == CrashLimit.None && Of(fault) is TornWrite or DiskError ? LeaderChange : Of(fault);
+
+    /// <summary>So does a recovery.</summary>
+    private static TriggerClass Of(Activity activity, CrashLimit limit) => limit != CrashLimit.None ? Of(activity)
+        : activity is { IsRecovery: true, IsFirstStart: false } ? LeaderChange
+        : Of(activity) & ~Triggers.Crashes;
+
+    private static TriggerClass Of(Activity activity) => activity.Id switch
+    {
+        "install-snapshot/large" => SnapshotInstall | LargeWrites,
+        "catch-up/far-behind" => LogCatchUp | LargeWrites,
+        "recovery/torn" => TornWrite,
+        "recovery/killed" => Restart,
+        _ when activity.Name is "election" or "failover" => LeaderChange,
+        _ => (activity.HasConflict ? LogConflict : None) | OfCommand(activity.Command) | activity.Name switch
+        {
+            "install-snapshot" => SnapshotInstall,
+            "catch-up" => LogCatchUp,
+            "take-snapshot" => PowerCut,
+            _ => None,
+        },
+    };
+
+    private static TriggerClass OfSetting(string name, string value) => name switch
+    {
+        "values" or "buffer" => LargeWrites,
+        "lag" or "tail" => int.Parse(value, System.Globalization.CultureInfo.InvariantCulture) > FewEntries ? LargeWrites : None,
+        "terms" or "ahead" => LeaderChange,
+        _ => value.Split('+').Aggregate(None, (all, past) => all | OfPast(past)),
+    };
+
+    private static TriggerClass OfPast(string name) => name switch
+    {
+        "led" => LeaderChange,
+        "restart" => PowerCut,
+        "snapshot" => Snapshot,
+        "install" => SnapshotInstall,
+        "rejoin" => MembershipChange,
+        _ => None,
+    };
+
+    private static TriggerClass OfCommand(string? command) => command switch
+    {
+        Commands.Snapshot => Snapshot,
+        Commands.Transfer => LeadershipTransfer,
+        Commands.Remove => MembershipChange,
+        _ => None,
+    };
+
+    private static Episode Without(Episode episode, TriggerClass single) => single switch
+    {
+        TornWrite or DiskError => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.PowerCut) },
+        PowerCut => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.Kill) },
+        Restart => WithoutFaults(episode with { Start = episode.Start.WithWorstCrash(CrashLimit.None) }, PowerCut),
+        LogCatchUp => episode.Accidents.IsEmpty ? episode with { Activity = Find("walk/three") } : episode,
+        _ => WithoutActivity(WithoutFaults(episode, single), single),
+    };
+
+    private static Episode WithoutFaults(Episode episode, TriggerClass classes)
+    {
+        var accidents = episode.Accidents.Select(each => classes == Snapshot && each.Accident.Name == "snapshot-power-cut"
+            ? each with { Accident = Accident.Named("power-cut") }
+            : each);
+        var settings =
+            from setting in episode.Start.Settings
+            let rest = string.Join('+', setting.Value.Split('+').Where(part => (OfSetting(setting.Name, part) & classes) == None))
+            where rest != ""
+            select (setting.Name, rest);
+        var kept = accidents.Where(each => (Of(each, episode.Start.WorstCrash) & classes) == None);
+        return episode with { Accidents = [.. kept], Start = new([.. settings]) };
+    }
+
+    private static Episode WithoutActivity(Episode episode, TriggerClass single) => (single, episode.Activity) switch
+    {
+        var (_, activity) when !Of(activity, episode.Start.WorstCrash).HasFlag(single) => episode,
+        (SnapshotInstall, { Start: "large" }) => episode with
+        {
+            Activity = Find(Simplest),
+            Start = episode.Start.With("values", $"{LogActivities.LargeValueBytes}"),
+        },
+        (LargeWrites or LogConflict, { IsCatchUp: true } activity) => episode with { Activity = Find($"{activity.Name}/behind") },
+        (LogConflict, _) => episode with { Activity = Find("members/remove") },
+
+        // This activity ends with a restart, which must stay.
+        (Snapshot, _) when episode.Start.WorstCrash != CrashLimit.None => episode with
+        {
+            Activity = Find(Simplest),
+            Accidents = episode.Accidents.Any(each => each.Accident.Restarts) ? episode.Accidents
+                : episode.Accidents.Add(new(Accident.Named("power-cut"), StepId.End)),
+        },
+        var (_, activity) => episode with { Activity = Find(activity.HasConflict ? SimplestWithConflict : Simplest) },
+    };
+
+    private static Activity Find(string id) => Activity.All.First(activity => activity.Id == id);
+}

@@ -1,0 +1,249 @@
+using System.Collections.Immutable;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>One way in which a trial of episodes has failed.</summary>
+/// <param name="Episodes">Those that it had begun. The last one has failed, unless that showed only when the cluster had ended.</param>
+/// <param name="Trial">The name of the trial.</param>
+internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFailure Observed, string Trial)
+{
+    /// <summary>Equal for two trials that fail in the same way.</summary>
+    public string Symptom => Observed.Id;
+
+    /// <summary>That of its trial, which its replays need too.</summary>
+    public int? SnapshotThreshold { get; init; }
+}
+
+/// <summary>A failure whose trigger is being established. It is replayed, shrunk and weakened, each time on a new cluster.</summary>
+/// <param name="passes">How often some episodes have passed on a new cluster, by their text. All findings of a search share it.</param>
+internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> passes)
+{
+    /// <summary>How often the shortest episodes are run, to say how reliably they fail.</summary>
+    private const int Repeats = 3;
+
+    /// <summary>A longer list takes too much time to be repeated, or to have its faults removed one by one.</summary>
+    private const int FewEpisodes = 4;
+
+    /// <summary>After so many, the trigger stays untested. A failure that seldom repeats would keep a job from the search.</summary>
+    private const int MaxAttempts = 40;
+
+    private readonly Dictionary<string, (int Runs, int Failures)> _attempts = [];
+
+    /// <summary>The changes that have made the failure go away. Shrinking does not try them again after another change.</summary>
+    private readonly HashSet<string> _needed = [];
+
+    /// <summary>For episodes whose fault had no step to happen at: the same with the nearest steps.</summary>
+    private readonly Dictionary<string, ImmutableArray<Episode>> _moved = [];
+
+    private Candidate? _next;
+    private TriggerEvidence? _known;
+
+    /// <summary>As the search has met it.</summary>
+    public EpisodeFailure First { get; } = first;
+
+    /// <summary>The shortest and weakest so far.</summary>
+    public EpisodeFailure Failure { get; private set; } = first;
+
+    public string Symptom => First.Symptom;
+
+    /// <summary>A crash is identified by its error, so its trigger is no part of its id.</summary>
+    public bool IsCrash => First.Observed.Crash is not null;
+
+    /// <summary>Whether it has failed again on a new cluster.</summary>
+    public bool IsReproduced { get; private set; }
+
+    /// <summary>Of a failure that never came back, only the episode in which it showed is worth a replay.</summary>
+    public ImmutableArray<Episode> Reproducer => IsReproduced ? Failure.Episodes : Failure.Episodes[^1..];
+
+    public int Attempts => _attempts.Values.Sum(each => each.Runs);
+
+    /// <summary>How often the <see cref="Reproducer"/> was run on a new cluster, and how often it failed in the same way.</summary>
+    public (int Runs, int Failures) Repeated => _attempts.GetValueOrDefault(KeyOf(Reproducer));
+
+    public bool IsRunning { get; private set; }
+
+    public bool IsDone { get; private set; }
+
+    /// <summary>Whether it was found to belong to a finding that was known before.</summary>
+    public bool IsKnown => _known is not null;
+
+    public TriggerEvidence Trigger => _known ?? new(Classes, IsDone && IsReproduced && Attempts < MaxAttempts)
+    {
+        PassingTests =
+        [
+            .. from single in Classes.Each()
+               let weaker = Without(single)
+               where IsReproduced && weaker is not null && passes.ContainsKey(KeyOf(weaker.Episodes))
+               select new PassingTest(single, string.Join("; ", weaker.Episodes)),
+        ],
+    };
+
+    private TriggerClass Classes => EpisodeTriggers.Of(Reproducer);
+
+    /// <summary>Ends it without an experiment.</summary>
+    public void AssignTo(TriggerEvidence known) => (_known, IsDone) = (known, true);
+
+    /// <summary>Whether it may belong to a finding with this trigger.</summary>
+    public bool Contains(TriggerClass trigger) => Classes.WithImplied().HasFlag(trigger);
+
+    /// <summary>Chooses the next attempt, or ends the finding if it needs none.</summary>
+    /// <param name="known">The triggers of the known findings with its symptom.</param>
+    public void PlanNext(IReadOnlyList<TriggerClass> known)
+    {
+        if (IsRunning || IsDone)
+            return;
+        if (known.Where(IsExplainedBy).Select(trigger => (TriggerClass?)trigger).FirstOrDefault() is { } explanation)
+        {
+            AssignTo(new(explanation, IsTested: true));
+            return;
+        }
+
+        // A change to the simplest activity would bring in a known bug of the log catch-up, and hide this one behind it.
+        var avoidsCatchUp = known.Contains(TriggerClass.LogCatchUp) && !Reproducer[^1].Activity.IsCatchUp;
+        var shrinking = Smaller().Where(each => !_needed.Contains(each.Change)).Concat(Weaker())
+            .Where(each => !avoidsCatchUp || EpisodeTriggers.Of(each.Episodes) != TriggerClass.LogCatchUp);
+        var wanted = known.SelectMany(TestsOf).Where(IsUntried)
+            .Concat(IsReproduced ? shrinking.Where(IsUntried).Concat(Confirmations()) : Reproductions());
+        _next = Attempts < MaxAttempts ? wanted.FirstOrDefault() : null;
+        IsDone = _next is null;
+    }
+
+    /// <summary>The episodes of the attempt that <see cref="PlanNext"/> has chosen.</summary>
+    public ImmutableArray<Episode> BeginAttempt()
+    {
+        IsRunning = true;
+        return _next!.Episodes;
+    }
+
+    /// <summary>Ends an attempt that has shown nothing, because the search is over.</summary>
+    public void CancelAttempt() => IsRunning = false;
+
+    /// <param name="same">Null unless the attempt has failed with the same symptom.</param>
+    /// <param name="last">The outcome of its last episode; null if it has failed in any way, or has not come so far.</param>
+    public void EndAttempt(EpisodeFailure? same, EpisodeOutcome? last)
+    {
+        var (episodes, change) = _next!;
+        var key = KeyOf(same?.Episodes ?? episodes);
+        var (runs, failures) = _attempts.GetValueOrDefault(key);
+        (_attempts[key], IsRunning) = ((runs + 1, failures + (same is null ? 0 : 1)), false);
+        if (same is not null)
+        {
+            (Failure, IsReproduced) = (same, true);
+            return;
+        }
+
+        if (last is { WhyNot: null })
+            passes[key] = passes.GetValueOrDefault(key) + 1;
+        else if (last is not null && !_moved.Values.Any(moved => KeyOf(moved) == key) && episodes[^1].AtNearest(last.Steps) is { } nearest)
+            _moved[key] = [.. episodes[..^1], nearest];
+        if (!_moved.ContainsKey(key))
+            _needed.Add(change);
+    }
+
+    private static string KeyOf(ImmutableArray<Episode> episodes) => string.Join(';', episodes);
+
+    private Candidate Create(ImmutableArray<Episode> episodes, string change) =>
+        new(_moved.GetValueOrDefault(KeyOf(episodes), episodes), change);
+
+    private int RunsOf(ImmutableArray<Episode> episodes) => _attempts.GetValueOrDefault(KeyOf(episodes)).Runs;
+
+    private bool IsUntried(Candidate each) => RunsOf(each.Episodes) == 0 && !passes.ContainsKey(KeyOf(each.Episodes));
+
+    private Candidate? Without(TriggerClass single) =>
+        EpisodeTriggers.Without(Reproducer, single) is { } weaker ? Create(weaker, $"{single}") : null;
+
+    /// <summary>Every test has a log catch-up or no class at all, so only shrinking can lead to those triggers.</summary>
+    private bool CanTestWithout(TriggerClass known) => known > TriggerClass.LogCatchUp && Classes.HasFlag(known);
+
+    /// <summary>A failure belongs to a known trigger if it has nothing else, or if it goes away without each class of that.</summary>
+    private bool IsExplainedBy(TriggerClass known) => known == Classes
+        || (CanTestWithout(known) && TestsOf(known).ToList() is var tests
+            && !tests.Exists(IsUntried) && tests.Exists(each => passes.ContainsKey(KeyOf(each.Episodes))));
+
+    /// <summary>The tests without a class of a known trigger. If the failure has a stronger form of one, that is weakened first.</summary>
+    private IEnumerable<Candidate> TestsOf(TriggerClass known)
+    {
+        var classes = CanTestWithout(known) ? known.Each()
+            : Contains(known) ? Classes.Each().Where(single => (single.WithImplied() & known & ~Classes) != 0)
+            : [];
+        return classes.Select(Without).OfType<Candidate>();
+    }
+
+    /// <summary>The last episode alone, twice because nodes draw their timeouts. Then with more and more of those before it.</summary>
+    private IEnumerable<Candidate> Reproductions()
+    {
+        var all = Failure.Episodes;
+        for (var length = 1; length < 2 * all.Length; length *= 2)
+        {
+            var last = all[^Math.Min(length, all.Length)..];
+            if (RunsOf(last) < (all.Length == 1 ? Repeats : length == 1 ? 2 : 1))
+                yield return new(last, "");
+        }
+    }
+
+    /// <summary>Leaves out earlier episodes, then faults, then settings of the starting state. Large parts go first.</summary>
+    private IEnumerable<Candidate> Smaller()
+    {
+        var all = Failure.Episodes;
+        for (var size = all.Length / 2; size > 0; size /= 2)
+        {
+            for (var end = all.Length - 1; end > 0; end -= size)
+            {
+                var start = Math.Max(0, end - size);
+                yield return Create(all.RemoveRange(start, end - start), KeyOf(all[start..end]));
+            }
+        }
+
+        foreach (var (index, episode) in all.Index().Reverse().Take(FewEpisodes))
+        {
+            var faults = episode.Accidents;
+            foreach (var size in new[] { faults.Length / 3, 1 }.Where(size => size > 0).Distinct())
+            {
+                for (var start = faults.Length - size; start >= 0; start -= size)
+                {
+                    var change = string.Join(',', faults[start..(start + size)]);
+                    yield return With(index, episode with { Accidents = faults.RemoveRange(start, size) }, change);
+                }
+            }
+
+            foreach (var (name, _) in episode.Start.Settings.Where(setting => setting.Name != StartingState.Crash).Reverse())
+                yield return With(index, episode with { Start = episode.Start.Without(name) }, name);
+        }
+
+        Candidate With(int index, Episode smaller, string change) =>
+            Create(all.SetItem(index, smaller.Tidy()), $"{smaller.Activity}: {change}");
+    }
+
+    /// <summary>Weakens each class. A restart or a leader change also ends connections, so a lost message is tried in its place.</summary>
+    private IEnumerable<Candidate> Weaker()
+    {
+        foreach (var weaker in Classes.Each().Select(Without).OfType<Candidate>())
+            yield return weaker;
+        if (Classes.WithImplied().HasFlag(TriggerClass.PowerCut) || Failure.Episodes is not [.. var earlier, var last])
+            yield break;
+        foreach (var fault in last.Accidents.Where(each => each.Step.Kind == StepKind.Message))
+        {
+            var lost = last with { Accidents = last.Accidents.Replace(fault, fault with { Accident = Accident.Named("lost") }) };
+            if (EpisodeTriggers.Of(fault) is not (TriggerClass.None or TriggerClass.NetworkFault))
+                yield return Create([.. earlier, lost.Tidy()], "");
+        }
+    }
+
+    /// <summary>Measures how often it fails. A weaker test may have passed by chance, so it runs again, twice if this one sometimes passes.</summary>
+    private IEnumerable<Candidate> Confirmations()
+    {
+        if (Failure.Episodes.Length > FewEpisodes)
+            yield break;
+        if (Repeated.Runs < Repeats)
+            yield return new(Failure.Episodes, "");
+        var wanted = Repeated.Failures < Repeated.Runs ? Repeats : Repeats - 1;
+        foreach (var weaker in Classes.Each().Select(Without).OfType<Candidate>())
+        {
+            if (passes.TryGetValue(KeyOf(weaker.Episodes), out var passed) && passed < wanted && RunsOf(weaker.Episodes) < wanted)
+                yield return weaker;
+        }
+    }
+
+    /// <param name="Change">Names what was left out.</param>
+    private sealed record Candidate(ImmutableArray<Episode> Episodes, string Change);
+}

@@ -1,0 +1,44 @@
+using System.Collections.Immutable;
+using RaftTorture.Lockstep.Fuzz;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>A known finding that a sweep is to replay.</summary>
+/// <param name="Passes">How many replays must pass before it counts as fixed.</param>
+internal sealed record Replay(string Id, int Passes)
+{
+    /// <summary>Empty if it is replayed by a rule.</summary>
+    public ImmutableArray<Episode> Episodes { get; init; } = [];
+
+    public Rule? Rule { get; init; }
+
+    /// <summary>The number of the rule's trial that has failed; null if that is not known.</summary>
+    public int? Trial { get; init; }
+
+    /// <summary>Null for that of the sweep.</summary>
+    public int? SnapshotThreshold { get; init; }
+
+    /// <summary>Null if it was never explained. A failure of its replay is explained then.</summary>
+    public TriggerEvidence? Trigger { get; init; }
+
+    /// <summary>A kill stands in for a power cut where none is possible, and would let such a replay pass whether it is fixed or not.</summary>
+    public bool NeedsPowerCut =>
+        (Episodes.IsEmpty ? Trigger?.Classes ?? TriggerClass.None : EpisodeTriggers.Of(Episodes)).WithImplied().HasFlag(TriggerClass.PowerCut);
+
+    public static string WhyKillIsNotEnough(LockstepAbilities abilities) =>
+        $"it needs a power cut, but {Scenarios.Plans.WorldCatalog.WithoutAdviceToOmit(abilities.WhyNoPowerCut ?? "nodes do not start after one")}";
+}
+
+/// <summary>What the replays of a known finding have shown in one sweep.</summary>
+/// <param name="Passed">The number of replays in which every fault fired, and nothing failed.</param>
+public sealed record ReplayResult(string Id, int Passed)
+{
+    /// <summary>The id under which it has failed again; null if it has not. That is a new id if it has just been explained.</summary>
+    public string? FailedAgainAs { get; init; }
+
+    /// <summary>The ids of the other failures of its replays.</summary>
+    public IReadOnlyList<string> OtherFailures { get; init; } = [];
+
+    /// <summary>Why the last replay that counts for nothing did so; null if there was none.</summary>
+    public string? WhyNotTriggered { get; init; }
+}

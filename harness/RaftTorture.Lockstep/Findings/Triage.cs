@@ -1,0 +1,96 @@
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Decides which failures of a search are one finding, gives each its id, and chooses the failure to work on next.</summary>
+/// <param name="knownIds">Findings that need no explanation: those that are expected, and those that were explained before.</param>
+internal sealed class Triage(IReadOnlyCollection<string> knownIds)
+{
+    /// <summary>A crash that does not reproduce gets a second chance when it shows again.</summary>
+    private const int MaxExplanationsOfCrash = 2;
+
+    private readonly List<Finding> _all = [];
+    private readonly Dictionary<string, int> _passes = [];
+    private readonly ILookup<string, TriggerClass> _knownTriggers =
+        knownIds.Select(Triggers.ParseId).Where(id => id is not null).ToLookup(id => id!.Value.Symptom, id => id!.Value.Trigger);
+
+    /// <summary>One for each failure.</summary>
+    public IReadOnlyList<Finding> All => _all;
+
+    /// <summary>For each id, the failure that explains it best.</summary>
+    public IReadOnlyList<Finding> Findings => [.. BestOf(_all.Where(finding => DoubtAbout(finding) is null))];
+
+    /// <summary>Those whose trials may still be needed.</summary>
+    public IEnumerable<Finding> Kept => BestOf(_all.Where(finding => finding.IsDone)).Concat(Unfinished);
+
+    /// <summary>Whether a further failure would need replays before anybody knows what it is.</summary>
+    public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsCrash);
+
+    /// <summary>Whether a failure waits for its first or next replay.</summary>
+    public bool HasBacklog => Unfinished.Any(finding => !finding.IsRunning);
+
+    private IEnumerable<Finding> Unfinished => _all.Where(finding => !finding.IsDone);
+
+    /// <param name="known">What is known of it because it is the replay of an explained finding; otherwise null.</param>
+    public Finding Add(EpisodeFailure failure, TriggerEvidence? known = null)
+    {
+        var finding = new Finding(failure, _passes);
+        if (known is not null)
+            finding.AssignTo(known);
+        else if (finding.IsCrash && !WantsExplanationOfCrash(failure.Symptom))
+            finding.AssignTo(finding.Trigger);
+        _all.Add(finding);
+        Update();
+        return finding;
+    }
+
+    /// <summary>Lets the failures that do not run take account of what others have shown.</summary>
+    public void Update()
+    {
+        foreach (var finding in Unfinished)
+            finding.PlanNext(KnownTriggersOf(finding));
+    }
+
+    /// <summary>The failure to replay next; null if none can be. One that may turn out to be like an earlier one waits for that.</summary>
+    public Finding? Next() => Unfinished.Where(finding => !finding.IsRunning).FirstOrDefault(finding =>
+        KnownTriggersOf(finding).Any(finding.Contains) || finding == Unfinished.First(other => other.Symptom == finding.Symptom));
+
+    public string IdOf(Finding finding)
+    {
+        if (finding.IsCrash)
+            return finding.Symptom;
+
+        // A failure that needs all classes of a smaller trigger belongs to that, also if it was explained first.
+        var (own, isTested) = finding.Trigger;
+        var smaller = !isTested || _knownTriggers[finding.Symptom].Contains(own) ? []
+            : KnownTriggersOf(finding).Where(known => known > TriggerClass.LogCatchUp && own.HasFlag(known));
+        return Triggers.IdOf(finding.Symptom, smaller.OrderBy(Triggers.Count).FirstOrDefault(own));
+    }
+
+    /// <summary>The id of a finding that a failure may belong to, while that has not been tested; null if there is no such doubt.</summary>
+    public string? DoubtAbout(Finding finding)
+    {
+        if (finding.IsDone || finding.IsCrash)
+            return null;
+        if (KnownTriggersOf(finding).Where(finding.Contains).ToList() is [var known, ..])
+            return Triggers.IdOf(finding.Symptom, known);
+        var earliest = Unfinished.First(other => other.Symptom == finding.Symptom && !KnownTriggersOf(other).Any(other.Contains));
+        return earliest == finding ? null : IdOf(earliest);
+    }
+
+    private IEnumerable<Finding> BestOf(IEnumerable<Finding> findings) => findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
+        (each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
+
+    private bool WantsExplanationOfCrash(string id)
+    {
+        var earlier = _all.FindAll(finding => finding.Symptom == id);
+        return !knownIds.Contains(id) && earlier.TrueForAll(finding => finding is { IsDone: true, Trigger.IsTested: false })
+            && earlier.Count(finding => !finding.IsKnown) < MaxExplanationsOfCrash;
+    }
+
+    private List<TriggerClass> KnownTriggersOf(Finding finding) => finding.IsCrash ? [] :
+    [
+        .. _knownTriggers[finding.Symptom].Union(
+            from other in _all
+            where other.IsDone && other.Symptom == finding.Symptom && other.Trigger.IsTested
+            select other.Trigger.Classes),
+    ];
+}

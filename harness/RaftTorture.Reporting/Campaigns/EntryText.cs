@@ -1,0 +1,88 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Summaries;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>The words about an entry of a validation's report, which the terminal, the page and the files for CI share.</summary>
+internal static class EntryText
+{
+    private const int MaxPlaces = 3, MaxTitleLength = 200;
+
+    public static string Title(FoundBug finding) => VisibleText.Of(finding.Result.Sighting!.Title, MaxTitleLength);
+
+    /// <summary>Such as "rules (durable-vote, own-vote); run (seed 3)".</summary>
+    public static string Places(FoundBug finding) => string.Join("; ",
+        from each in finding.Seen.SelectMany(seen => seen.Runs)
+        group each.Result.Sighting!.Where by each.Case.Method!.Value into method
+        orderby method.Key
+        let places = method.Distinct().ToList()
+        let more = places.Count > MaxPlaces ? $", {places.Count - MaxPlaces} more" : ""
+        select $"{method.Key.Word()} ({string.Join(", ", places.Take(MaxPlaces))}{more})");
+
+    /// <inheritdoc cref="FoundBugText.CommandOf"/>
+    public static string CommandOf(FoundBug finding, string? directory = null) =>
+        finding.Story is null ? finding.Result.Sighting!.Repeat : FoundBugText.CommandOf(finding, directory);
+
+    /// <summary>What is shown below the timeline of a finding, by name.</summary>
+    public static IEnumerable<(string Name, string Text)> Notes(FoundBug finding)
+    {
+        var seen = finding.Result.Sighting!;
+        if (finding.Expected is { } reason)
+            yield return ("expected", reason);
+        foreach (var test in FindingTitle.PassingTests(seen.Trigger))
+            yield return ("passes", test);
+        if (seen is { BrokenRule: null, Rate: { } rate, Trigger.IsTested: false } && rate.Failed == 0)
+            yield return ("replays", $"It did not fail again in {ValidationAnswer.Count(rate.Runs, "replay")}.");
+        if (seen.Guess is { } guess)
+            yield return ("a guess", guess);
+        if (seen.SecondReading is { } advice)
+            yield return ("or else", $"The target file is wrong: {advice}.");
+        yield return ("id", finding.Id);
+    }
+
+    /// <summary>The timeline, the notes and the command of a finding as plain text.</summary>
+    public static string Details(FoundBug finding) => string.Join('\n', [
+        .. finding.Result.Sighting!.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
+        "", .. Notes(finding).Select(note => $"{note.Name}: {note.Text}"), $"seen by: {Places(finding)}", $"repeat: {CommandOf(finding)}",
+    ]);
+
+    /// <summary>A further finding of an entry in one paragraph.</summary>
+    public static string AsSymptom(FoundBug finding) =>
+        $"{Title(finding)} ({finding.Id}). {finding.Result.Sighting!.Story[^1].Replace("Finding: ", "Observed: ", StringComparison.Ordinal)}";
+
+    /// <summary>Such as " [new]"; empty without a trend.</summary>
+    public static string Status(FoundBug finding, IReadOnlyList<FindingLife> lives) =>
+        finding.Expected is not null ? " [expected]"
+        : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]"
+        : "";
+
+    /// <summary>The entries that a report shows in full. A retest has a line for each known finding, so it shows only the new ones.</summary>
+    public static IReadOnlyList<IReadOnlyList<FoundBug>> EntriesOf(ValidationAnswer answer) =>
+        answer.IsRetest ? [.. answer.Entries.Where(entry => entry.Intersect(answer.NewFindings).Any())] : answer.Entries;
+
+    /// <summary>The one thing to do next, and its command if it has one; null if there is nothing to advise.</summary>
+    /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend; null if there is no trend.</param>
+    public static (string Sentence, string? Command)? NextStep(CampaignSummary outcome, IEnumerable<string>? retestFlags)
+    {
+        var (answer, plan) = (outcome.Answer!, outcome.Plan);
+        var flags = plan.RunFlags.Remove(Validation.StopFlag).Concat(retestFlags ?? []);
+        if (answer.Findings.FirstOrDefault(finding => finding.Expected is null) is { } first)
+        {
+            var name = answer.IsRetest ? first.Id : answer.Entries.Count > 1 ? "finding 1 first" : "this finding";
+            return retestFlags is null
+                ? ($"Fix {name}. This command shows it again:", CommandOf(first))
+                : ($"Fix {name}. This command then says whether it is fixed:", Command("retest", first.Id));
+        }
+
+        if (answer.IsRetest)
+            return outcome.Validity == Validity.Valid ? ("A fixed bug can have hidden others. Look for them with:", Command("validate")) : null;
+        return outcome.Validity == Validity.Valid && answer.Gaps.FirstOrDefault(gap => gap.IsMajor) is { } gap ? (GapLine(gap), null) : null;
+
+        string Command(string name, params string[] ids) =>
+            string.Join(' ', new[] { RepeatCommand.Installed, name, plan.Systems[0] }.Concat(ids).Concat(flags).Select(RepeatCommand.Quoted));
+    }
+
+    public static string GapLine(Gap gap) => $"{gap.Title.TrimEnd('.')}: {gap.Gain}";
+}

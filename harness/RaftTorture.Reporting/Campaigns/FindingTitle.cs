@@ -1,0 +1,85 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Results;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Violations;
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>The title of a finding: the symptom that was observed, and the trigger if experiments have established it. It has no guess.</summary>
+internal static class FindingTitle
+{
+    /// <summary>Such as "Acknowledged write lost after a power cut (kill -9 is not enough)".</summary>
+    /// <param name="otherwise">Says where it was seen, for a failure whose trigger is not tested.</param>
+    public static string Of(RunRecord trial, TrialFailure failure, TriggerEvidence? trigger, string otherwise)
+    {
+        var circumstances = trigger is not { IsTested: true } ? otherwise
+            : trigger.Classes == TriggerClass.None ? " without any fault"
+            : $" after {trigger.Classes.Words()}{WhatIsNotEnough(trigger)}";
+        if (failure.Part is not { } part)
+            return LoggedError.Describe(failure.Crash!, circumstances: circumstances).TrimEnd('.');
+
+        // The final checks read each node as the leader of a healthy cluster, so an old value there is a wrong state, not a late read.
+        var violation = part.Violations().FirstOrDefault();
+        var isMissing = violation is { Class: ViolationClass.StaleRead or ViolationClass.Inversion }
+            && !TrialFailure.ShowsSecondApply(violation)
+            && trial.Moves.LastOrDefault(move => move.Kind is MoveKind.Audit or MoveKind.Scenario) is { Kind: MoveKind.Audit } audit
+            && audit.TimeNs < WrongAnswer.Of(violation).Asked.TimeNs;
+        return (isMissing ? "Acknowledged write missing on a node" : SymptomOf(part, violation)) + circumstances;
+    }
+
+    /// <summary>The same scenario passes without its decisive step, so the rule itself names the cause.</summary>
+    public static string Of(Rule broken, TriggerEvidence trigger) => broken.Violation.TrimEnd('.') + WhatItTakes(trigger);
+
+    /// <summary>Says in brackets which crash breaks a rule; empty if that was not tested.</summary>
+    public static string WhatItTakes(TriggerEvidence trigger) => trigger switch
+    {
+        { IsTested: false } => "",
+        { Classes: TriggerClass.Restart } => " (kill -9 is enough)",
+        _ => $" (it takes {trigger.Classes.Words()}; kill -9 is not enough)",
+    };
+
+    /// <param name="part">An invalid part of a verdict that is no crash.</param>
+    public static string SymptomOf(Verdict part, Violation? violation) => (Symptoms.Find(part), violation?.Class) switch
+    {
+        _ when violation is not null && TrialFailure.ShowsSecondApply(violation) => "Write applied twice",
+        (_, ViolationClass.LostWrite) => "Acknowledged write lost",
+        (_, ViolationClass.StaleRead or ViolationClass.Inversion) => "Stale read",
+        (_, ViolationClass.AbortedRead) => "Write applied although it was reported as failed",
+        (_, ViolationClass.Unexplained) => "Answers that no order of the operations explains",
+        (_, { } kind) => Capitalized(ViolationWords.Meaning(kind)),
+        (Symptoms.Behind, _) => "Follower never catches up",
+        (Symptoms.NoLeader, _) => "No leader is elected",
+        (Symptoms.NoService, _) => "Leader stops accepting writes",
+        (Symptoms.Members, _) => "Nodes disagree about the membership",
+        (Symptoms.StuckCommand, _) => "Operator command stops working",
+        (Symptoms.AppliedFalls, _) => "Applied index goes backwards",
+        (Symptoms.MinorityCommit, _) => "Write acknowledged before a majority had received it",
+        (Symptoms.MinorityLeader, _) => "Leader elected before a majority had heard from it",
+        (Symptoms.FalseTransfer, _) => "Failed leadership transfer reported as a success",
+        var (symptom, _) when ClusterChecks.Find(symptom)?.Title is { } title => title.TrimEnd('.'),
+        _ when part.Checker == RuleOutcome.Replicas => "Replicas have different data",
+        _ => Symptoms.HarmOf(part) switch
+        {
+            Harm.TwoLeaders => part.Checker == RuleOutcome.Elections ? "Two leaders in one term" : "Nodes report contradictory terms",
+            Harm.Stall when part.Checker == LivenessVerdict.Name => "Cluster does not recover when the faults are healed",
+            Harm.Stall => "Healthy majority stops accepting requests",
+            _ => $"The check '{part.Checker}' fails",
+        },
+    };
+
+    /// <summary>A sentence for each of the nearest tests that pass.</summary>
+    public static IEnumerable<string> PassingTests(TriggerEvidence? trigger) =>
+        from test in trigger?.PassingTests ?? []
+        let change = test.Without.WeakerWords() is { } weaker ? $"With {weaker} in place of" : "Without"
+        select $"{change} {test.Without.Words()}: {test.Test}";
+
+    private static string WhatIsNotEnough(TriggerEvidence trigger) =>
+        trigger.PassingTests.Select(test => test.Without.WeakerWords()).OfType<string>().FirstOrDefault() is { } weaker
+            ? $" ({weaker} is not enough)"
+            : "";
+
+    private static string Capitalized(string text) => $"{char.ToUpperInvariant(text[0])}{text[1..]}";
+}

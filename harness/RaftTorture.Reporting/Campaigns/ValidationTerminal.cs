@@ -1,0 +1,119 @@
+using RaftTorture.Campaigns;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Markup;
+using RaftTorture.Reporting.Rules;
+using RaftTorture.Reporting.Summaries;
+using Spectre.Console;
+using static RaftTorture.Reporting.Terminal.ConsoleSummary;
+
+namespace RaftTorture.Reporting.Campaigns;
+
+/// <summary>The result of a validation or a retest on the terminal. It begins with the findings and the next step.</summary>
+public static class ValidationTerminal
+{
+    /// <summary>Further entries have only the last sentence of their timeline.</summary>
+    private const int MaxTimelines = 3;
+
+    /// <param name="directory">That of the campaign, as the user can type it.</param>
+    /// <param name="isComplete">False if it was interrupted.</param>
+    /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend; null if there is no trend.</param>
+    public static void Write(
+        IAnsiConsole console, CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, bool isComplete,
+        IReadOnlyList<string>? retestFlags = null)
+    {
+        var (answer, validity) = (outcome.Answer!, CampaignPage.ValidityOf(outcome, isComplete));
+        var (entries, next) = (EntryText.EntriesOf(answer), EntryText.NextStep(outcome, retestFlags));
+        foreach (var line in answer.CheckLines)
+            console.Profile.Out.Writer.WriteLine(VisibleText.Of(line));
+        if (answer.IsRetest)
+            WriteRetests(console, answer.Retests);
+        WriteSection(console, answer.IsRetest ? "New findings" : ValidationText.FindingsHeading(answer), entries.Select((entry, n) =>
+            ($"{n + 1}.", $"{EntryText.Title(entry[0])}{EntryText.Status(entry[0], lives)}")));
+        WriteSection(console, ValidationText.UnknownHeading, ValidationText.Undecided(outcome, isComplete).Select(line => ("-", line)));
+        WriteNextStep(console, next);
+        foreach (var (n, entry) in entries.Index())
+            WriteEntry(console, n + 1, entry, directory);
+
+        foreach (var (heading, remarks) in ValidationText.Remarks(answer, lives))
+            WriteSection(console, heading, remarks.Select(line => ("-", line)));
+        if (ValidationText.ToExpect(answer) is { } lines)
+        {
+            WriteHeading(console, ValidationText.ExpectHeading);
+            foreach (var line in lines)
+                console.Profile.Out.Writer.WriteLine(line); // A wrapped line would not be YAML.
+        }
+
+        WriteSection(console, "Tested", ValidationText.Tested(answer).Select(each => (each.Method.Word(), each.Text)));
+        WriteSection(console, "Not tested", Untested(answer, showsFirst: next is null).Select(line => ("-", line)));
+        console.WriteLine();
+        WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));
+
+        // The details have pushed the first lines off the screen.
+        if (entries.Count > 0 && next?.Command is { } command)
+            WriteFact(console, "next", command);
+        console.Write(new Paragraph()
+            .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
+            .Append($"  {answer.Summary}{(isComplete ? "" : answer.IsRetest ? "; interrupted" : "; interrupted, the same command resumes")}\n"));
+    }
+
+    private static void WriteRetests(IAnsiConsole console, IReadOnlyList<RetestResult> results)
+    {
+        foreach (var result in results)
+        {
+            var line = $"{VerdictWords.Symbol(result.Validity)} {result.Word}: {result.Finding.Signature}{(result.IsExpected ? " [expected]" : "")}";
+            console.Write(new Text($"\n{VisibleText.Of(line)}\n", StyleOf(result.Validity)));
+            WriteRows(console, new[] { result.Finding.Title, result.Evidence }.OfType<string>().Select(text => ("", text)));
+        }
+    }
+
+    private static void WriteNextStep(IAnsiConsole console, (string Sentence, string? Command)? next)
+    {
+        if (next is not var (sentence, command))
+            return;
+        WriteSection(console, "Next step", [("", sentence)]);
+        if (command is not null)
+            console.Profile.Out.Writer.WriteLine($"     {VisibleText.Of(command)}"); // A wrapped line could not be pasted.
+    }
+
+    private static void WriteEntry(IAnsiConsole console, int number, IReadOnlyList<FoundBug> entry, string directory)
+    {
+        var (finding, story) = (entry[0], entry[0].Result.Sighting!.Story);
+        var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
+        console.Write(new Text($"\n✗ {number}. {EntryText.Title(finding)}\n", style));
+        if (number <= MaxTimelines && finding.Expected is null)
+            RulesSummary.WriteStory(console, story);
+        else
+            WriteRows(console, [("…", story[^1])]);
+        WriteRows(console, [
+            .. EntryText.Notes(finding), ("seen by", EntryText.Places(finding)), .. entry.Skip(1).Select(e => ("also", EntryText.AsSymptom(e))),
+        ]);
+        WriteFact(console, "repeat", EntryText.CommandOf(finding, directory));
+    }
+
+    /// <summary>The first gap, unless there is a next step already. The page has the others.</summary>
+    private static IEnumerable<string> Untested(ValidationAnswer answer, bool showsFirst)
+    {
+        var shown = answer.Gaps.Where(gap => gap.IsMajor).Take(showsFirst ? 1 : 0).Select(EntryText.GapLine).ToList();
+        var rest = answer.Gaps.Count - shown.Count;
+        return rest == 0 ? shown : [.. shown, $"The report lists {ValidationAnswer.Count(rest, shown is [] ? "gap" : "more gap")}."];
+    }
+
+    private static void WriteHeading(IAnsiConsole console, string heading) =>
+        console.Write(new Text($"\n{heading}\n", new Style(decoration: Decoration.Bold)));
+
+    private static void WriteSection(IAnsiConsole console, string heading, IEnumerable<(string Name, string Text)> rows)
+    {
+        if (rows.ToList() is not [_, ..] all)
+            return;
+        WriteHeading(console, heading);
+        WriteRows(console, all);
+    }
+
+    private static void WriteRows(IAnsiConsole console, IEnumerable<(string Name, string Text)> rows)
+    {
+        var grid = new Grid().AddColumn(new GridColumn().NoWrap().PadLeft(2).PadRight(1)).AddColumn();
+        foreach (var (name, text) in rows)
+            grid.AddRow(new Text(name.Any(char.IsLetter) ? name.PadRight(9) : name, new Style(decoration: Decoration.Dim)), Words(text));
+        console.Write(grid);
+    }
+}

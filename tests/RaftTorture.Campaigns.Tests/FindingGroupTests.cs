@@ -1,0 +1,89 @@
+using System.Text.Json;
+using System.Xml.Linq;
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.TriggerClass;
+
+namespace RaftTorture.Campaigns.Tests;
+
+/// <summary>Which findings share an entry of the report, and in which order the entries come.</summary>
+public class FindingGroupTests : ValidationFixture
+{
+    [Test]
+    public async Task A_missing_fsync_that_three_methods_meet_is_one_entry_with_a_test_case_for_each_id()
+    {
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Broken("own-vote", PowerCut), Broken("durable-vote", PowerCut), Broken("durable-entry", PowerCut)),
+            Method.Fuzz => Found(each, Explained("wrong-data", PowerCut)),
+            Method.Run => Found(each, Unexplained("lost-write", TornWrite | NetworkFault)),
+            _ => null,
+        });
+
+        Assert.That(Entries(outcome), Is.EqualTo(["durable-entry durable-vote own-vote wrong-data-after-power-cut lost-write"]));
+        Assert.That(outcome.Summary, Does.StartWith("1 finding;"));
+        Assert.That(XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure").Count(), Is.EqualTo(5));
+        var last = JsonDocument.Parse(FileOf(outcome, "results.json")).RootElement.GetProperty("mistakes")[4];
+        Assert.That(last.GetProperty("likelyFrom").GetString(), Is.EqualTo("durable-entry"));
+    }
+
+    [Test]
+    public async Task Different_triggers_rules_and_crashes_stay_apart()
+    {
+        var entries = await EntriesAsync(
+            Broken("up-to-date", "a"), Broken("deposed-read", "b"), Explained("wrong-data", Restart), Explained("wrong-data", Snapshot),
+            Explained("crash-one", PowerCut), Unexplained("crash-two", PowerCut) with { Harm = Harm.NodeEnds });
+
+        Assert.That(entries, Has.Length.EqualTo(6));
+    }
+
+    [Test]
+    public async Task A_rule_stands_under_the_one_that_it_follows_from() =>
+        Assert.That(await EntriesAsync(Broken("read-quorum", "a"), Broken("deposed-read", "b")), Is.EqualTo(["deposed-read read-quorum"]));
+
+    [Test]
+    public async Task The_symptoms_of_one_run_are_one_entry()
+    {
+        var stall = Unexplained("progress", None) with { Harm = Harm.Stall, Directory = "run" };
+
+        Assert.That(await EntriesAsync(stall, Unexplained("stale-read", None) with { Directory = "run" }), Is.EqualTo(["stale-read progress"]));
+    }
+
+    [Test]
+    public async Task A_run_without_the_trigger_is_not_taken_for_a_symptom_of_it() =>
+        Assert.That(await EntriesAsync(Explained("wrong-data", PowerCut), Unexplained("lost-write", Restart)), Has.Length.EqualTo(2));
+
+    [Test]
+    public async Task A_failure_without_any_fault_comes_first_and_an_unexplained_one_last()
+    {
+        var entries = await EntriesAsync(
+            Unexplained("lost-write", None), Explained("wrong-data", Snapshot | Restart), Explained("wrong-data", PowerCut),
+            Explained("no-election", NetworkFault) with { Harm = Harm.Stall }, Explained("crash-early", None));
+
+        Assert.That(entries, Is.EqualTo([
+            "crash-early", "wrong-data-after-power-cut", "wrong-data-after-snapshot-and-restart", "no-election-after-network-fault", "lost-write",
+        ]));
+    }
+
+    [Test]
+    public async Task An_expected_finding_neither_excuses_nor_hides_another_with_its_trigger()
+    {
+        Campaign = Expecting("durable-entry");
+
+        var outcome = await PlayAsync(e => e.Method == Method.Rules ? Found(e, Broken("durable-entry", PowerCut), Explained("wrong-data", PowerCut)) : null);
+
+        Assert.That((outcome.Validity, Entries(outcome)[0]), Is.EqualTo((Validity.Invalid, "wrong-data-after-power-cut")));
+    }
+
+    private static Sighting Broken(string rule, TriggerClass trigger) => Broken(rule, "seen") with { Trigger = new(trigger, IsTested: true) };
+
+    private static Sighting Unexplained(string id, TriggerClass contains) =>
+        Seen(id) with { Harm = Harm.WrongData, Trigger = new(contains, IsTested: false) };
+
+    private static string[] Entries(CampaignSummary outcome) =>
+        [.. outcome.Answer!.Entries.Select(entry => string.Join(' ', entry.Select(finding => finding.Id)))];
+
+    private async Task<string[]> EntriesAsync(params Sighting[] sightings) =>
+        Entries(await PlayAsync(each => each.Method == Method.Rules ? Found(each, sightings) : null));
+}

@@ -1,0 +1,89 @@
+using System.Text.Json;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns.Tests;
+
+public class ReproducerFileTests : ValidationFixture
+{
+    private static readonly KnownFinding Base = new("netns", "my.yaml", "crash-in-install", 7)
+    {
+        Title = "It says: \"no\" # twice",
+        Rate = new(2, 3),
+        Trigger = new(TriggerClass.Snapshot | TriggerClass.PowerCut, IsTested: true),
+        IsSaved = true,
+    };
+
+    private static IEnumerable<TestCaseData> Findings() => new[]
+    {
+        Base with { Method = Method.Fuzz, Flags = KnownFinding.FlagsOf(["members/join", "take-snapshot/leader: power-cut at disk 2"], 100) },
+        Base with { Method = Method.Fuzz, Signature = "no-election-after-snapshot-and-power-cut", Flags = ["--episode", "walk/three"] },
+        Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("durable-entry")!, 2) },
+        Base with { Method = Method.Run, Workload = "set", Nemesis = "paced,kill", Nodes = 4, TimeLimitSeconds = 60 },
+        Base with { Method = Method.Run, Seed = 1, Plan = "seed: 3\nscenario:\n- kill leader\n" },
+        Base with { Method = Method.Check, Seed = 1 },
+    }.Select((finding, n) => new TestCaseData(finding).SetArgDisplayNames($"{finding.Method} {n}"));
+
+    [TestCaseSource(nameof(Findings))]
+    public void A_reproducer_is_read_as_it_was_saved(KnownFinding finding)
+    {
+        ReproducerFiles.Save(Folder.FullName, finding);
+
+        var read = ReproducerFiles.Read(Folder.FullName, Campaign).Single();
+
+        Assert.That(Json(read), Is.EqualTo(Json(finding with { PassesLeft = finding.PassesToClear })));
+
+        static string Json(KnownFinding each) => JsonSerializer.Serialize(each);
+    }
+
+    [TestCase("id: a\nrule: majority\nsed: 1", 3)]
+    [TestCase("id: a\nrule: majorty", 2)]
+    [TestCase("rule: majority", 1)]
+    [TestCase("id: a", 1)]
+    [TestCase("id: a\nrule: majority\nepisodes: [walk/three]", 1)]
+    [TestCase("rule: majority\nid: ../a", 2)]
+    [TestCase("id: a\nepisodes:\n- walk/three\n- \"catch-up/behind: melt at disk 1\"", 4)]
+    [TestCase("id: a\nepisodes:\n- catch-up/behind: lost at message 1", 3)]
+    [TestCase("id: a\nepisodes:\n- walk/three\n- recovery/first-start", 4)]
+    [TestCase("id: a\nepisodes: []", 2)]
+    [TestCase("id: a\nrule: majority\nreproduced: 4 of 3", 3)]
+    [TestCase("id: a\nrule: majority\ntrigger: [rain]", 3)]
+    [TestCase("id: a\nrule: majority\nseed: -1", 3)]
+    [TestCase("id: a\nplan: {seed: 1, sleep: 2}", 2)]
+    [TestCase("id: a\nrun: {node-count: 0}", 2)]
+    [TestCase("id: a\nrule: majority\n\ttrial: 1", 3)]
+    [TestCase("", 1)]
+    public void A_malformed_reproducer_is_refused_with_its_line(string yaml, int line)
+    {
+        var file = Path.Combine(Folder.FullName, "a.yaml");
+        File.WriteAllText(file, yaml);
+
+        Assert.That(() => ReproducerFiles.Read(Folder.FullName, Campaign), Throws.TypeOf<PlanException>().With.Message.StartsWith($"{file}, line {line}: "));
+    }
+
+    [Test]
+    public void Saving_never_replaces_a_file_of_the_user()
+    {
+        var file = Path.Combine(Folder.FullName, ReproducerFiles.NameOf(Base));
+        File.WriteAllText(file, "mine");
+
+        Assert.That((ReproducerFiles.Save(Folder.FullName, Base with { Method = Method.Check }), File.ReadAllText(file)), Is.EqualTo(((string?)null, "mine")));
+    }
+
+    [Test]
+    public void Two_files_with_one_id_are_refused_and_other_files_are_ignored()
+    {
+        foreach (var name in new[] { "a.yaml", "README.md", "._a.yaml", "a.yaml~" })
+            File.WriteAllText(Path.Combine(Folder.FullName, name), "id: a\r\nrule: majority\r\n");
+        Assert.That(ReproducerFiles.Read(Folder.FullName, Campaign), Has.Count.EqualTo(1));
+
+        File.Copy(Path.Combine(Folder.FullName, "a.yaml"), Path.Combine(Folder.FullName, "b.yml"));
+
+        Assert.That(() => ReproducerFiles.Read(Folder.FullName, Campaign), Throws.TypeOf<PlanException>());
+    }
+
+    [TestCase("ci/my-raft.yaml@1.3", "ci/my-raft.reproducers")]
+    [TestCase("etcd", "etcd.reproducers")]
+    public void The_folder_is_beside_the_target_file(string system, string folder) => Assert.That(ReproducerFiles.FolderOf(system), Is.EqualTo(folder));
+}

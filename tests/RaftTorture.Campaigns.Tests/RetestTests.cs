@@ -1,0 +1,170 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
+using RaftTorture.Lockstep;
+using RaftTorture.Reporting.Campaigns;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns.Tests;
+
+/// <summary>From the findings of a validation to the answer of a retest, and to what the trend remembers of that.</summary>
+public class RetestTests : ValidationFixture
+{
+    private const string Broad = "diverged-since-restart";
+
+    private static readonly Sighting Lost = Explained("wrong-data", TriggerClass.PowerCut) with { Rate = new(3, 3), FormerIds = [Broad] };
+    private static readonly Sighting Other = Explained("wrong-data", TriggerClass.Snapshot) with { FormerIds = [Broad] };
+
+    private int _campaigns;
+
+    private string Trend => Path.Combine(Folder.FullName, "trend.jsonl");
+
+    [TestCase(RetestStatus.Fixed, Validity.Valid, FindingTrend.Gone)]
+    [TestCase(RetestStatus.StillFailing, Validity.Invalid, FindingTrend.Ongoing)]
+    [TestCase(RetestStatus.FailingDifferently, Validity.Invalid, FindingTrend.NotTried)]
+    [TestCase(RetestStatus.NotTriggered, Validity.Unknown, FindingTrend.NotTried)]
+    public async Task A_retest_has_four_answers_and_the_trend_remembers_them(RetestStatus status, Validity validity, FindingTrend stage)
+    {
+        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Lost) : null);
+
+        var outcome = await RetestAsync(each => status switch
+        {
+            RetestStatus.Fixed => null,
+            RetestStatus.StillFailing => Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost),
+            RetestStatus.FailingDifferently => Replayed(each, new(Lost.Id, 0) { OtherFailures = [Other.Id] }, Other),
+            _ => Replayed(each, new(Lost.Id, Passed: 2)),
+        });
+
+        Assert.That((outcome.Answer!.Retests.Single().Status, outcome.Validity, Played.Count), Is.EqualTo((status, validity, 1)));
+        Assert.That(LifeOf(Lost.Id).Stage, Is.EqualTo(stage));
+        Assert.That(outcome.Answer.NewFindings.Count(), Is.EqualTo(status == RetestStatus.FailingDifferently ? 1 : 0));
+    }
+
+    [Test]
+    public async Task The_cheapest_come_first_and_one_sweep_has_all_of_its_method()
+    {
+        await ValidateAsync(each => each switch
+        {
+            { Method: Method.Run, Seed: 1 } => Found(each, Seen("lost-write") with { Rate = new(3, 3) }),
+            { Method: Method.Fuzz } => Found(each, Lost, Other),
+            { Method: Method.Rules } => Found(each, Broken("majority", "a")),
+            { Method: Method.Check } => Found(each, Seen("follower-read")),
+            _ => null,
+        });
+
+        var outcome = await RetestAsync(_ => null);
+
+        Assert.That(
+            Played.Select(each => $"{each.Method} {each.Replays.Count}"),
+            Is.EqualTo(["Check 0", "Check 0", "Check 0", "Rules 1", "Fuzz 2", "Run 0", "Run 0", "Run 0"]));
+        Assert.That((outcome.Validity, outcome.Summary), Is.EqualTo((Validity.Valid, "5 fixed")));
+    }
+
+    [Test]
+    public async Task A_run_counts_for_every_id_that_it_had()
+    {
+        Sighting[] both = [Seen("lost-write") with { Rate = new(3, 10) }, Seen("progress") with { Rate = new(3, 3) }];
+        await ValidateAsync(each => each is { Method: Method.Run, Seed: 1 } ? Found(each, both) : null);
+
+        var outcome = await RetestAsync(_ => null);
+
+        Assert.That((outcome.Summary, Played.Count), Is.EqualTo(("2 fixed", 10)));
+    }
+
+    [TestCase(false, Validity.Valid)]
+    [TestCase(true, Validity.Invalid)]
+    public async Task An_expected_finding_that_still_fails_decides_the_verdict_only_if_it_is_named(bool isNamed, Validity validity)
+    {
+        Campaign = Expecting(Lost.Id);
+        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Lost) : null);
+
+        var outcome = await RetestAsync(each => Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost), isNamed);
+
+        Assert.That(outcome.Validity, Is.EqualTo(validity));
+    }
+
+    [Test]
+    public async Task The_validation_after_a_retest_goes_on_with_the_seeds_and_faults_of_the_one_before()
+    {
+        var item = Hit with { LackedTime = true };
+        await ValidateAsync(e => e.Method == Method.Fuzz ? Found(e, Lost) with { Details = new() { Sightings = [Lost], Items = [item] } } : null);
+        var next = TrendFile.Continue(Trend, Campaign);
+
+        await RetestAsync(_ => null);
+
+        var after = TrendFile.Continue(Trend, Campaign);
+        Assert.That((after.FirstSeed, after.Tried!.Single(), after.Known!.Single().PassesLeft), Is.EqualTo((next.FirstSeed, next.Tried![0], 1)));
+    }
+
+    /// <summary>Both findings had the broad id. The one that sorts first is not the one that its stored replay shows.</summary>
+    [Test]
+    public async Task A_broad_id_excuses_the_finding_that_its_own_replay_shows_and_no_other()
+    {
+        Campaign = Expecting(Broad);
+        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Seen(Broad)) : null);
+
+        var outcome = await ValidateAsync(each => each.Method != Method.Fuzz ? null
+            : each.Known is null ? Found(each, Lost) : Replayed(each, new(Broad, 0) { FailedAgainAs = Other.Id }, Other));
+
+        Assert.That(outcome.Mistakes.Select(each => (each.Id, each.Expected)), Is.EqualTo([(Lost.Id, null), (Other.Id, "ticket 7")]));
+        Assert.That((outcome.Validity, LifeOf(Other.Id).Stage), Is.EqualTo((Validity.Invalid, FindingTrend.Ongoing)));
+        Assert.That(TrendFile.Continue(Trend, Campaign).Known!.Select(each => each.Signature), Is.EquivalentTo([Lost.Id, Other.Id]));
+    }
+
+    [Test]
+    public async Task A_new_bug_is_neither_excused_nor_ongoing_under_the_broad_id_of_a_fixed_one()
+    {
+        Campaign = Expecting(Broad);
+        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Seen(Broad)) : null);
+
+        var outcome = await ValidateAsync(each => each is { Method: Method.Fuzz, Known: null } ? Found(each, Lost) : null);
+
+        Assert.That((outcome.Validity, LifeOf(Lost.Id).Stage, LifeOf(Broad).Stage), Is.EqualTo((Validity.Invalid, FindingTrend.New, FindingTrend.Gone)));
+    }
+
+    [Test]
+    public async Task A_search_does_not_compare_its_failures_with_an_expected_finding_that_is_fixed()
+    {
+        Campaign = Expecting(Lost.Id, Other.Id);
+        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Lost) : null);
+
+        await ValidateAsync(_ => null);
+
+        Assert.That(Played.First(each => each is { Method: Method.Fuzz, Known: null }).Explained, Is.EqualTo([Other.Id]));
+    }
+
+    [Test]
+    public async Task A_saved_reproducer_runs_first_without_a_trend()
+    {
+        var saved = new KnownFinding("netns", "my.yaml", Lost.Id, 1) { Method = Method.Fuzz, IsSaved = true, PassesLeft = 3 };
+        Campaign = (Campaign with { FirstSeed = 9 }).WithSaved([saved]);
+
+        var outcome = await PlayAsync(each => each.Known is null ? null : Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost));
+
+        Assert.That((Played[1].Replays.Single(), outcome.Validity), Is.EqualTo((saved, Validity.Invalid)));
+    }
+
+    private static CaseResult Replayed(CampaignCase each, ReplayResult result, params Sighting[] sightings) =>
+        new(each.Number, sightings is [] ? Validity.Unknown : Validity.Invalid) { Details = new() { Sightings = sightings, Replays = [result] } };
+
+    private FindingLife LifeOf(string id) =>
+        FindingLife.Of([.. Running.Files.JsonLines.Read<TrendPoint>(Trend, notice: null)]).Single(life => life.Signature == id);
+
+    private Task<CampaignSummary> ValidateAsync(Func<CampaignCase, CaseResult?> play) => RunAsync(TrendFile.Continue(Trend, Campaign), play);
+
+    private Task<CampaignSummary> RetestAsync(Func<CampaignCase, CaseResult?> play, bool areNamed = false) => RunAsync(
+        Retest.Create(
+            Campaign with { BudgetMinutes = Retest.DefaultMinutes },
+            [.. TrendFile.FindingsOf(Trend, Campaign.Name).Where(each => each.IsOpen).Select(each => each.Finding)], areNamed),
+        play);
+
+    private async Task<CampaignSummary> RunAsync(CampaignPlan plan, Func<CampaignCase, CaseResult?> play)
+    {
+        var first = Campaign;
+        (Campaign, Played) = (plan, []);
+        var outcome = await PlayAsync(play, $"campaign-{++_campaigns}");
+        Campaign = first;
+        var point = TrendPoint.Of(outcome, DateTimeOffset.UnixEpoch.AddDays(_campaigns));
+        TrendFile.Add(Trend, point with { Systems = [point.Systems[0] with { Seconds = _campaigns }] }, Assert.Fail);
+        return outcome;
+    }
+}

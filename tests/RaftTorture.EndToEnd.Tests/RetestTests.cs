@@ -1,0 +1,65 @@
+using System.Text.Json;
+using RaftTorture.TestKit;
+
+namespace RaftTorture.EndToEnd.Tests;
+
+/// <summary><c>raft-torture retest</c> with real processes. <c>ReplayTests</c> and the <c>RetestTests</c> of campaigns have the details.</summary>
+public class RetestTests : SweepFixture
+{
+    private const string Fsync = "os.fsync(self.file.fileno())";
+
+    [Test, Slow, UsesAllCores]
+    public async Task A_missing_fsync_goes_from_red_to_green_and_its_saved_reproducer_keeps_it_so()
+    {
+        BeyondSdk.Need(() => Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
+        var (system, trend) = (TinyRaft((Fsync, "pass")), Path.Combine(Folder, "trend.jsonl"));
+        using var validation = TortureRun.StartValidate(system, "--budget", "20", "--stop-at-violation", "--trend", trend);
+        var (_, report, _) = await validation.EndAsync();
+        Assert.That(report, Does.Contain("kill -9 is not enough").And.Contain($"raft-torture retest {system} "));
+
+        var buggy = await RetestAsync(system, "--trend", trend);
+        File.Delete(system);
+        var cured = await RetestAsync(TinyRaft(), "--trend", trend, "--save");
+        File.Delete(system);
+        var onFreshCheckout = await RetestAsync(TinyRaft((Fsync, "pass")));
+
+        Assert.That((buggy.ExitCode, cured.ExitCode, onFreshCheckout.ExitCode), Is.EqualTo((ExitCode.Invalid, ExitCode.Valid, ExitCode.Invalid)));
+        Assert.That(buggy.Statuses, Does.Contain("still-failing").And.Not.Contain("fixed"));
+        Assert.That(cured.Statuses, Is.Not.Empty.And.All.EqualTo("fixed"));
+        Assert.That(onFreshCheckout.Statuses, Does.Contain("still-failing"));
+    }
+
+    [Test]
+    public async Task Without_a_validation_or_a_reproducer_nothing_is_tested_and_nothing_passes()
+    {
+        using var run = TortureRun.StartRetest(TinyRaft());
+
+        var (exitCode, output, _) = await run.EndAsync();
+
+        Assert.That((exitCode, Directory.GetFileSystemEntries(run.Store).Length), Is.EqualTo((ExitCode.Unknown, 0)));
+        Assert.That(output, Does.Contain("nothing to retest"));
+    }
+
+    [TestCase("id: a\nrule: majority", "b", "there is no finding 'b'")]
+    [TestCase("id: a\nrule: minority", "a", "a.yaml, line 2")]
+    public async Task A_wrong_id_or_file_is_refused_before_anything_runs(string reproducer, string id, string message)
+    {
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(Folder, "copy.reproducers")).FullName, "a.yaml"), reproducer);
+        using var run = TortureRun.StartRetest(TinyRaft(), id);
+
+        var (exitCode, _, error) = await run.EndAsync();
+
+        Assert.That((exitCode, Directory.GetFileSystemEntries(run.Store).Length), Is.EqualTo((ExitCode.BadArguments, 0)));
+        Assert.That(error, Does.Contain(message));
+    }
+
+    private static async Task<(int ExitCode, string?[] Statuses)> RetestAsync(params string[] flags)
+    {
+        using var run = TortureRun.StartRetest(flags);
+        var (exitCode, output, error) = await run.EndAsync();
+        var file = Path.Combine(run.Store, "copy-retest", "latest", "results.json");
+        Assert.That(file, Does.Exist, output + error);
+        var retested = JsonDocument.Parse(File.ReadAllText(file)).RootElement.GetProperty("retested");
+        return (exitCode, [.. retested.EnumerateArray().Select(each => each.GetProperty("status").GetString())]);
+    }
+}

@@ -1,0 +1,141 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Lockstep.Tests.MemorySystem;
+
+namespace RaftTorture.Lockstep.Tests;
+
+/// <summary>Triggers and replays of known findings on clusters in memory.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class ReplayTests
+{
+    private const string PowerCut = "catch-up/behind: power-cut at end", NoElection = "no-election-after-power-cut";
+
+    private static readonly Plan Three = new() { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
+    private static readonly MemorySystem Buggy = Plain with { SkipsElectionsAfterPowerCut = true };
+
+    [Test]
+    public void A_replay_fails_again_on_the_buggy_system_and_passes_on_the_fixed_one()
+    {
+        var (buggy, fixedOne) = (Replay(Buggy, Known(PowerCut)).Single(), Replay(Plain, Known(PowerCut)).Single());
+
+        Assert.That((buggy.FailedAgainAs, buggy.Passed), Is.EqualTo((NoElection, 0)));
+        Assert.That((fixedOne.FailedAgainAs, fixedOne.Passed, fixedOne.OtherFailures.Count), Is.EqualTo(((string?)null, 3, 0)));
+    }
+
+    [Test]
+    public void Another_failure_of_a_replay_is_explained_and_is_not_the_known_one()
+    {
+        var result = Replay(Plain with { HangsAfterPowerCut = true }, Known(PowerCut)).Single();
+
+        Assert.That((result.FailedAgainAs, result.OtherFailures.Single(), result.Passed), Is.EqualTo(((string?)null, "no-restart-hangs", 0)));
+    }
+
+    [Test]
+    public void A_finding_of_an_earlier_version_gets_its_new_id()
+    {
+        var result = Replay(Buggy, Known(PowerCut) with { Id = "no-election", Trigger = null }).Single();
+
+        Assert.That(result.FailedAgainAs, Does.StartWith("no-election-after-"));
+    }
+
+    [Test]
+    public void One_replay_counts_for_all_ids_that_share_it()
+    {
+        var played = new List<string>();
+
+        var results = Replay(Plain, played, Known(PowerCut), Known(PowerCut) with { Id = "crash-sigsegv" });
+
+        Assert.That((results[0].Passed, results[1].Passed, played.Count), Is.EqualTo((3, 3, 3)));
+    }
+
+    [Test]
+    public void The_neighbouring_steps_are_tried_before_a_finding_counts_as_fixed()
+    {
+        var played = new List<string>();
+
+        Replay(Plain, played, Known("catch-up/behind: lost at message 2"));
+
+        Assert.That(played.Select(episode => episode[^1]), Is.EqualTo("222314"));
+    }
+
+    [Test]
+    public void A_fault_whose_step_is_gone_moves_to_the_nearest_one() =>
+        Assert.That(Replay(Buggy, Known("catch-up/behind: power-cut at message 30")).Single().FailedAgainAs, Is.EqualTo(NoElection));
+
+    [Test]
+    public void A_fault_that_never_fires_is_no_pass()
+    {
+        var result = Replay(Plain, Known("election/deposed: writes at message 1")).Single();
+
+        Assert.That((result.Passed, result.WhyNotTriggered), Is.EqualTo((0, "writes at message 1 was not seen to hit")));
+    }
+
+    [TestCase(PowerCut, 0)]
+    [TestCase("catch-up/behind crash=kill: power-cut at end", 3)]
+    public void A_kill_is_no_pass_for_a_finding_that_needs_a_power_cut(string episode, int passes) =>
+        Assert.That(Replay(Plain with { CanCutPower = false }, Known(episode)).Single().Passed, Is.EqualTo(passes));
+
+    [TestCase("E01", true, "durable-vote", 0)]
+    [TestCase(null, true, null, 5)]
+    [TestCase(null, false, null, 0)]
+    public void A_broken_rule_is_replayed_by_its_trial(string? mutant, bool cutsPower, string? failedAs, int passes)
+    {
+        var (rule, system) = (Rule.Find("durable-vote")!, (mutant is null ? Plain : Plain.With(mutant)) with { CanCutPower = cutsPower });
+        var known = new Replay(rule.Name, Passes: 5) { Rule = rule, Trial = 0, Trigger = new(TriggerClass.PowerCut, IsTested: true) };
+        var search = new RuleSearch(Three, [rule], replays: [known]);
+
+        MemoryCluster.Sweep(search, _ => system, Plain.Measure());
+
+        Assert.That(search.ReplayResults.Select(result => (result.FailedAgainAs, result.Passed)), Is.EqualTo([(failedAs, passes)]));
+    }
+
+    [TestCase("E01", "durable-vote", TriggerClass.Restart)]
+    [TestCase("D01", "durable-entry", TriggerClass.PowerCut)]
+    public void A_broken_rule_is_tried_with_a_kill_in_place_of_its_power_cut(string mutant, string rule, TriggerClass trigger)
+    {
+        var search = new RuleSearch(Three, [Rule.Find(rule)!]);
+
+        MemoryCluster.Sweep(search, _ => Plain.With(mutant), Plain.Measure());
+
+        Assert.That((search.Tallies[0].Trigger!.Classes, search.Tallies[0].Trigger!.IsTested), Is.EqualTo((trigger, true)));
+    }
+
+    [Test]
+    public void A_correct_system_passes_the_weaker_forms_of_each_crash(
+        [Values("catch-up/behind crash={0}: torn-head at disk 1", "take-snapshot/leader crash={0}: disk-error at disk 1", "recovery/torn crash={0}")]
+        string episode, [Values("power-cut", "kill", "none")] string limit)
+    {
+        var (verdict, trial, _) = EpisodeTableTests.Play(EpisodeTableTests.Operated, episode.Replace("{0}", limit));
+
+        var crash = limit switch { "none" => TriggerClass.None, "kill" => TriggerClass.Restart, _ => TriggerClass.PowerCut };
+        Assert.That((verdict.Validity, trial.Conductor.Crashes), Is.EqualTo((Validity.Valid, crash)), verdict.Summary);
+    }
+
+    [Test]
+    public void When_digests_differ_a_key_is_named_and_the_failure_is_one()
+    {
+        var (verdict, _, _) = EpisodeTableTests.Play(Plain.With("R11"), "catch-up/far-behind", Plain);
+
+        var failure = TrialFailure.AllIn(verdict, Episode.Parse("catch-up/far-behind")).Single();
+        Assert.That((failure.Id, failure.FormerIds.Single()), Is.EqualTo((TrialFailure.WrongData, "diverged-replica")));
+        Assert.That(verdict.Parts.Single(part => part.Checker == RuleOutcome.Replicas).Validity, Is.EqualTo(Validity.Invalid));
+        Assert.That(failure.Part!.Violations().First().FirstImpossible.Key, Does.StartWith("chain"));
+    }
+
+    private static Replay Known(string episode) =>
+        new(NoElection, Passes: 3) { Episodes = [Episode.Parse(episode)], Trigger = new(TriggerClass.PowerCut, IsTested: true) };
+
+    private static List<ReplayResult> Replay(MemorySystem system, params Replay[] known) => Replay(system, [], known);
+
+    private static List<ReplayResult> Replay(MemorySystem system, List<string> played, params Replay[] known)
+    {
+        var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: known);
+        MemoryCluster.Sweep(search, _ => system, Plain.Measure(), (trial, _) =>
+        {
+            played.AddRange(trial.Plan.Episodes!);
+            return false;
+        });
+        return [.. search.ReplayResults];
+    }
+}
