@@ -3,7 +3,9 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>Makes a finding of the sightings of each id, and puts the findings that look like one bug into one entry of the report.</summary>
+/// <summary>
+/// Makes a finding of the sightings of each id, and puts the findings that look like one bug into one entry of the report.
+/// </summary>
 /// <remarks>Entries only shape the report. Each id keeps its own place in the verdict, under <c>expected</c> and in the trend.</remarks>
 internal static class FindingGroups
 {

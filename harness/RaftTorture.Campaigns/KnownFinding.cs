@@ -107,7 +107,8 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>Whether the same test shows both.</summary>
     internal bool SharesReplayWith(KnownFinding other) =>
         (Method, Plan) == (other.Method, other.Plan) && Flags.SequenceEqual(other.Flags)
-        && (Plan is not null || Flags.Count > 0 || (Seed, Workload, Nemesis, Nodes) == (other.Seed, other.Workload, other.Nemesis, other.Nodes));
+        && (Plan is not null || Flags.Count > 0
+        || (Seed, Workload, Nemesis, Nodes) == (other.Seed, other.Workload, other.Nemesis, other.Nodes));
 
     /// <summary>For a finding in lockstep. A validation leaves some of the passes of a rare one to the next nights.</summary>
     internal Replay ToReplay(bool isRetest = false)
@@ -125,13 +126,15 @@ public sealed record KnownFinding(string World, string System, string Signature,
         int? Number(string flag) => int.TryParse(flags[flag].FirstOrDefault(), CultureInfo.InvariantCulture, out var n) ? n : null;
     }
 
-    private static string[] Flag(string name, int? value) => value is { } number ? [name, number.ToString(CultureInfo.InvariantCulture)] : [];
+    private static string[] Flag(string name, int? value) => value is { } number ? [name, number.ToString(CultureInfo.InvariantCulture)]
+        : [];
 
     /// <summary>A finding that most runs of a validation had needs fewer replays than one whose rate is unknown.</summary>
     private static FailureRate? ShareOfRuns(FoundBug bug, CampaignSummary outcome)
     {
         var failed = bug.Seen.SelectMany(seen => seen.Runs).Where(run => run.Case is { Method: Campaigns.Method.Run, Known: null });
-        var share = new FailureRate(failed.DistinctBy(run => run.Case.Number).Count(), outcome.Answer?.ResultsOf(Campaigns.Method.Run).Count ?? 0);
+        var share =
+            new FailureRate(failed.DistinctBy(run => run.Case.Number).Count(), outcome.Answer?.ResultsOf(Campaigns.Method.Run).Count ?? 0);
         return share.Failed > 1 && FailureRate.PassesToClear(share) < FailureRate.PassesToClear(null) ? share : null;
     }
 }

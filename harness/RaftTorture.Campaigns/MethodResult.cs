@@ -111,6 +111,10 @@ public sealed record Sighting(string Where, LikelyCause Cause, IReadOnlyList<str
     [JsonIgnore]
     public bool IsExplained => BrokenRule is not null || Trigger is { IsTested: true };
 
+    /// <summary>The last sentence of its timeline, for places that show no other.</summary>
+    [JsonIgnore]
+    public string Observation => Story[^1].Replace("Finding: ", "Observed: ", StringComparison.Ordinal);
+
     /// <summary>What the faults and answers of a real-time run suggest as its cause; null for nothing.</summary>
     public string? Guess { get; init; }
 

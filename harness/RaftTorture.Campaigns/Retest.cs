@@ -21,6 +21,9 @@ public enum RetestStatus
 /// <param name="Evidence">What was observed, as a sentence.</param>
 public sealed record RetestResult(KnownFinding Finding, RetestStatus Status, string Evidence)
 {
+    /// <summary>If it still fails, that of today's failure. A rule can be broken again by another bug, which has another trigger.</summary>
+    public string? Title { get; init; } = Finding.Title;
+
     /// <summary>Whether the target file expects it, so that it does not change the verdict.</summary>
     public bool IsExpected { get; init; }
 
@@ -50,7 +53,8 @@ public static class Retest
     /// <param name="areNamed">Whether the user has named these findings. They decide the verdict then, also if they are expected.</param>
     public static CampaignPlan Create(CampaignPlan validation, IReadOnlyCollection<KnownFinding> findings, bool areNamed)
     {
-        var cheapestFirst = findings.Select(each => each with { PassesLeft = each.PassesToClear }).OrderBy(each => (each.Method, each.PassesLeft));
+        var cheapestFirst = findings.Select(each => each with { PassesLeft = each.PassesToClear })
+            .OrderBy(each => (each.Method, each.PassesLeft));
         var expected = (validation.Expected ?? Expectations.None).Findings
             .Where(entry => !areNamed || findings.All(each => each.Signature != entry.Key));
         return validation with
@@ -75,16 +79,17 @@ public static class Retest
         var needed = known.PassesLeft ?? 1;
         if (seen is not null || replays.FailedAgainAs is not null)
         {
-            var failure = seen?.Result.Sighting!.Story[^1].Replace("Finding: ", "", StringComparison.Ordinal) ?? "it has failed again.";
+            var failure = seen?.Result.Sighting!.Observation ?? "It has failed again.";
             var renamed = seen is null || seen.Id == known.Signature ? "" : $" Its id is now {seen.Id}.";
-            return new(known, RetestStatus.StillFailing, $"{char.ToUpperInvariant(failure[0])}{failure[1..]}{renamed}");
+            return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Result.Sighting!.Title ?? known.Title };
         }
 
         if (replays.OtherFailures.Count > 0)
             return new(known, RetestStatus.FailingDifferently, $"Its replay now fails with {string.Join(" and ", replays.OtherFailures)}.");
         if (replays.Passed >= needed)
         {
-            var before = known.Rate is { Runs: > 0 } rate ? $" Before, it failed in {rate}." : "";
+            var before = known.Rate is { Runs: > 0 } rate
+                ? $" Before, it failed in {rate.Failed} of {ValidationAnswer.Count(rate.Runs, "run")}." : "";
             return new(known, RetestStatus.Fixed, $"It passed {ValidationAnswer.Count(replays.Passed, "replay")}.{before}");
         }
 

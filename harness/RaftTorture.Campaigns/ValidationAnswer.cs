@@ -60,7 +60,8 @@ public sealed class ValidationAnswer
     ];
 
     /// <summary>The ids that a search compares its failures with. An expected finding that is fixed must not take in a new one.</summary>
-    internal IEnumerable<string> ExplainedIds => Findings.Where(finding => finding.Result.Sighting!.IsExplained).Select(finding => finding.Id)
+    internal IEnumerable<string> ExplainedIds =>
+        Findings.Where(finding => finding.Result.Sighting!.IsExplained).Select(finding => finding.Id)
         .Union(_expected.Findings.Keys.Except((_plan.Known ?? []).Where(_replays.IsFixed).Select(known => known.Signature)));
 
     /// <summary>Whether a trial has failed with an id that the target file does not list. The verdict is invalid then.</summary>

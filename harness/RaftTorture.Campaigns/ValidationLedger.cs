@@ -29,7 +29,8 @@ internal sealed class ValidationLedger
         [
             .. lines.OrderBy(each => each.Case.Number)
                 .SelectMany(each => SightingsOf(each.Case, each.Result).Select(seen => (each.Case, each.Result, Seen: seen)))
-                .DistinctBy(each => (each.Case.Number, each.Seen.Where, each.Seen.Id, string.Join(' ', each.Seen.FormerIds), each.Seen.Directory)),
+                .DistinctBy(
+                each => (each.Case.Number, each.Seen.Where, each.Seen.Id, string.Join(' ', each.Seen.FormerIds), each.Seen.Directory)),
         ];
 
         // A former id may have stood for several of today's. It keeps one: that of its own replay, or else the least harmful.
@@ -39,7 +40,8 @@ internal sealed class ValidationLedger
             where former != each.Seen.Id && !replayed.ContainsKey(former)
             orderby each.Seen.Harm descending
             group each.Seen by former into same
-            select (Former: same.Key, Id: same.Where(seen => seen.Harm == same.First().Harm).Select(seen => seen.Id).Min(StringComparer.Ordinal));
+            select (Former: same.Key, Id: same.Where(seen => seen.Harm == same.First().Harm).Select(seen => seen.Id)
+                .Min(StringComparer.Ordinal));
         _renamed = guessed.Concat(replayed.Select(each => (Former: each.Key, Id: each.Value)))
             .Where(each => each.Id is not null && each.Id != each.Former).ToDictionary(each => each.Former, each => each.Id!);
     }

@@ -97,7 +97,8 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     /// <summary>Explained findings are fixed first, and may be the cause. So the sweeps keep their time while there are any.</summary>
     private bool KeepsTimeToShrink => !_plan.IsRetest && ShrinkShare * BudgetSeconds >= MinShrinkSeconds
-        && Answer.Findings.Any(NeedsShrinking) && !Answer.Findings.Any(each => each is { Expected: null, Result.Sighting.IsExplained: true });
+        && Answer.Findings.Any(NeedsShrinking)
+        && !Answer.Findings.Any(each => each is { Expected: null, Result.Sighting.IsExplained: true });
 
     /// <summary>Whether only paced runs have met a finding, and it is news.</summary>
     public static bool NeedsShrinking(FoundBug finding) =>
@@ -190,7 +191,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (each.Known is { } known)
             return IsSweep(each) ? FitReplays(each) : FitReplayOfRun(each, known);
         if (_plan.IsRetest)
-            return _plan.Known!.Where(each => each.Method == Method.Check).All(Answer.IsDecided) ? null : each with { TimeLimitSeconds = seconds };
+            return _plan.Known!.Where(each => each.Method == Method.Check).All(Answer.IsDecided) ? null
+                : each with { TimeLimitSeconds = seconds };
 
         // Each search measures the system and counts the steps anew. So it goes on if it keeps no runs waiting, until only the time for
         // the undecided rules is left. Runs after the first wait for as long as it may need to decide each activity.
@@ -241,7 +243,8 @@ public sealed class ValidationSchedule : ICaseSchedule
         var isLate = !_plan.IsRetest && (begun == 0
             ? Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped
             : Elapsed.TotalSeconds > FurtherReplayShare * BudgetSeconds || Answer.HasStopped);
-        if (!_retried.Contains(each.Number) && (isLate || sharing.TrueForAll(Answer.IsDecided) || begun >= sharing.Max(e => e.PassesLeft ?? 1)))
+        if (!_retried.Contains(each.Number)
+            && (isLate || sharing.TrueForAll(Answer.IsDecided) || begun >= sharing.Max(e => e.PassesLeft ?? 1)))
             return null;
         _runReplays.Add(known);
         return each with { TimeLimitSeconds = known.TimeLimitSeconds ?? RunSeconds };

@@ -12,7 +12,8 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>One way in which a trial has failed.</summary>
 /// <param name="Id">
-/// Names what was observed, never a guess at the cause. After episodes it is only the symptom, to which <see cref="Triage"/> adds the trigger.
+/// Names what was observed, never a guess at the cause. After episodes it is only the symptom, to which <see cref="Triage"/> adds the
+/// trigger.
 /// </param>
 /// <param name="Part">The part of the verdict that shows it; null for a <see cref="Crash"/>.</param>
 internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
@@ -37,7 +38,8 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         var parts = trial.Parts.Where(part => part is { Validity: Validity.Invalid, NodeFailures: null or [] }).ToList();
 
         // After digests have differed, the keys are read only to name one that is wrong. Both parts are one failure.
-        var (digests, reads) = (parts.Find(part => part.Checker == RuleOutcome.Replicas), parts.Find(part => part.Checker == "linearizable"));
+        var (digests, reads) =
+            (parts.Find(part => part.Checker == RuleOutcome.Replicas), parts.Find(part => part.Checker == "linearizable"));
         var others = parts.Where(part => part != reads || digests is null)
             .Select(part => Create(part, episode) with { Part = part == digests ? reads ?? part : part });
 

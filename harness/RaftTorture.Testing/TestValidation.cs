@@ -32,7 +32,8 @@ internal static class TestValidation
         var folder = retested ?? (system is ProgramSystem { TargetFile: { } file } ? ReproducerFiles.FolderOf(file) : null);
         var (saved, name) = (folder is null ? [] : ReproducerFiles.Read(folder, plan), retested is null ? "validate" : "retest");
         if (retested is not null && saved.Count == 0)
-            return new Verdict(name, Validity.Unknown, $"There is nothing to retest, because {Path.GetFullPath(retested)} has no reproducer.");
+            return new Verdict(
+                name, Validity.Unknown, $"There is nothing to retest, because {Path.GetFullPath(retested)} has no reproducer.");
         plan = retested is null ? plan.WithSaved(saved) : Retest.Create(plan, saved, areNamed: false);
         var path = Path.Combine(Torture.Store, plan.Name, $"{DateTimeOffset.UtcNow:yyyyMMddTHHmmss}-{Guid.NewGuid().ToString("n")[..6]}");
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));

@@ -47,7 +47,8 @@ public class FindingGroupTests : ValidationFixture
     {
         var stall = Unexplained("progress", None) with { Harm = Harm.Stall, Directory = "run" };
 
-        Assert.That(await EntriesAsync(stall, Unexplained("stale-read", None) with { Directory = "run" }), Is.EqualTo(["stale-read progress"]));
+        Assert.That(
+            await EntriesAsync(stall, Unexplained("stale-read", None) with { Directory = "run" }), Is.EqualTo(["stale-read progress"]));
     }
 
     [Test]
@@ -62,7 +63,8 @@ public class FindingGroupTests : ValidationFixture
             Explained("no-election", NetworkFault) with { Harm = Harm.Stall }, Explained("crash-early", None));
 
         Assert.That(entries, Is.EqualTo([
-            "crash-early", "wrong-data-after-power-cut", "wrong-data-after-snapshot-and-restart", "no-election-after-network-fault", "lost-write",
+            "crash-early", "wrong-data-after-power-cut", "wrong-data-after-snapshot-and-restart", "no-election-after-network-fault",
+                "lost-write",
         ]));
     }
 
@@ -71,12 +73,14 @@ public class FindingGroupTests : ValidationFixture
     {
         Campaign = Expecting("durable-entry");
 
-        var outcome = await PlayAsync(e => e.Method == Method.Rules ? Found(e, Broken("durable-entry", PowerCut), Explained("wrong-data", PowerCut)) : null);
+        var outcome = await PlayAsync(
+            e => e.Method == Method.Rules ? Found(e, Broken("durable-entry", PowerCut), Explained("wrong-data", PowerCut)) : null);
 
         Assert.That((outcome.Validity, Entries(outcome)[0]), Is.EqualTo((Validity.Invalid, "wrong-data-after-power-cut")));
     }
 
-    private static Sighting Broken(string rule, TriggerClass trigger) => Broken(rule, "seen") with { Trigger = new(trigger, IsTested: true) };
+    private static Sighting Broken(string rule, TriggerClass trigger) =>
+        Broken(rule, "seen") with { Trigger = new(trigger, IsTested: true) };
 
     private static Sighting Unexplained(string id, TriggerClass contains) =>
         Seen(id) with { Harm = Harm.WrongData, Trigger = new(contains, IsTested: false) };

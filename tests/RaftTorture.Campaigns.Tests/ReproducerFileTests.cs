@@ -17,7 +17,8 @@ public class ReproducerFileTests : ValidationFixture
 
     private static IEnumerable<TestCaseData> Findings() => new[]
     {
-        Base with { Method = Method.Fuzz, Flags = KnownFinding.FlagsOf(["members/join", "take-snapshot/leader: power-cut at disk 2"], 100) },
+        Base with { Method = Method.Fuzz, Flags =
+            KnownFinding.FlagsOf(["members/join", "take-snapshot/leader: power-cut at disk 2"], 100) },
         Base with { Method = Method.Fuzz, Signature = "no-election-after-snapshot-and-power-cut", Flags = ["--episode", "walk/three"] },
         Base with { Method = Method.Rules, Flags = KnownFinding.FlagsOf(Rule.Find("durable-entry")!, 2) },
         Base with { Method = Method.Run, Workload = "set", Nemesis = "paced,kill", Nodes = 4, TimeLimitSeconds = 60 },
@@ -59,7 +60,8 @@ public class ReproducerFileTests : ValidationFixture
         var file = Path.Combine(Folder.FullName, "a.yaml");
         File.WriteAllText(file, yaml);
 
-        Assert.That(() => ReproducerFiles.Read(Folder.FullName, Campaign), Throws.TypeOf<PlanException>().With.Message.StartsWith($"{file}, line {line}: "));
+        Assert.That(() => ReproducerFiles.Read(Folder.FullName, Campaign), Throws.TypeOf<PlanException>().With.Message.StartsWith(
+            $"{file}, line {line}: "));
     }
 
     [Test]
@@ -68,7 +70,8 @@ public class ReproducerFileTests : ValidationFixture
         var file = Path.Combine(Folder.FullName, ReproducerFiles.NameOf(Base));
         File.WriteAllText(file, "mine");
 
-        Assert.That((ReproducerFiles.Save(Folder.FullName, Base with { Method = Method.Check }), File.ReadAllText(file)), Is.EqualTo(((string?)null, "mine")));
+        Assert.That((ReproducerFiles.Save(Folder.FullName, Base with { Method = Method.Check }), File.ReadAllText(file)), Is.EqualTo(
+            ((string?)null, "mine")));
     }
 
     [Test]
@@ -85,5 +88,6 @@ public class ReproducerFileTests : ValidationFixture
 
     [TestCase("ci/my-raft.yaml@1.3", "ci/my-raft.reproducers")]
     [TestCase("etcd", "etcd.reproducers")]
-    public void The_folder_is_beside_the_target_file(string system, string folder) => Assert.That(ReproducerFiles.FolderOf(system), Is.EqualTo(folder));
+    public void The_folder_is_beside_the_target_file(string system, string folder) =>
+        Assert.That(ReproducerFiles.FolderOf(system), Is.EqualTo(folder));
 }

@@ -86,13 +86,15 @@ public class RetestTests : ValidationFixture
     public async Task The_validation_after_a_retest_goes_on_with_the_seeds_and_faults_of_the_one_before()
     {
         var item = Hit with { LackedTime = true };
-        await ValidateAsync(e => e.Method == Method.Fuzz ? Found(e, Lost) with { Details = new() { Sightings = [Lost], Items = [item] } } : null);
+        await ValidateAsync(
+            e => e.Method == Method.Fuzz ? Found(e, Lost) with { Details = new() { Sightings = [Lost], Items = [item] } } : null);
         var next = TrendFile.Continue(Trend, Campaign);
 
         await RetestAsync(_ => null);
 
         var after = TrendFile.Continue(Trend, Campaign);
-        Assert.That((after.FirstSeed, after.Tried!.Single(), after.Known!.Single().PassesLeft), Is.EqualTo((next.FirstSeed, next.Tried![0], 1)));
+        Assert.That(
+            (after.FirstSeed, after.Tried!.Single(), after.Known!.Single().PassesLeft), Is.EqualTo((next.FirstSeed, next.Tried![0], 1)));
     }
 
     /// <summary>Both findings had the broad id. The one that sorts first is not the one that its stored replay shows.</summary>
@@ -118,7 +120,8 @@ public class RetestTests : ValidationFixture
 
         var outcome = await ValidateAsync(each => each is { Method: Method.Fuzz, Known: null } ? Found(each, Lost) : null);
 
-        Assert.That((outcome.Validity, LifeOf(Lost.Id).Stage, LifeOf(Broad).Stage), Is.EqualTo((Validity.Invalid, FindingTrend.New, FindingTrend.Gone)));
+        Assert.That((outcome.Validity, LifeOf(Lost.Id).Stage, LifeOf(Broad).Stage), Is.EqualTo(
+            (Validity.Invalid, FindingTrend.New, FindingTrend.Gone)));
     }
 
     [Test]
@@ -138,18 +141,21 @@ public class RetestTests : ValidationFixture
         var saved = new KnownFinding("netns", "my.yaml", Lost.Id, 1) { Method = Method.Fuzz, IsSaved = true, PassesLeft = 3 };
         Campaign = (Campaign with { FirstSeed = 9 }).WithSaved([saved]);
 
-        var outcome = await PlayAsync(each => each.Known is null ? null : Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost));
+        var outcome =
+            await PlayAsync(each => each.Known is null ? null : Replayed(each, new(Lost.Id, 0) { FailedAgainAs = Lost.Id }, Lost));
 
         Assert.That((Played[1].Replays.Single(), outcome.Validity), Is.EqualTo((saved, Validity.Invalid)));
     }
 
     private static CaseResult Replayed(CampaignCase each, ReplayResult result, params Sighting[] sightings) =>
-        new(each.Number, sightings is [] ? Validity.Unknown : Validity.Invalid) { Details = new() { Sightings = sightings, Replays = [result] } };
+        new(each.Number, sightings is [] ? Validity.Unknown
+            : Validity.Invalid) { Details = new() { Sightings = sightings, Replays = [result] } };
 
     private FindingLife LifeOf(string id) =>
         FindingLife.Of([.. Running.Files.JsonLines.Read<TrendPoint>(Trend, notice: null)]).Single(life => life.Signature == id);
 
-    private Task<CampaignSummary> ValidateAsync(Func<CampaignCase, CaseResult?> play) => RunAsync(TrendFile.Continue(Trend, Campaign), play);
+    private Task<CampaignSummary> ValidateAsync(Func<CampaignCase, CaseResult?> play) =>
+        RunAsync(TrendFile.Continue(Trend, Campaign), play);
 
     private Task<CampaignSummary> RetestAsync(Func<CampaignCase, CaseResult?> play, bool areNamed = false) => RunAsync(
         Retest.Create(

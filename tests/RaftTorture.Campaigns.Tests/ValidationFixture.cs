@@ -72,7 +72,8 @@ public abstract class ValidationFixture
             {
                 _ when each.Replays.Count > 0 => ScriptedPlayer.Valid(each) with
                 {
-                    Details = new() { Replays = [.. each.Replays.Select(known => new ReplayResult(known.Signature, known.PassesLeft ?? 1))] },
+                    Details =
+                        new() { Replays = [.. each.Replays.Select(known => new ReplayResult(known.Signature, known.PassesLeft ?? 1))] },
                 },
                 Method.Rules => Tested(each, Held),
                 Method.Fuzz => Tested(each, Hit),

@@ -3,7 +3,9 @@ using RaftTorture.TestKit;
 
 namespace RaftTorture.EndToEnd.Tests;
 
-/// <summary><c>raft-torture retest</c> with real processes. <c>ReplayTests</c> and the <c>RetestTests</c> of campaigns have the details.</summary>
+/// <summary>
+/// <c>raft-torture retest</c> with real processes. <c>ReplayTests</c> and the <c>RetestTests</c> of campaigns have the details.
+/// </summary>
 public class RetestTests : SweepFixture
 {
     private const string Fsync = "os.fsync(self.file.fileno())";
@@ -23,7 +25,8 @@ public class RetestTests : SweepFixture
         File.Delete(system);
         var onFreshCheckout = await RetestAsync(TinyRaft((Fsync, "pass")));
 
-        Assert.That((buggy.ExitCode, cured.ExitCode, onFreshCheckout.ExitCode), Is.EqualTo((ExitCode.Invalid, ExitCode.Valid, ExitCode.Invalid)));
+        Assert.That(
+            (buggy.ExitCode, cured.ExitCode, onFreshCheckout.ExitCode), Is.EqualTo((ExitCode.Invalid, ExitCode.Valid, ExitCode.Invalid)));
         Assert.That(buggy.Statuses, Does.Contain("still-failing").And.Not.Contain("fixed"));
         Assert.That(cured.Statuses, Is.Not.Empty.And.All.EqualTo("fixed"));
         Assert.That(onFreshCheckout.Statuses, Does.Contain("still-failing"));

@@ -78,7 +78,8 @@ internal sealed class EpisodeTableTests
     [TestCase("recovery/torn")]
     public void A_node_that_does_not_survive_a_crash_during_its_start_is_found(string activity)
     {
-        var finding = Search(Operated with { FailsAfterInterruptedStart = true }, Operated, activity, episodes: 20).Triage.Findings.Single();
+        var finding =
+            Search(Operated with { FailsAfterInterruptedStart = true }, Operated, activity, episodes: 20).Triage.Findings.Single();
 
         Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match($@"^{activity}: \S+ at disk \d+$"));
         Assert.That(finding.Repeated, Is.EqualTo((3, 3)));

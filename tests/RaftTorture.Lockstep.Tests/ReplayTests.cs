@@ -28,7 +28,8 @@ internal sealed class ReplayTests
     {
         var result = Replay(Plain with { HangsAfterPowerCut = true }, Known(PowerCut)).Single();
 
-        Assert.That((result.FailedAgainAs, result.OtherFailures.Single(), result.Passed), Is.EqualTo(((string?)null, "no-restart-hangs", 0)));
+        Assert.That(
+            (result.FailedAgainAs, result.OtherFailures.Single(), result.Passed), Is.EqualTo(((string?)null, "no-restart-hangs", 0)));
     }
 
     [Test]
@@ -103,7 +104,8 @@ internal sealed class ReplayTests
 
     [Test]
     public void A_correct_system_passes_the_weaker_forms_of_each_crash(
-        [Values("catch-up/behind crash={0}: torn-head at disk 1", "take-snapshot/leader crash={0}: disk-error at disk 1", "recovery/torn crash={0}")]
+        [Values("catch-up/behind crash={0}: torn-head at disk 1", "take-snapshot/leader crash={0}: disk-error at disk 1",
+            "recovery/torn crash={0}")]
         string episode, [Values("power-cut", "kill", "none")] string limit)
     {
         var (verdict, trial, _) = EpisodeTableTests.Play(EpisodeTableTests.Operated, episode.Replace("{0}", limit));

@@ -52,7 +52,8 @@ internal sealed class TriageTests
         {
             var activity = random.Pick(Activity.All);
             var fault = random.Pick([.. Accident.All.Where(each => each.Steps != StepKind.Move && each.Suits(activity))]);
-            AccidentAt[] first = activity.IsWalk ? [] : [new(fault, new(fault.Steps.HasFlag(StepKind.Disk) ? StepKind.Disk : StepKind.Message, 1))];
+            AccidentAt[] first = activity.IsWalk ? []
+                : [new(fault, new(fault.Steps.HasFlag(StepKind.Disk) ? StepKind.Disk : StepKind.Message, 1))];
             var moves = activity.IsRecovery ? [] : Walk.Draw(activity, Accident.All.Where(e => e.Suits(activity)), 3, ref random);
             var start = activity.IsRecovery ? StartingState.Default : StartingState.Draw(activity, hasTerms: true, Past.All, ref random);
             ImmutableArray<Episode> episodes = [new(activity, [.. first, .. moves]) { Start = start }];
@@ -83,7 +84,8 @@ internal sealed class TriageTests
     [Test]
     public void A_finding_loses_the_settings_that_it_does_not_need()
     {
-        var finding = Explain(new([]), episodes => episodes[^1].Contains("tail"), "catch-up/deposed lag=3 tail=90 third=led: lost at message 1");
+        var finding =
+            Explain(new([]), episodes => episodes[^1].Contains("tail"), "catch-up/deposed lag=3 tail=90 third=led: lost at message 1");
 
         Assert.That($"{finding.Reproducer.Single()}", Is.EqualTo("catch-up/deposed tail=90"));
     }
@@ -118,7 +120,8 @@ internal sealed class TriageTests
 
         var finding = Explain(triage, Needs(bug), "install-snapshot/large: torn-head at disk 1");
 
-        Assert.That((triage.IdOf(finding), finding.Trigger.IsTested, finding.Trigger.PassingTests[0].Test), Is.EqualTo((id, true, passing)));
+        Assert.That(
+            (triage.IdOf(finding), finding.Trigger.IsTested, finding.Trigger.PassingTests[0].Test), Is.EqualTo((id, true, passing)));
     }
 
     [Test]
@@ -160,7 +163,8 @@ internal sealed class TriageTests
     {
         var triage = new Triage([known]);
 
-        var finding = Explain(triage, e => Needs(first)(e) || Needs(SnapshotInstall | LargeWrites)(e), "install-snapshot/large: power-cut at end");
+        var finding =
+            Explain(triage, e => Needs(first)(e) || Needs(SnapshotInstall | LargeWrites)(e), "install-snapshot/large: power-cut at end");
 
         Assert.That(triage.IdOf(finding), Is.EqualTo("wrong-data-after-snapshot-install-and-large-writes"));
     }
@@ -170,7 +174,8 @@ internal sealed class TriageTests
     {
         var triage = new Triage(["wrong-data-after-log-catch-up"]);
 
-        var finding = Explain(triage, episodes => episodes[0].StartsWith("catch-up") || episodes[0].StartsWith("transfer"), "transfer/equal");
+        var finding =
+            Explain(triage, episodes => episodes[0].StartsWith("catch-up") || episodes[0].StartsWith("transfer"), "transfer/equal");
 
         Assert.That(triage.IdOf(finding), Is.EqualTo("wrong-data-after-leadership-transfer"));
     }
@@ -211,7 +216,8 @@ internal sealed class TriageTests
         Assert.That((first.Trigger.Classes, second.Attempts, triage.Findings.Single()), Is.EqualTo((Restart, 0, first)));
     }
 
-    private static Predicate<string[]> Needs(TriggerClass bug) => texts => EpisodeTriggers.Of(texts.Select(Episode.Parse)).WithImplied().HasFlag(bug);
+    private static Predicate<string[]> Needs(TriggerClass bug) => texts =>
+        EpisodeTriggers.Of(texts.Select(Episode.Parse)).WithImplied().HasFlag(bug);
 
     private static EpisodeFailure Failure(params string[] episodes) => new([.. episodes.Select(Episode.Parse)], Lost, "trial");
 

@@ -87,7 +87,8 @@ public sealed class TortureTests
         BeyondSdk.Need(() => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
         var folder = Directory.CreateTempSubdirectory("raft-torture-reproducers-");
         var empty = await Torture.RetestAsync(() => Raft(reportsLeader: true), folder.FullName);
-        File.WriteAllText(Path.Combine(folder.FullName, "a.yaml"), "id: wrong-data-after-log-catch-up\nepisodes: [catch-up/behind]\nreproduced: 9 of 9");
+        File.WriteAllText(
+            Path.Combine(folder.FullName, "a.yaml"), "id: wrong-data-after-log-catch-up\nepisodes: [catch-up/behind]\nreproduced: 9 of 9");
 
         var passing = await Torture.RetestAsync(() => Raft(reportsLeader: true), folder.FullName);
 

@@ -49,7 +49,8 @@ internal sealed class ScriptedRun
     {
         var named = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         _receipts.Add(new(kind, f, nodes, false, true, "", Ns(from), Ns(from)) { Cause = situation, Nodes = named });
-        _receipts.Add(new(kind, "heal", nodes, true, true, "", Ns(until), Ns(until)) { Cause = situation });
+        if (!kind.IsMomentary())
+            _receipts.Add(new(kind, "heal", nodes, true, true, "", Ns(until), Ns(until)) { Cause = situation });
         return this;
     }
 

@@ -42,11 +42,13 @@ public class SightingsTests
         var run = new ScriptedRun().Leads("n1", term: 1, from: 0, until: 11).Leads("n2", term: 2, from: 13)
             .Fault(FaultKind.Snapshot, "n2", from: 5, until: 5).Write("n1", "k", 1, at: 10)
             .Fault(FaultKind.Power, "n1 n2 n3", from: 11, until: 12).Read("n2", "k", null, at: 14).Recorded();
-        run = run with { Receipts = [.. run.Receipts.Select(each => each.Kind == FaultKind.Power ? each with { Losses = ["'wal' lost 2 pages"] } : each)] };
+        run = run with { Receipts =
+            [.. run.Receipts.Select(each => each.Kind == FaultKind.Power ? each with { Losses = ["'wal' lost 2 pages"] } : each)] };
 
         var seen = Sightings.FromRun(run, "seed 1", "run").Single();
 
-        Assert.That((seen.Title, seen.Cause.Id, seen.Guess), Is.EqualTo(("Acknowledged write lost in a real-time run", "missing-flush", seen.Cause.Sentence)));
+        Assert.That(
+            (seen.Title, seen.Cause.Id, seen.Guess), Is.EqualTo(("Stale read in a real-time run", "missing-flush", seen.Cause.Sentence)));
         Assert.That(seen.Story, Has.One.Contains("'wal' lost 2 pages").And.One.Contains("n2 was asked for a snapshot"));
     }
 

@@ -26,7 +26,8 @@ internal static class CampaignResultWriter
         if (outcome.Answer is null)
             Print(outcome, lives, directory, isComplete, output);
         else
-            ValidationTerminal.Write(Terminal.Open(output), outcome, lives, RunConclusion.Shown(directory), isComplete, trend is null ? null : retestFlags);
+            ValidationTerminal.Write(
+                Terminal.Open(output), outcome, lives, RunConclusion.Shown(directory), isComplete, trend is null ? null : retestFlags);
         if (summary is not null)
         {
             Try(() => CiJobOutput.Summarize(summary), error);

@@ -14,7 +14,9 @@ using RaftTorture.Systems;
 
 namespace RaftTorture.Cli.Campaigns;
 
-/// <summary>What <c>validate</c> and <c>retest</c> share: the flags that describe the system, and running the cases with a progress line.</summary>
+/// <summary>
+/// What <c>validate</c> and <c>retest</c> share: the flags that describe the system, and running the cases with a progress line.
+/// </summary>
 internal sealed class ValidationOptions
 {
     private const string SystemHeading = "The system", RunHeading = "Runs in real time";
@@ -65,7 +67,8 @@ internal sealed class ValidationOptions
         var run = ResolvedPlan.Resolve(written, PlanOrigin.CommandLine);
         PlanValidation.Demand(run.Plan);
         if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
-            throw new PlanException($"--world {run.World.Name} is not for {parsed.CommandResult.Command.Name}: choose netns, docker or local");
+            throw new PlanException(
+                $"--world {run.World.Name} is not for {parsed.CommandResult.Command.Name}: choose netns, docker or local");
         var subject = new ValidationSubject(
             written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan);
         return new(run, subject, subject.CreateCampaign(system, minutes) with { RunFlags = [.. flags] });
@@ -81,7 +84,8 @@ internal sealed class ValidationOptions
             Failure.Say(warning, parsed.InvocationConfiguration.Error);
         var saved = plan.IsRetest ? [] : ReproducerFiles.Read(ReproducerFiles.FolderOf(plan.Systems[0]), plan);
         using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
-        return await Campaign.RunAsync(parsed, plan, isBisection: false, RunUntilLostAsync, subject.Fingerprint(images?.ImageIds ?? []), saved);
+        return await Campaign.RunAsync(
+            parsed, plan, isBisection: false, RunUntilLostAsync, subject.Fingerprint(images?.ImageIds ?? []), saved);
 
         async Task<bool> RunUntilLostAsync(CampaignDirectory directory, CancellationToken interrupt)
         {

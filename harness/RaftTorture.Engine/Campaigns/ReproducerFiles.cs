@@ -28,7 +28,8 @@ public static class ReproducerFiles
         var files = (Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : []).Where(IsReproducer).Take(MaxFiles + 1).ToList();
         if (files.Count > MaxFiles)
             throw new PlanException($"{folder} has more than {MaxFiles:N0} reproducers: remove some");
-        var read = files.Order(StringComparer.Ordinal).Select(file => (File: file, Finding: ReproducerYaml.Parse(YamlFile.Read(file), file, plan)))
+        var read = files.Order(StringComparer.Ordinal)
+            .Select(file => (File: file, Finding: ReproducerYaml.Parse(YamlFile.Read(file), file, plan)))
             .ToList();
         if (read.GroupBy(each => each.Finding.Signature).FirstOrDefault(same => same.Count() > 1) is { } twice)
             throw new PlanException($"{string.Join(" and ", twice.Select(each => each.File))} have the same id: give each its own");

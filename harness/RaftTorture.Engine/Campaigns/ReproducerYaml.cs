@@ -7,6 +7,7 @@ using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Described;
 using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Engine.Campaigns;
@@ -14,7 +15,8 @@ namespace RaftTorture.Engine.Campaigns;
 /// <summary>Reads and writes a reproducer: the id of a finding, and the one test that shows it.</summary>
 internal static partial class ReproducerYaml
 {
-    private const string Header = "# `raft-torture retest` and `raft-torture validate` replay this file. Commit it, so that the bug stays fixed.\n";
+    private const string Header =
+        "# `raft-torture retest` and `raft-torture validate` replay this file. Commit it, so that the bug stays fixed.\n";
 
     private const int MaxEpisodes = 100;
 
@@ -25,12 +27,14 @@ internal static partial class ReproducerYaml
     {
         var replay = finding.Method is Method.Rules or Method.Fuzz ? finding.ToReplay() : null;
         var trigger = finding.Trigger is { IsTested: true } tested && Triggers.ParseId(finding.Signature) is null ? tested : null;
+        var classes = trigger?.Classes.Names().Select(name => (YamlNode)name);
         (string Name, YamlNode? Value)[] fields =
         [
             ("id", Text(finding.Signature)),
             ("title", finding.Title is { } title ? Quoted(title) : null),
-            ("trigger", trigger is null ? null : new YamlSequenceNode(trigger.Classes.Names().Select(name => (YamlNode)name)) { Style = YamlDotNet.Core.Events.SequenceStyle.Flow }),
-            ("episodes", replay is { Episodes.IsEmpty: false } ? new YamlSequenceNode(replay.Episodes.Select(each => Quoted($"{each}"))) : null),
+            ("trigger", classes is null ? null : new YamlSequenceNode(classes) { Style = SequenceStyle.Flow }),
+            ("episodes", replay is { Episodes.IsEmpty: false } ? new YamlSequenceNode(replay.Episodes.Select(each => Quoted($"{each}")))
+                : null),
             ("snapshot-threshold", Text(replay?.SnapshotThreshold)),
             ("rule", Text(replay?.Rule?.Name)),
             ("trial", Text(replay?.Trial)),
@@ -99,7 +103,8 @@ internal static partial class ReproducerYaml
     {
         if (fields.Text("reproduced") is not { } text)
             return null;
-        int[] counts = [.. Rate().Match(text).Groups.Values.Skip(1).Where(e => e.Success).Select(e => int.Parse(e.Value, CultureInfo.InvariantCulture))];
+        int[] counts = [.. Rate().Match(text).Groups.Values.Skip(1).Where(e => e.Success)
+            .Select(e => int.Parse(e.Value, CultureInfo.InvariantCulture))];
         return counts is [var failed, > 0 and var runs] && failed <= runs
             ? new(failed, runs)
             : throw fields.Refusal("reproduced", "must say in how many of how many runs it failed, such as 2 of 3");
@@ -113,7 +118,8 @@ internal static partial class ReproducerYaml
         var episodes = items.Select((item, index) => item is not YamlScalarNode { Value: { } text }
             ? throw YamlFieldReader.Refusal(file, item, $"an episode needs quotes, as in \"{Episode.Example}\"")
             : Episode.WhyInvalid(text) is { } why ? throw YamlFieldReader.Refusal(file, item, why)
-            : index > 0 && Episode.Parse(text).Activity.IsFirstStart ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first")
+            : index > 0 && Episode.Parse(text).Activity.IsFirstStart
+            ? throw YamlFieldReader.Refusal(file, item, $"'{text}' must come first")
             : text);
         return [.. KnownFinding.FlagsOf(episodes, fields.Number("snapshot-threshold"))];
     }
@@ -123,7 +129,8 @@ internal static partial class ReproducerYaml
 
     private static string PlanOf(YamlFieldReader fields)
     {
-        var yaml = YamlFile.TextOf(fields.Find("plan") as YamlMappingNode ?? throw fields.Refusal("plan", "must have the fields of a plan file"));
+        var yaml =
+            YamlFile.TextOf(fields.Find("plan") as YamlMappingNode ?? throw fields.Refusal("plan", "must have the fields of a plan file"));
         try
         {
             PlanYaml.Parse(yaml, "it");

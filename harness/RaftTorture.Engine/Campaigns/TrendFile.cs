@@ -22,10 +22,12 @@ public static class TrendFile
             var before = CampaignsOf(path, plan.Name);
             var recent = before.TakeLast(ReplayedFor).SelectMany(each => each.Replays).Select(each => each.Signature).ToHashSet();
 
-            // What was not tried comes first, and stays known until it is. One that is gone gets a single replay.
+            // What was not tried comes first, and stays known until it is. One that is gone gets a single replay, unless the rules,
+            // which every validation tests, are that replay.
             var known =
                 from each in FindingsOf(before)
                 where each.Life?.Stage == FindingTrend.NotTried || recent.Contains(each.Finding.Signature)
+                where each is not { Life.Stage: FindingTrend.Gone, Finding.Method: Method.Rules }
                 orderby each.Life?.Stage != FindingTrend.NotTried
                 select each.Finding with { PassesLeft = each.Life?.Replays is var (passed, all) ? Math.Max(1, all - passed) : 1 };
             var last = before.LastOrDefault(campaign => campaign.NextSeed is not null);
@@ -98,7 +100,8 @@ public static class TrendFile
         var lives = FindingLife.Of(campaigns).ToDictionary(life => new CampaignFinding(life.System, life.Signature));
         var renamed = campaigns.SelectMany(campaign => campaign.Renamed ?? []).Select(each => each.Former).ToHashSet();
         return
-            from finding in campaigns.Reverse().SelectMany(each => each.Replays).DistinctBy(each => (each.World, each.System, each.Signature))
+            from finding in campaigns.Reverse().SelectMany(each => each.Replays)
+                .DistinctBy(each => (each.World, each.System, each.Signature))
             let id = new CampaignFinding(finding.SystemName, finding.Signature)
             where lives.ContainsKey(id) || !renamed.Contains(id)
             select (finding, lives.GetValueOrDefault(id));

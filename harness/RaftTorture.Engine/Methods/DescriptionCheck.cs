@@ -221,7 +221,8 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
                 "follower-read", "A node answers a read with an old value without any fault", TriggerClass.None,
                 [written, .. answers, finding], place),
             StepMeaning.StaleAfterRestart => Sightings.FromCheck(
-                "early-read", "Old value read after all nodes restart, until the next write", TriggerClass.Restart | TriggerClass.LeaderChange,
+                "early-read", "Old value read after all nodes restart, until the next write",
+                    TriggerClass.Restart | TriggerClass.LeaderChange,
                 [written, restart, "The value is read only after a further write.", finding], place),
             StepMeaning.LostAfterRestart => Sightings.FromCheck(
                 "lost-in-restart", "Acknowledged write lost after all nodes restart (kill -9 is enough)", TriggerClass.Restart,

@@ -128,6 +128,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
         var plan = WithSystem(
             new Plan { Seed = each.Seed, World = WorldCatalog.Lockstep, TimeLimitSeconds = each.TimeLimitSeconds!.Value });
         var rules = each.Known is null ? each.Rules : each.Replays.Select(known => known.ToReplay().Rule?.Name).OfType<string>().Distinct();
-        return each.Method == Method.Fuzz ? plan with { Activities = [Activity.Any] } : plan with { Rules = rules is null ? null : [.. rules] };
+        return each.Method == Method.Fuzz ? plan with { Activities = [Activity.Any] }
+            : plan with { Rules = rules is null ? null : [.. rules] };
     }
 }

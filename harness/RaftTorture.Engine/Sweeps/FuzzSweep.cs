@@ -121,7 +121,8 @@ internal sealed class FuzzSweep : Sweep
     private FuzzRow RowOf(Finding finding)
     {
         var (seen, kept, episodes, all) = (SightingOf(finding), Kept(finding.Failure.Trial), finding.Reproducer, AllOf(finding));
-        var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe).ToList();
+        var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe)
+            .ToList();
         var activities = string.Join(", ", all.Select(each => each.First.Episodes[^1].Activity).Distinct());
         var repeated = seen.Rate is { } rate ? $"It failed in {rate} replays on a new cluster." : "The time was up before a replay.";
         return new FuzzRow(seen.Id, FuzzState.Finding, Story.Describe(finding.Failure.Observed))

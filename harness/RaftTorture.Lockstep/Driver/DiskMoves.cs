@@ -2,7 +2,9 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The worst that may happen to a node in a test. Anything worse is replaced by this, to show whether a failure needs it.</summary>
+/// <summary>
+/// The worst that may happen to a node in a test. Anything worse is replaced by this, to show whether a failure needs it.
+/// </summary>
 internal enum CrashLimit
 {
     /// <summary>Activities and disk faults leave out their own restarts. Any other restart is a kill.</summary>

@@ -3,7 +3,9 @@ using System.Collections.Immutable;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Replays the episodes that some known findings share, until they fail or have passed often enough.</summary>
-/// <remarks>A change of the system can add or remove a message or an fsync, so the faults are also tried at the neighbouring steps.</remarks>
+/// <remarks>
+/// A change of the system can add or remove a message or an fsync, so the faults are also tried at the neighbouring steps.
+/// </remarks>
 internal sealed class EpisodeReplay
 {
     /// <summary>Steps vary a little with the timeouts that nodes draw, so a fault that did not fire gets further attempts.</summary>
@@ -88,7 +90,8 @@ internal sealed class EpisodeReplay
             OtherFailures =
             [
                 .. _failures.Where(each => !each.IsNeighbour || Known.Any(other => IsSame(other, each.Finding.First)))
-                    .Select(each => each.Finding).Except(same).Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding)).Distinct(),
+                    .Select(each => each.Finding).Except(same).Select(finding => triage.DoubtAbout(finding) ?? triage.IdOf(finding))
+                    .Distinct(),
             ],
             WhyNotTriggered = whyNot ?? _whyNot,
         };

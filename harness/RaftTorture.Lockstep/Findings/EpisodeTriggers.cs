@@ -12,7 +12,8 @@ internal static class EpisodeTriggers
     /// <summary>More entries than this count as a large batch.</summary>
     private const int FewEntries = 2 * Chains.Count;
 
-    public static TriggerClass Of(IEnumerable<Episode> episodes) => episodes.Aggregate(None, (all, each) => all | Of(each)).WithoutImplied();
+    public static TriggerClass Of(IEnumerable<Episode> episodes) =>
+        episodes.Aggregate(None, (all, each) => all | Of(each)).WithoutImplied();
 
     /// <summary>Requests of clients have no class, because every test has them. A leader that is cut off is replaced.</summary>
     public static TriggerClass Of(AccidentAt fault) => fault.Accident.Name switch
@@ -59,7 +60,9 @@ internal static class EpisodeTriggers
         return limit == CrashLimit.Any || (classes & Triggers.Crashes) == None ? classes : (classes & ~Triggers.Crashes) | worst;
     }
 
-    /// <summary>Without its crashes, a disk fault still cuts off the other node that has the last writes, which is mostly the leader.</summary>
+    /// <summary>
+    /// Without its crashes, a disk fault still cuts off the other node that has the last writes, which is mostly the leader.
+    /// </summary>
     private static TriggerClass Of(AccidentAt fault, CrashLimit limit) =>
         limit == CrashLimit.None && Of(fault) is TornWrite or DiskError ? LeaderChange : Of(fault);
 

@@ -229,7 +229,9 @@ internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> pass
         }
     }
 
-    /// <summary>Measures how often it fails. A weaker test may have passed by chance, so it runs again, twice if this one sometimes passes.</summary>
+    /// <summary>
+    /// Measures how often it fails. A weaker test may have passed by chance, so it runs again, twice if this one sometimes passes.
+    /// </summary>
     private IEnumerable<Candidate> Confirmations()
     {
         if (Failure.Episodes.Length > FewEpisodes)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
@@ -21,12 +22,15 @@ internal sealed record Replay(string Id, int Passes)
     /// <summary>Null if it was never explained. A failure of its replay is explained then.</summary>
     public TriggerEvidence? Trigger { get; init; }
 
-    /// <summary>A kill stands in for a power cut where none is possible, and would let such a replay pass whether it is fixed or not.</summary>
+    /// <summary>
+    /// A kill stands in for a power cut where none is possible, and would let such a replay pass whether it is fixed or not.
+    /// </summary>
     public bool NeedsPowerCut =>
-        (Episodes.IsEmpty ? Trigger?.Classes ?? TriggerClass.None : EpisodeTriggers.Of(Episodes)).WithImplied().HasFlag(TriggerClass.PowerCut);
+        (Episodes.IsEmpty ? Trigger?.Classes ?? TriggerClass.None : EpisodeTriggers.Of(Episodes)).WithImplied()
+            .HasFlag(TriggerClass.PowerCut);
 
     public static string WhyKillIsNotEnough(LockstepAbilities abilities) =>
-        $"it needs a power cut, but {Scenarios.Plans.WorldCatalog.WithoutAdviceToOmit(abilities.WhyNoPowerCut ?? "nodes do not start after one")}";
+        $"it needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(abilities.WhyNoPowerCut ?? "nodes do not start after one")}";
 }
 
 /// <summary>What the replays of a known finding have shown in one sweep.</summary>

@@ -44,7 +44,9 @@ internal static class Triggers
 
     private const string After = "-after-", And = "-and-", WithoutFault = "-without-fault";
 
-    /// <summary>Users store ids, so the names and their order must not change. The last column says what the next weaker class is.</summary>
+    /// <summary>
+    /// Users store ids, so the names and their order must not change. The last column says what the next weaker class is.
+    /// </summary>
     private static readonly (TriggerClass Class, string Name, string Words, string? Weaker)[] Table =
     [
         (TriggerClass.LogCatchUp, "log-catch-up", "a log catch-up", null),

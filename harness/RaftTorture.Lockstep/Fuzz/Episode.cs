@@ -108,7 +108,8 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
     /// <returns>Null if no fault can be moved.</returns>
     internal Episode? AtNearest(ImmutableArray<SeenStep> seen)
     {
-        ImmutableArray<AccidentAt> moved = [.. Accidents.Select(fault => fault.Role is null ? fault with { Step = Nearest(fault) } : fault)];
+        ImmutableArray<AccidentAt> moved =
+            [.. Accidents.Select(fault => fault.Role is null ? fault with { Step = Nearest(fault) } : fault)];
         return moved.SequenceEqual(Accidents) ? null : this with { Accidents = moved };
 
         StepId Nearest(AccidentAt fault) => seen.Where(fault.Accident.Suits).Select(each => each.Step)

@@ -5,12 +5,15 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Makes trials of episodes, and records what they show. It explains failures first, then replays known findings, then searches.</summary>
+/// <summary>
+/// Makes trials of episodes, and records what they show. It explains failures first, then replays known findings, then searches.
+/// </summary>
 /// <remarks>It keeps the shortest trial of each finding, and those that stay unresolved.</remarks>
 /// <param name="addsNodes">False if the cluster has the same nodes whatever the episodes need.</param>
 /// <param name="knownIds">See <see cref="Fuzz.Triage"/>.</param>
 internal sealed class FuzzSearch(
-    Plan plan, EpisodeSearch episodes, bool addsNodes = true, IReadOnlyCollection<string>? knownIds = null, IEnumerable<Replay>? replays = null)
+    Plan plan, EpisodeSearch episodes, bool addsNodes = true, IReadOnlyCollection<string>? knownIds = null, IEnumerable<Replay>? replays =
+        null)
     : TrialSearch
 {
     /// <summary>For the systems that take it from the plan. Some episodes then have a snapshot that nobody asked for.</summary>
@@ -27,7 +30,8 @@ internal sealed class FuzzSearch(
 
     private readonly List<EpisodeReplay> _replays =
     [
-        .. (replays ?? []).GroupBy(each => (string.Join(';', each.Episodes), each.SnapshotThreshold)).Select(same => new EpisodeReplay([.. same])),
+        .. (replays ?? []).GroupBy(each => (string.Join(';', each.Episodes), each.SnapshotThreshold))
+            .Select(same => new EpisodeReplay([.. same])),
     ];
 
     private readonly Dictionary<string, (string Trial, int Repeats)> _unresolved = [];

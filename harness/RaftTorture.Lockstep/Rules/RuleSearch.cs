@@ -91,7 +91,8 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             SnapshotThreshold = rule.NeedsSnapshots ? Math.Min(plan.SnapshotThreshold, SnapshotThreshold) : plan.SnapshotThreshold,
             StopAtViolation = false,
         };
-        return new SweepTrial(name, own, Create, end => choice.IsKill ? AddKill(tally, name, choice, end) : Add(tally, choice, name, trial, end));
+        return new SweepTrial(
+            name, own, Create, end => choice.IsKill ? AddKill(tally, name, choice, end) : Add(tally, choice, name, trial, end));
 
         SteppedTrial Create(ILockstepCluster cluster, Habits known)
         {
@@ -119,7 +120,8 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         foreach (var failure in TrialFailure.AllIn(end.Verdict, episode: null).Skip(outcome.State == RuleState.Broken ? 1 : 0))
         {
             var entry = new LedgerEntry(tally.Rule.Name, new TrialOutcome.Failed(failure.Id, failure.Harm));
-            _entries.Add((entry, new(tally.Rule, name, failure, IsBroken: false) { Number = choice.Number, Crashes = TriggerClass.Restart }));
+            _entries.Add(
+                (entry, new(tally.Rule, name, failure, IsBroken: false) { Number = choice.Number, Crashes = TriggerClass.Restart }));
         }
 
         return hasPassed ? "it passes after a kill" : $"{outcome.State}, {outcome.Why}";

@@ -41,11 +41,12 @@ internal sealed class RuleTally(Rule rule)
     public int PassedTrials => _variants.Sum(variant => variant.Built);
 
     /// <summary>The crash that breaks the rule, as far as trials have shown; null unless a rule with restarts is broken.</summary>
-    public TriggerEvidence? Trigger => _suspicion is not { Fault: not TriggerClass.None and var crash } suspicion ? null : suspicion.FailsAfterKill switch
+    public TriggerEvidence? Trigger => _suspicion switch
     {
-        true => new(TriggerClass.Restart, IsTested: true),
-        false => new(crash, IsTested: true) { PassingTests = [new(TriggerClass.PowerCut, "the same scenario")] },
-        null => new(crash, IsTested: crash == TriggerClass.Restart),
+        null or { Fault: TriggerClass.None } => null,
+        { FailsAfterKill: true } or { Fault: TriggerClass.Restart } => new(TriggerClass.Restart, IsTested: true),
+        { FailsAfterKill: null } => new(_suspicion.Fault, IsTested: false),
+        _ => new(_suspicion.Fault, IsTested: true) { PassingTests = [new(TriggerClass.PowerCut, "the same scenario")] },
     };
 
     public int BuiltVariants => _variants.Count(variant => variant.Built > 0);
@@ -72,7 +73,9 @@ internal sealed class RuleTally(Rule rule)
             variant.Wanted = Math.Max(variant.Wanted, (passes + failed.Length - 1) / failed.Length);
     }
 
-    /// <summary>How often the variant of a trial has passed. If the trial is not known, all variants count once the rule has held.</summary>
+    /// <summary>
+    /// How often the variant of a trial has passed. If the trial is not known, all variants count once the rule has held.
+    /// </summary>
     public int PassesOf(int? trial) =>
         trial is { } number ? StandInOf(VariantOf(new(number))).Built : Outcome?.State == RuleState.Held ? PassedTrials : 0;
 

@@ -30,7 +30,8 @@ public static class CampaignJson
             [.. outcome.Mistakes.Select(EntryOf)],
             outcome.Answer is null ? null : [.. ValidationText.Tested(outcome.Answer).Select(each => $"{each.Method.Word()}: {each.Text}")],
             outcome.Answer?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
-            outcome.Answer?.Retests is [_, ..] known ? [.. known.Select(e => new RetestEntry(e.Finding.Signature, e.Status, e.Evidence))] : null),
+            outcome.Answer?.Retests is [_, ..] known ? [.. known.Select(e => new RetestEntry(e.Finding.Signature, e.Status, e.Evidence))]
+                : null),
         Options) + "\n";
 
     private static MistakeEntry EntryOf(FoundBug foundBug) => new(

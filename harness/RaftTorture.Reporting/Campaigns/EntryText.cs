@@ -49,8 +49,7 @@ internal static class EntryText
     ]);
 
     /// <summary>A further finding of an entry in one paragraph.</summary>
-    public static string AsSymptom(FoundBug finding) =>
-        $"{Title(finding)} ({finding.Id}). {finding.Result.Sighting!.Story[^1].Replace("Finding: ", "Observed: ", StringComparison.Ordinal)}";
+    public static string AsSymptom(FoundBug finding) => $"{Title(finding)} ({finding.Id}). {finding.Result.Sighting!.Observation}";
 
     /// <summary>Such as " [new]"; empty without a trend.</summary>
     public static string Status(FoundBug finding, IReadOnlyList<FindingLife> lives) =>
@@ -58,7 +57,9 @@ internal static class EntryText
         : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]"
         : "";
 
-    /// <summary>The entries that a report shows in full. A retest has a line for each known finding, so it shows only the new ones.</summary>
+    /// <summary>
+    /// The entries that a report shows in full. A retest has a line for each known finding, so it shows only the new ones.
+    /// </summary>
     public static IReadOnlyList<IReadOnlyList<FoundBug>> EntriesOf(ValidationAnswer answer) =>
         answer.IsRetest ? [.. answer.Entries.Where(entry => entry.Intersect(answer.NewFindings).Any())] : answer.Entries;
 
@@ -77,11 +78,14 @@ internal static class EntryText
         }
 
         if (answer.IsRetest)
-            return outcome.Validity == Validity.Valid ? ("A fixed bug can have hidden others. Look for them with:", Command("validate")) : null;
-        return outcome.Validity == Validity.Valid && answer.Gaps.FirstOrDefault(gap => gap.IsMajor) is { } gap ? (GapLine(gap), null) : null;
+            return outcome.Validity == Validity.Valid ? ("A fixed bug can have hidden others. Look for them with:", Command("validate"))
+                : null;
+        return outcome.Validity == Validity.Valid && answer.Gaps.FirstOrDefault(gap => gap.IsMajor) is { } gap ? (GapLine(gap), null)
+            : null;
 
         string Command(string name, params string[] ids) =>
-            string.Join(' ', new[] { RepeatCommand.Installed, name, plan.Systems[0] }.Concat(ids).Concat(flags).Select(RepeatCommand.Quoted));
+            string.Join(
+                ' ', new[] { RepeatCommand.Installed, name, plan.Systems[0] }.Concat(ids).Concat(flags).Select(RepeatCommand.Quoted));
     }
 
     public static string GapLine(Gap gap) => $"{gap.Title.TrimEnd('.')}: {gap.Gain}";

@@ -8,7 +8,9 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>The title of a finding: the symptom that was observed, and the trigger if experiments have established it. It has no guess.</summary>
+/// <summary>
+/// The title of a finding: the symptom that was observed, and the trigger if experiments have established it. It has no guess.
+/// </summary>
 internal static class FindingTitle
 {
     /// <summary>Such as "Acknowledged write lost after a power cut (kill -9 is not enough)".</summary>

@@ -18,7 +18,8 @@ internal static class ValidationPage
         var validity = CampaignPage.ValidityOf(outcome, isComplete);
         var notes = isComplete ? ValidationText.Undecided(outcome, isComplete) : ["It is still running, or the same command resumes it."];
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
-        var (command, budget) = answer.IsRetest ? ("retest", "retest") : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
+        var (command, budget) = answer.IsRetest ? ("retest", "retest")
+            : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
         var time = trend is [.., var last] ? $" · {last.Time}" : "";
         return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}", [], Html.Of(
             $"""
@@ -63,7 +64,7 @@ internal static class ValidationPage
     private static Html Retested(RetestResult result) => Html.Of(
         $"""
         <p class="line"><b class="{VerdictWords.Word(result.Validity)}">{VerdictWords.Symbol(result.Validity)} {result.Word}</b>
-        {result.Finding.Title} <small>{result.Finding.Signature}</small><br><span class="muted">{result.Evidence}</span></p>
+        {result.Title} <small>{result.Finding.Signature}</small><br><span class="muted">{result.Evidence}</span></p>
         """);
 
     private static Html[] NextStep(CampaignSummary outcome, bool hasTrend) => EntryText.NextStep(outcome, hasTrend ? [] : null) switch

@@ -51,18 +51,20 @@ public static class ValidationTerminal
         // The details have pushed the first lines off the screen.
         if (entries.Count > 0 && next?.Command is { } command)
             WriteFact(console, "next", command);
+        var interruption = answer.IsRetest ? "; interrupted" : "; interrupted, the same command resumes";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
-            .Append($"  {answer.Summary}{(isComplete ? "" : answer.IsRetest ? "; interrupted" : "; interrupted, the same command resumes")}\n"));
+            .Append($"  {answer.Summary}{(isComplete ? "" : interruption)}\n"));
     }
 
     private static void WriteRetests(IAnsiConsole console, IReadOnlyList<RetestResult> results)
     {
         foreach (var result in results)
         {
-            var line = $"{VerdictWords.Symbol(result.Validity)} {result.Word}: {result.Finding.Signature}{(result.IsExpected ? " [expected]" : "")}";
+            var expected = result.IsExpected ? " [expected]" : "";
+            var line = $"{VerdictWords.Symbol(result.Validity)} {result.Word}: {result.Finding.Signature}{expected}";
             console.Write(new Text($"\n{VisibleText.Of(line)}\n", StyleOf(result.Validity)));
-            WriteRows(console, new[] { result.Finding.Title, result.Evidence }.OfType<string>().Select(text => ("", text)));
+            WriteRows(console, new[] { result.Title, result.Evidence }.OfType<string>().Select(text => ("", text)));
         }
     }
 
@@ -85,7 +87,8 @@ public static class ValidationTerminal
         else
             WriteRows(console, [("…", story[^1])]);
         WriteRows(console, [
-            .. EntryText.Notes(finding), ("seen by", EntryText.Places(finding)), .. entry.Skip(1).Select(e => ("also", EntryText.AsSymptom(e))),
+            .. EntryText.Notes(finding), ("seen by", EntryText.Places(finding)), .. entry.Skip(1)
+                .Select(e => ("also", EntryText.AsSymptom(e))),
         ]);
         WriteFact(console, "repeat", EntryText.CommandOf(finding, directory));
     }

@@ -9,7 +9,9 @@ using static RaftTorture.Campaigns.ValidationAnswer;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary>The answer of a validation in words: the sections that terminal and page share, the summary of a CI job, and <c>junit.xml</c>.</summary>
+/// <summary>
+/// The answer of a validation in words: the sections that terminal and page share, the summary of a CI job, and <c>junit.xml</c>.
+/// </summary>
 public static class ValidationText
 {
     private const string Interruption = "It was interrupted. The same command resumes it.";

@@ -71,7 +71,8 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
             .Where(fault => IsBefore(fault) && fault.EndNs + CommandNs >= Moments().Min()).TakeLast(1);
         foreach (var fault in between.Concat(inForce).Concat(recent).Concat(last).Where(IsBefore).Distinct().Take(MaxFaults).Union(command))
         {
-            yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}, for {Duration.Of(fault.HealNs - Since(fault))}{Unsynced(fault)}");
+            var length = fault.Kind is FaultKind.Snapshot or FaultKind.Transfer ? "" : $", for {Duration.Of(fault.HealNs - Since(fault))}";
+            yield return (Since(fault), $"{FaultWords.Of(fault, nodes)}{length}{Unsynced(fault)}");
             if (fault.HealNs < First.SeenNs && FaultWords.Heal(fault, nodes) is { } heal)
                 yield return (fault.HealNs, heal);
         }

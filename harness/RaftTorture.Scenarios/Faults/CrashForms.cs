@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace RaftTorture.Scenarios.Faults;
 
-/// <summary>Reads the crashes that <see cref="CrashReport"/> cannot tell apart by a single report line. Each reader returns null for others.</summary>
+/// <summary>
+/// Reads the crashes that <see cref="CrashReport"/> cannot tell apart by a single report line. Each reader returns null for others.
+/// </summary>
 internal static partial class CrashForms
 {
     /// <summary>Other threads can log between a fatal message and the exit.</summary>
@@ -28,7 +30,8 @@ internal static partial class CrashForms
     /// <summary>The first exception within a Python exception group, such as that of an asyncio task group.</summary>
     public static CrashReport? ReadExceptionGroup(IReadOnlyList<string> lines)
     {
-        var group = lines.TakeLast(CrashReport.MaxLines).SkipWhile(line => !line.EndsWith("+ Exception Group " + CrashReport.Traceback, StringComparison.Ordinal))
+        var group = lines.TakeLast(CrashReport.MaxLines)
+            .SkipWhile(line => !line.EndsWith("+ Exception Group " + CrashReport.Traceback, StringComparison.Ordinal))
             .Select(line => GroupMargin().Replace(LoggedError.Start(line), "")).ToList();
         return group.IndexOf(CrashReport.Traceback) is >= 0 and var first ? CrashReport.Read(group, first) : null;
     }
@@ -62,7 +65,8 @@ internal static partial class CrashForms
     {
         var (line, words) = (LoggedError.Start(lines[index]), WordsOf(lines[index]));
         var earlier = lines.Take(index + 1 - LastLines).TakeLast(ComparedLines);
-        return CrashReport.IsHarmless(line) || (LostPeer().IsMatch(line) && index < lines.Count - 1) || earlier.Any(e => WordsOf(e) == words);
+        return CrashReport.IsHarmless(line) || (LostPeer().IsMatch(line) && index < lines.Count - 1)
+            || earlier.Any(e => WordsOf(e) == words);
 
         static string WordsOf(string line) => LoggedError.Slug(LoggedError.MessageOf(line));
     }
@@ -95,6 +99,7 @@ internal static partial class CrashForms
     private static partial Regex Failure();
 
     /// <summary>Unlike <see cref="CrashReport.LostConnection"/> it leaves out EOF, which is also the end of a torn file.</summary>
-    [GeneratedRegex(@"connection ?(reset|refused)|broken ?pipe|i/o timeout|dial tcp", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"connection ?(reset|refused)|broken ?pipe|i/o timeout|dial tcp", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex LostPeer();
 }

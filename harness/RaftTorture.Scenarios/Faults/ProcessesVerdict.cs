@@ -39,7 +39,8 @@ public static class ProcessesVerdict
 
     private static NodeFailure ToFailure(NodeExit exit, long startNs)
     {
-        var failure = new NodeFailure(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart) { ExitCode = exit.Code, Log = exit.Log };
+        var failure =
+            new NodeFailure(exit.Node, Math.Max(0, exit.ClockNs - startNs), exit.IsAtStart) { ExitCode = exit.Code, Log = exit.Log };
         return exit.Crash?.AddTo(failure) ?? failure;
     }
 

@@ -43,7 +43,9 @@ public sealed record Receipt(
     /// <summary>The name of a partition's shape, such as <c>halves</c>; null for other faults.</summary>
     public string? Shape { get; init; }
 
-    /// <summary>For a power cut: a clause for each change of a file that had not been fsynced, and was lost. Null if there was none.</summary>
+    /// <summary>
+    /// For a power cut: a clause for each change of a file that had not been fsynced, and was lost. Null if there was none.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Losses { get; init; }
 

@@ -24,7 +24,9 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     /// <summary>The longest time that a node may need for a page about itself.</summary>
     private static readonly TimeSpan PageLimit = TimeSpan.FromSeconds(3);
 
-    /// <summary>Only with a backtrace does a panic of Rust name its function. Errors that are handled need none, which would be slow.</summary>
+    /// <summary>
+    /// Only with a backtrace does a panic of Rust name its function. Errors that are handled need none, which would be slow.
+    /// </summary>
     private static readonly ImmutableSortedDictionary<string, string> Backtraces =
         ImmutableSortedDictionary<string, string>.Empty.Add("RUST_BACKTRACE", "1").Add("RUST_LIB_BACKTRACE", "0");
 

@@ -67,7 +67,7 @@ public sealed class CrashNameTests
     [TestCase("became follower in term 3")]
     [TestCase("2026/03/01 10:00:00 [INFO] snapshot saved")]
     [TestCase("heartbeat failed", "a", "b", "heartbeat failed")]
-    [TestCase("error: dial tcp: connection refused", "stopping")]
+    [TestCase("raft error: dial tcp: connection refused", "stopping")]
     public void An_unrelated_last_line_does_not_name_a_silent_exit(params string[] lines) =>
         Assert.That(IdOfExit(1, lines), Is.EqualTo("crash-exit-code-1"));
 
