@@ -94,7 +94,7 @@ public static class ValidationTerminal
     }
 
     /// <summary>The first gap, unless there is a next step already. The page has the others.</summary>
-    private static IEnumerable<string> Untested(ValidationAnswer answer, bool showsFirst)
+    private static List<string> Untested(ValidationAnswer answer, bool showsFirst)
     {
         var shown = answer.Gaps.Where(gap => gap.IsMajor).Take(showsFirst ? 1 : 0).Select(EntryText.GapLine).ToList();
         var rest = answer.Gaps.Count - shown.Count;
