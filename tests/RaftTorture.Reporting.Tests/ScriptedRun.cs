@@ -48,7 +48,11 @@ internal sealed class ScriptedRun
     public ScriptedRun Fault(FaultKind kind, string nodes, double from, double until, string situation = "blackout", string f = "fault")
     {
         var named = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        _receipts.Add(new(kind, f, nodes, false, true, "", Ns(from), Ns(from)) { Cause = situation, Nodes = named });
+        _receipts.Add(new(kind, f, nodes, false, true, "", Ns(from), Ns(kind.IsMomentary() ? until : from))
+        {
+            Cause = situation,
+            Nodes = named,
+        });
         if (!kind.IsMomentary())
             _receipts.Add(new(kind, "heal", nodes, true, true, "", Ns(until), Ns(until)) { Cause = situation });
         return this;
