@@ -23,7 +23,7 @@ internal sealed class EpisodeTableTests
     [TestCaseSource(nameof(FirstHabitQuick))]
     public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 120);
 
-    [TestCaseSource(nameof(EachHabit)), Slow]
+    [TestCaseSource(nameof(EachHabit)), Slow, Category("Soundness")]
     public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
 
     [Test]
