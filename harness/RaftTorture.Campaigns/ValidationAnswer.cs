@@ -250,6 +250,10 @@ public sealed class ValidationAnswer
     public IEnumerable<FoundBug> NewFindings => Findings.Where(finding => finding.Expected is null
         && !(_plan.Known ?? []).Any(known => known.Signature == finding.Id || _ledger.NewIdOf(known.Signature) == finding.Id));
 
+    /// <summary>The entries with a new finding, or with a known one whose trigger has just been established.</summary>
+    public IEnumerable<IReadOnlyList<FoundBug>> EntriesWithNewIds => Entries.Where(entry =>
+        entry.Any(finding => finding.Expected is null && (_plan.Known ?? []).All(known => known.Signature != finding.Id)));
+
     /// <summary>False if no rule and no activity has had a result, and something other than time was in the way of one.</summary>
     internal bool MayTestMore => Rules.Concat(Activities).Where(item => !item.IsSkipped).ToList() is var items
         && (items.Exists(item => item.Validity != Validity.Unknown) || items.TrueForAll(IsLate));

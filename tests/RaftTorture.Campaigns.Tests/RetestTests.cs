@@ -39,6 +39,19 @@ public class RetestTests : ValidationFixture
         Assert.That(outcome.Answer.NewFindings.Count(), Is.EqualTo(status == RetestStatus.FailingDifferently ? 1 : 0));
     }
 
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task A_retest_shows_the_timeline_of_a_known_finding_only_if_its_id_has_changed(bool isRenamed)
+    {
+        var unexplained = Other with { Trigger = new(TriggerClass.Snapshot, IsTested: false) };
+        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, unexplained) : null);
+        var now = isRenamed ? Lost : unexplained;
+
+        var outcome = await RetestAsync(each => Replayed(each, new(Other.Id, 0) { FailedAgainAs = now.Id }, now));
+
+        Assert.That(outcome.Answer!.EntriesWithNewIds.Select(entry => entry[0].Id), Is.EqualTo(isRenamed ? [Lost.Id] : (string[])[]));
+    }
+
     [Test]
     public async Task The_cheapest_come_first_and_one_sweep_has_all_of_its_method()
     {

@@ -192,6 +192,19 @@ internal sealed class TriageTests
         Assert.That($"{triage.Findings.Single().Reproducer.Single()}", Is.EqualTo(Guilty));
     }
 
+    [TestCase("catch-up/deposed", false, "wrong-data-after-log-conflict-and-restart")]
+    [TestCase("catch-up/deposed", true, "wrong-data-after-restart")]
+    [TestCase("transfer/equal", false, "wrong-data-after-restart")]
+    public void A_failure_that_never_came_back_joins_only_a_new_finding_of_its_episodes(string earlier, bool isExpected, string id)
+    {
+        var triage = new Triage(isExpected ? ["wrong-data-after-log-conflict-and-restart"] : []);
+        var once = Explain(triage, _ => false, earlier, "recovery/killed");
+
+        Explain(triage, Needs(LogConflict | Restart), "catch-up/deposed", "recovery/killed");
+
+        Assert.That(triage.IdOf(once), Is.EqualTo(id));
+    }
+
     [Test]
     public void A_failure_that_has_not_been_compared_with_a_known_one_is_neither_excused_nor_new()
     {

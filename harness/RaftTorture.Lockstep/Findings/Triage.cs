@@ -57,6 +57,8 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     {
         if (finding.IsCrash)
             return finding.Symptom;
+        if (finding is { IsDone: true, IsReproduced: false, IsKnown: false } && NewFindingThatExplains(finding) is { } id)
+            return id;
 
         // A failure that needs all classes of a smaller trigger belongs to that, also if it was explained first.
         var (own, isTested) = finding.Trigger;
@@ -78,6 +80,15 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
 
     private IEnumerable<Finding> BestOf(IEnumerable<Finding> findings) => findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
         (each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
+
+    /// <summary>
+    /// A failure that never came back goes with a new finding whose trigger its cluster has had, in whichever episode. An expected finding
+    /// must not take it in, because a long trial contains nearly every trigger.
+    /// </summary>
+    private string? NewFindingThatExplains(Finding finding) => _all
+        .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && other.Symptom == finding.Symptom)
+        .Where(other => EpisodeTriggers.Of(finding.Failure.Episodes).WithImplied().HasFlag(other.Trigger.Classes))
+        .Select(IdOf).FirstOrDefault(id => !knownIds.Contains(id));
 
     private bool WantsExplanationOfCrash(string id)
     {

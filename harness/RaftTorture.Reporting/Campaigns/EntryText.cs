@@ -58,10 +58,10 @@ internal static class EntryText
         : "";
 
     /// <summary>
-    /// The entries that a report shows in full. A retest has a line for each known finding, so it shows only the new ones.
+    /// The entries that a report shows in full. A retest has a line for each known finding, so it shows only new ids.
     /// </summary>
     public static IReadOnlyList<IReadOnlyList<FoundBug>> EntriesOf(ValidationAnswer answer) =>
-        answer.IsRetest ? [.. answer.Entries.Where(entry => entry.Intersect(answer.NewFindings).Any())] : answer.Entries;
+        answer.IsRetest ? [.. answer.EntriesWithNewIds] : answer.Entries;
 
     /// <summary>The one thing to do next, and its command if it has one; null if there is nothing to advise.</summary>
     /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend; null if there is no trend.</param>
@@ -71,6 +71,14 @@ internal static class EntryText
         var flags = plan.RunFlags.Remove(Validation.StopFlag).Concat(retestFlags ?? []);
         if (answer.Findings.FirstOrDefault(finding => finding.Expected is null) is { } first)
         {
+            // The time was up before its first replay, or during the experiments. A retest has the time for them.
+            if (!answer.IsRetest && retestFlags is not null && first.First.Method == Method.Fuzz
+                && first.Result.Sighting is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
+            {
+                return ("The first finding has no tested trigger yet. This command shrinks it and tests what it needs:",
+                    Command("retest", first.Id));
+            }
+
             var name = answer.IsRetest ? first.Id : answer.Entries.Count > 1 ? "finding 1 first" : "this finding";
             return retestFlags is null
                 ? ($"Fix {name}. This command shows it again:", CommandOf(first))

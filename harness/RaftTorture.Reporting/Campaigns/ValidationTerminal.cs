@@ -27,7 +27,8 @@ public static class ValidationTerminal
             console.Profile.Out.Writer.WriteLine(VisibleText.Of(line));
         if (answer.IsRetest)
             WriteRetests(console, answer.Retests);
-        WriteSection(console, answer.IsRetest ? "New findings" : ValidationText.FindingsHeading(answer), entries.Select((entry, n) =>
+        var listHeading = answer.IsRetest ? "Findings with a new id" : ValidationText.FindingsHeading(answer);
+        WriteSection(console, listHeading, entries.Select((entry, n) =>
             ($"{n + 1}.", $"{EntryText.Title(entry[0])}{EntryText.Status(entry[0], lives)}")));
         WriteSection(console, ValidationText.UnknownHeading, ValidationText.Undecided(outcome, isComplete).Select(line => ("-", line)));
         WriteNextStep(console, next);
