@@ -15,7 +15,9 @@ public class RetestTests : SweepFixture
     {
         BeyondSdk.Need(() => Environment.IsPrivilegedProcess, "root on Linux", "run the tests as root");
         var (system, trend) = (TinyRaft((Fsync, "pass")), Path.Combine(Folder, "trend.jsonl"));
-        using var validation = TortureRun.StartValidate(system, "--budget", "20", "--stop-at-violation", "--trend", trend);
+
+        // With one job the rules come first. Otherwise a real-time run beside them may find the bug, and stop their experiments.
+        using var validation = TortureRun.StartValidate(system, "--budget", "20", "--stop-at-violation", "--jobs", "1", "--trend", trend);
         var (_, report, _) = await validation.EndAsync();
         Assert.That(report, Does.Contain("kill -9 is not enough").And.Contain($"raft-torture retest {system} "));
 
