@@ -161,8 +161,10 @@ public class RetestTests : ValidationFixture
     }
 
     private static CaseResult Replayed(CampaignCase each, ReplayResult result, params Sighting[] sightings) =>
-        new(each.Number, sightings is [] ? Validity.Unknown
-            : Validity.Invalid) { Details = new() { Sightings = sightings, Replays = [result] } };
+        new(each.Number, sightings is [] ? Validity.Unknown : Validity.Invalid)
+        {
+            Details = new() { Sightings = sightings, Replays = [result] },
+        };
 
     private FindingLife LifeOf(string id) =>
         FindingLife.Of([.. Running.Files.JsonLines.Read<TrendPoint>(Trend, notice: null)]).Single(life => life.Signature == id);

@@ -42,8 +42,10 @@ public class SightingsTests
         var run = new ScriptedRun().Leads("n1", term: 1, from: 0, until: 11).Leads("n2", term: 2, from: 13)
             .Fault(FaultKind.Snapshot, "n2", from: 5, until: 5).Write("n1", "k", 1, at: 10)
             .Fault(FaultKind.Power, "n1 n2 n3", from: 11, until: 12).Read("n2", "k", null, at: 14).Recorded();
-        run = run with { Receipts =
-            [.. run.Receipts.Select(each => each.Kind == FaultKind.Power ? each with { Losses = ["'wal' lost 2 pages"] } : each)] };
+        run = run with
+        {
+            Receipts = [.. run.Receipts.Select(e => e.Kind == FaultKind.Power ? e with { Losses = ["'wal' lost 2 pages"] } : e)],
+        };
 
         var seen = Sightings.FromRun(run, "seed 1", "run").Single();
 

@@ -98,7 +98,7 @@ internal sealed class ValidationOptions
 
     private static async Task<string?> StartAsync(Plan plan, RunDirectory files, CancellationToken interrupt) =>
         await ChildRun.RunAsync([.. OwnProgram.Command(), ValidateCommand.MethodCommand, files.Path], interrupt) is
-            { ExitCode: not ExitCode.Valid } child
+        { ExitCode: not ExitCode.Valid } child
             ? $"its process failed: {child.LastError}"
             : null;
 

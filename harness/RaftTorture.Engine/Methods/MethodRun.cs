@@ -146,8 +146,10 @@ public sealed class MethodRun
         if (startFailure is not null)
             return new(RealCases.ResultOf(Case, record, ".") with { IsHarnessFailure = true });
         var sightings = record.Verdict.Validity == Validity.Invalid ? Sightings.FromRun(record, $"seed {Case.Seed}", ".") : [];
-        return new(
-            ResultOf(Case, record, [.. sightings], isCutShort: interrupt.IsCancellationRequested)) { Overload = record.ToOverload() };
+        return new(ResultOf(Case, record, [.. sightings], isCutShort: interrupt.IsCancellationRequested))
+        {
+            Overload = record.ToOverload(),
+        };
     }
 
     private async Task<CaseResult> CheckAsync(TestRun template, CancellationToken interrupt)

@@ -68,8 +68,14 @@ public abstract class Sweep
             var ledger = Search.Ledger;
             string[] lacks = [.. Lacks.Select(each => each.Id)];
             var replays = Replays is null ? null : Search.ReplayResults.Select(WithReason).ToList();
-            return new() { Ledger = ledger.Entries, Sightings = [.. Failures], Items = [.. Items(ledger)], Lacks = lacks, Replays =
-                replays };
+            return new()
+            {
+                Ledger = ledger.Entries,
+                Sightings = [.. Failures],
+                Items = [.. Items(ledger)],
+                Lacks = lacks,
+                Replays = replays,
+            };
 
             ReplayResult WithReason(ReplayResult replay) => replay with { WhyNotTriggered = replay.WhyNotTriggered ?? WhyNotRun };
         }

@@ -25,8 +25,10 @@ public static class Sightings
         if (!found.IsBroken || found.Failure.Part is not { } part)
         {
             var title = FindingTitle.Of(trial, found.Failure, trigger: null, $" in the scenario of {rule.Name}");
-            return InTrial(
-                trial, found.Failure, title, place) with { Trigger = new(Ordinary | rule.Trigger | found.Crashes, IsTested: false) };
+            return InTrial(trial, found.Failure, title, place) with
+            {
+                Trigger = new(Ordinary | rule.Trigger | found.Crashes, IsTested: false),
+            };
         }
 
         trigger ??= new(rule.Trigger, IsTested: false);
