@@ -36,6 +36,9 @@ internal sealed class DiskBreaker(IKernel kernel, Func<NodeEndpoint, INodeDisk> 
     /// <summary>A baseline that is too slow for that is measured again, because a busy machine is slow in bursts.</summary>
     private const int BaselineAttempts = 3;
 
+    /// <summary>A node that replaces a file frees its blocks, also just after the disk was filled. They are then taken too.</summary>
+    private const int FillAttempts = 3;
+
     private static readonly TimeSpan EndPatience = TimeSpan.FromMilliseconds(300);
 
     /// <exception cref="KernelException">The disk cannot be broken.</exception>
@@ -51,7 +54,9 @@ internal sealed class DiskBreaker(IKernel kernel, Func<NodeEndpoint, INodeDisk> 
         if (fault.Trouble is not DiskTrouble.Slow && !await process.TryExpectEndAsync(kernel, cancellation))
             return new FaultEffect(false, $"{node.Id} (pid {process.Pid}) had ended before the fault");
         var (isSeen, reading, applied) = (false, before, fault);
-        foreach (var delayMs in fault.Trouble is DiskTrouble.Slow ? DelaysMs(fault.DelayMs, normalMs) : [fault.DelayMs])
+        var attempts = fault.Trouble is DiskTrouble.Slow ? DelaysMs(fault.DelayMs, normalMs)
+            : Enumerable.Repeat(fault.DelayMs, fault.Trouble is DiskTrouble.Full ? FillAttempts : 1);
+        foreach (var delayMs in attempts)
         {
             applied = fault with { DelayMs = delayMs };
             await ApplyAsync(path, applied, cancellation);

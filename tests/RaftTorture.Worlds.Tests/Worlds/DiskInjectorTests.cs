@@ -1,3 +1,4 @@
+using RaftTorture.Linux;
 using RaftTorture.Linux.Disks;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
@@ -50,6 +51,18 @@ public sealed class DiskInjectorTests
     }
 
     [Test]
+    public async Task Blocks_that_a_node_frees_on_a_full_disk_are_taken_too()
+    {
+        await using var rig = await DiskRig.StartAsync();
+        await File.WriteAllBytesAsync(rig.PathOf("state"), new byte[1 << 20]);
+        var kernel = new DeletingKernel(rig.Kernel, rig.PathOf("state"));
+
+        var effect = await ApplyAsync(new(kernel, rig.Node.Alone, rig.DiskOf, rig), new Fault.BreakDisk(["n1"], DiskTrouble.Full));
+
+        Assert.That((effect.Confirmed, kernel.Fills > 1), Is.EqualTo((true, true)), effect.Evidence);
+    }
+
+    [Test]
     public async Task A_failing_disk_loses_nothing_that_was_written_before()
     {
         await using var rig = await DiskRig.StartAsync();
@@ -79,5 +92,22 @@ public sealed class DiskInjectorTests
         var effect = await injector.ApplyAsync(fault, default);
         TestContext.Out.WriteLine(effect.Evidence);
         return effect;
+    }
+
+    /// <summary>Deletes a file as soon as the disk is full, as a node does that replaces its state.</summary>
+    private sealed class DeletingKernel(IKernel kernel, string path) : IKernel
+    {
+        public int Fills { get; private set; }
+
+        public async Task<TReply> AskAsync<TReply>(KernelRequest<TReply> request, CancellationToken cancellation)
+            where TReply : notnull
+        {
+            var reply = await kernel.AskAsync(request, cancellation);
+            if (request is FillDisk && ++Fills == 1)
+                File.Delete(path);
+            return reply;
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }
 }
