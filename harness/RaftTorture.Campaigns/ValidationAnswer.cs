@@ -27,8 +27,11 @@ public sealed class ValidationAnswer
         (CampaignCase Case, CaseResult Result)[] ended = [.. cases.Where(each => each.Result is not null).Select(e => (e.Case, e.Result!))];
         _results = ended.Where(each => each.Case.Known is null).ToLookup(each => each.Case.Method!.Value, each => each.Result);
         _replays = new(ended);
+
+        // Only the findings of earlier versions lack a trigger. Any other has its own id, which must not pass to a new failure.
         var decided = (plan.Known ?? []).Select(known => (known, _replays.Of(known).FailedAgainAs))
-            .Where(each => each.FailedAgainAs is not null || _replays.IsFixed(each.known)).DistinctBy(each => each.known.Signature);
+            .Where(each => each.FailedAgainAs is not null || each.known.Trigger is not null || _replays.IsFixed(each.known))
+            .DistinctBy(each => each.known.Signature);
         var byNumber = ended.ToDictionary(each => each.Case.Number, each => each.Case);
         _ledger = new(
             [.. journal.Results.Where(line => byNumber.ContainsKey(line.Case)).Select(e => (byNumber[e.Case], e))], _expected,

@@ -14,7 +14,7 @@ internal sealed class ValidationLedger
 
     /// <param name="lines">In the order of the journal.</param>
     /// <param name="replayed">
-    /// For each known finding that its own replays have decided: the id under which it has failed again, or null if it is fixed.
+    /// For each known finding whose new id must not be guessed: the id under which its own replay has failed again, or else null.
     /// </param>
     public ValidationLedger(
         IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines, Expectations expected, IReadOnlyDictionary<string, string?> replayed)

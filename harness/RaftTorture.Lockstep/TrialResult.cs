@@ -15,6 +15,9 @@ internal sealed record TrialResult(bool IsSetUp, string Summary)
     /// <summary>Whether the system, its target file or the machine lacks a prerequisite, so that another attempt is useless.</summary>
     public bool IsUntestable { get; init; }
 
+    /// <summary>Whether the scenario and the final checks ran to their end, but the system's design prevented the situation.</summary>
+    public bool IsRuledOut { get; init; }
+
     /// <summary>Whether the scenario got so far that a failure is charged to it.</summary>
     public bool HasReachedTest { get; init; }
 

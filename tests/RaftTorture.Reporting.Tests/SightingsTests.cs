@@ -1,4 +1,6 @@
+using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
@@ -55,6 +57,30 @@ public class SightingsTests
     }
 
     [Test]
+    public void Replicas_that_differ_in_a_key_get_the_timeline_of_its_last_write()
+    {
+        var run = new ScriptedRun().Leads("n1", term: 1, from: 1).Isolated("n1", 5, 9).Isolated("n2", 20, 25)
+            .Write("n1", "k", 1, at: 2).Write("n1", "k", 2, at: 6, took: 1, ScriptedRun.Timeout).Write("n1", "other", 3, at: 21)
+            .With(new(RuleOutcome.Replicas, Validity.Invalid, "n1 differs") { Facts = [new(RuleOutcome.DifferingKey, "k")] });
+
+        var story = Sightings.FromRun(run.Diagnosed(), "seed 1", "run").Single().Story;
+
+        Assert.That(story.SkipLast(2).Select(line => line.Split(' ')[1]), Is.EqualTo(["1.000", "5.000", "7.000"]));
+    }
+
+    [Test]
+    public void The_id_of_a_symptom_does_not_name_a_broken_rule()
+    {
+        Assert.That(InRule(writes: 1, isBroken: true).FormerIds, Is.Empty);
+        Assert.That(InRule(writes: 1, isBroken: false).FormerIds, Is.Not.Empty);
+    }
+
+    [TestCase(5, false)]
+    [TestCase(110, true)]
+    public void A_scenario_with_many_writes_may_contain_a_snapshot(int writes, bool mayContain) =>
+        Assert.That(InRule(writes, isBroken: false).Trigger!.Classes.HasFlag(TriggerClass.SnapshotInstall), Is.EqualTo(mayContain));
+
+    [Test]
     public void A_crash_is_named_by_its_error_on_whichever_node_and_at_whatever_time()
     {
         var causes = new[] { ("n1", 2), ("n3", 50) }.Select(crash =>
@@ -64,5 +90,13 @@ public class SightingsTests
         Assert.That(
             causes.Select(cause => (cause.Id, cause.Sentence)),
             Is.All.EqualTo(("crash-panic-no-such-entry", "A node ended by itself: panic: no such entry")));
+    }
+
+    private static Sighting InRule(int writes, bool isBroken)
+    {
+        var trial = Enumerable.Range(1, writes).Aggregate(new ScriptedRun(), (run, n) => run.Write("n1", "k", n, at: n / 10.0))
+            .Read("n1", "k", null, at: 20).Recorded();
+        var failure = new RuleFailure(Rule.Find("figure-8")!, "", TrialFailure.AllIn(trial.Verdict, episode: null).First(), isBroken);
+        return Sightings.FromRule(trial, failure, trigger: null, Sighting.At("", "", ""));
     }
 }

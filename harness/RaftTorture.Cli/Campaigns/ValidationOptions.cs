@@ -21,6 +21,9 @@ internal sealed class ValidationOptions
 {
     private const string SystemHeading = "The system", RunHeading = "Runs in real time";
 
+    /// <summary>More ids would push the running methods off the progress line.</summary>
+    private const int MaxIdsInProgress = 2;
+
     /// <summary>The flags of <c>run</c> that it passes on, each with another description or null.</summary>
     private static readonly (string Heading, string Flag, string? Description)[] PassedOn =
     [
@@ -132,7 +135,8 @@ internal sealed class ValidationOptions
             ids = [.. ids.Union(answer.Findings.Select(finding => finding.Id)).Union(sweep?.Findings ?? [])];
             var found = plan.IsRetest ? Retest.Summarize(answer.Retests.Where(result => result.Status != RetestStatus.NotTriggered))
                 : ids is [] ? ""
-                : $"found {string.Join(", ", ids)}";
+                : ids.Length <= MaxIdsInProgress ? $"found {string.Join(", ", ids)}"
+                : $"found {ids[^1]} and {ids.Length - 1} more";
             var doing = run.Running.OrderByDescending(each => each.Method).Select(Describe).Distinct();
             var state = $"{(found == "" ? "" : $"{found}; ")}{string.Join(", ", doing.DefaultIfEmpty("finishing"))}";
             var time = $"{(int)elapsed.TotalMinutes}:{elapsed.Seconds:00}{(plan.IsRetest ? "" : $" of {plan.BudgetMinutes}:00")}";

@@ -18,6 +18,9 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>The part that is present if the states of nodes differ. It has the same name as in a run.</summary>
     public const string Replicas = "replicas";
 
+    /// <summary>The fact of that part of a run which names a key whose values differ.</summary>
+    internal const string DifferingKey = "differing key";
+
     /// <summary>The part that is present if a node was started again, and runs, but does not become ready.</summary>
     public const string Restart = "restart";
 
@@ -39,6 +42,9 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>Whether its trial has passed without the failed flush that its case is about. That is named as a skipped check.</summary>
     internal bool IsCaseSkipped { get; init; }
 
+    /// <inheritdoc cref="TrialResult.IsRuledOut"/>
+    internal bool IsRuledOut { get; init; }
+
     /// <summary>Reads the outcome of a stored trial.</summary>
     /// <param name="rule">Null for a trial of episodes.</param>
     public static RuleOutcome From(Verdict trial, Rule? rule) => From(trial, TrialResult.Read(trial), rule);
@@ -53,7 +59,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
             Validity.Invalid when result is { HasReachedTest: true } && BreaksRule(wrong) => new(RuleState.Broken, wrong.Summary),
             Validity.Invalid => new(RuleState.FailedEarlier, wrong.Summary),
             Validity.Valid when result is not null => new(RuleState.Held, result.Summary),
-            _ when result is { IsUntestable: true } => new(RuleState.Untestable, result.Summary),
+            _ when result is { IsUntestable: true } => new(RuleState.Untestable, result.Summary) { IsRuledOut = result.IsRuledOut },
             _ => new(RuleState.NotTested, result is { IsSetUp: false } ? result.Summary : trial.Summary)
             {
                 Obstacle = ObstacleOf(trial, result),

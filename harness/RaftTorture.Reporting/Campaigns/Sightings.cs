@@ -1,5 +1,6 @@
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Checking.Histories;
 using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Incidents;
@@ -7,6 +8,7 @@ using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -17,6 +19,11 @@ public static class Sightings
     private const TriggerClass Ordinary =
         TriggerClass.LogCatchUp | TriggerClass.LogConflict | TriggerClass.LeaderChange | TriggerClass.NetworkFault;
 
+    /// <summary>The same for a test with more than <see cref="ManyWrites"/>, in which nodes may take snapshots by themselves.</summary>
+    private const TriggerClass UnderLoad = Ordinary | TriggerClass.Snapshot | TriggerClass.SnapshotInstall | TriggerClass.LargeWrites;
+
+    private const int ManyWrites = 100;
+
     /// <param name="trigger">What a broken rule was seen to need; null if that was not tested.</param>
     /// <param name="place">Says where the trial is, and how it is run again.</param>
     internal static Sighting FromRule(RunRecord trial, RuleFailure found, TriggerEvidence? trigger, Sighting place)
@@ -25,9 +32,10 @@ public static class Sightings
         if (!found.IsBroken || found.Failure.Part is not { } part)
         {
             var title = FindingTitle.Of(trial, found.Failure, trigger: null, $" in the scenario of {rule.Name}");
+            var writes = trial.History.Count(each => each is { Type: EventType.Invoke, F: not Functions.Read });
             return InTrial(trial, found.Failure, title, place) with
             {
-                Trigger = new(Ordinary | rule.Trigger | found.Crashes, IsTested: false),
+                Trigger = new((writes > ManyWrites ? UnderLoad : Ordinary) | rule.Trigger | found.Crashes, IsTested: false),
             };
         }
 
@@ -36,6 +44,7 @@ public static class Sightings
         {
             Cause = new(rule.Name, rule.Violation, part.Summary, $"{rule.Statement.TrimEnd('.')} ({rule.Source})."),
             BrokenRule = rule.Name,
+            FormerIds = [], // It was always named after its rule. The id of its symptom belongs to failures of real-time runs.
             Trigger = trigger,
         };
     }
@@ -123,7 +132,7 @@ public static class Sightings
         FindingLife.TitleOf(violation is { Class: not ViolationClass.Unexplained } ? $"{part.Checker} {violation.Class}" : part.Checker));
 
     private static TriggerClass ClassesOf(RunRecord run) => run.Receipts.Aggregate(
-        Ordinary | TriggerClass.Snapshot | TriggerClass.SnapshotInstall | TriggerClass.LargeWrites, (all, fault) => all | fault.Kind switch
+        UnderLoad, (all, fault) => all | fault.Kind switch
         {
             FaultKind.Kill or FaultKind.Restart => TriggerClass.Restart,
             FaultKind.Power => TriggerClass.TornWrite,

@@ -1,4 +1,5 @@
 using RaftTorture.Checking.Results;
+using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Reporting.Violations;
@@ -45,11 +46,26 @@ internal sealed class IncidentStory(RunSummary run, ClusterTimeline cluster, Lis
         {
             return checker == LivenessVerdict.Name
                 ? ViolationContext.AfterHeal(run)
-                : [$"The check '{checker}' does not say when the cluster went wrong."];
+                : AroundLastWrite() ?? [$"The check '{checker}' does not say when the cluster went wrong."];
         }
 
-        (long AtNs, string Text)[] events = [.. Faults(), .. Elections(), .. Observations()];
-        return events.OrderBy(each => each.AtNs).Select(each => $"At {Duration.Moment(each.AtNs)}, {each.Text}.").Distinct();
+        return InOrder([.. Faults(), .. Elections(), .. Observations()]);
+    }
+
+    private static IEnumerable<string> InOrder(IEnumerable<(long AtNs, string Text)> events) =>
+        events.OrderBy(each => each.AtNs).Select(each => $"At {Duration.Moment(each.AtNs)}, {each.Text}.").Distinct();
+
+    /// <summary>The last write of the key in which replicas differ, with the faults and leaders of that time; or null.</summary>
+    private IEnumerable<string>? AroundLastWrite()
+    {
+        var key = First.Part.Facts.FirstOrDefault(fact => fact.Key == RuleOutcome.DifferingKey).Value;
+        var write = run.Spans.LastOrDefault(span => key is not null && span.Invoke.Key == key
+            && span is { Invoke.F: not Functions.Read, Outcome: not Outcome.Fail, Completion: not null });
+        if (write is not { Invoke: var sent, Completion.TimeNs: var endNs })
+            return null;
+        var then = new IncidentStory(run, cluster, [new(First.Part, sent.TimeNs, endNs, sent.Node)], decisiveNs: null);
+        return InOrder([.. then.Faults(), .. then.Elections(), (endNs, $"{sent.Node ?? "the cluster"} {Answered(write)}")])
+            .Append("That was the last write of this key. The replicas may have diverged at any time since.");
     }
 
     /// <summary>The moments that matter: when all was still right, when the cause acted, and when the failure showed.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Faults.Paced;
@@ -34,7 +35,8 @@ internal sealed class ReplicaCheck(
     private readonly List<(string Node, string When, string How)> _examined = [];
     private readonly List<string> _rounds = [];
     private readonly SortedSet<string> _withoutDigest = new(StringComparer.Ordinal);
-    private string? _keyDifference, _digestDifference, _digestProblem;
+    private KeyDifference? _keyDifference;
+    private string? _digestDifference, _digestProblem;
 
     /// <summary>Whether there is a way to examine every node, and not only those that lead anyway.</summary>
     private bool _canExamineAll;
@@ -50,6 +52,8 @@ internal sealed class ReplicaCheck(
             var facts = _examined.OrderBy(each => each.Node, StringComparer.Ordinal)
                 .GroupBy(each => $"{each.Node} {each.When}", each => each.How)
                 .Select(ways => KeyValuePair.Create(ways.Key, string.Join("; ", ways)));
+            if (_keyDifference is { Key: var key })
+                facts = facts.Append(new(RuleOutcome.DifferingKey, key));
             var (validity, summary) = Judge();
             summary += _digestProblem is null ? "" : $"; the digest was ignored, because {_digestProblem}";
             return new Verdict(Name, validity, summary) { Facts = [.. facts] };
@@ -101,7 +105,7 @@ internal sealed class ReplicaCheck(
     private (Validity Validity, string Summary) Judge()
     {
         const string remedy = "to examine each replica, describe";
-        if ((_keyDifference ?? _digestDifference) is { } difference)
+        if ((_keyDifference?.Text ?? _digestDifference) is { } difference)
             return (Validity.Invalid, difference);
         if (_withoutDigest.Count > 0)
             return (Validity.Unknown, $"the digest of {string.Join(", ", _withoutDigest)} could not be read: check the fields of 'digest'");
@@ -236,7 +240,7 @@ internal sealed class ReplicaCheck(
                 continue;
             if (expected is null || found is null)
                 return null;
-            _keyDifference ??= $"{node} has {Shown(found)} in key {key} {when}, while clients read {Shown(expected)}";
+            _keyDifference ??= new(key, $"{node} has {Shown(found)} in key {key} {when}, while clients read {Shown(expected)}");
             return expected;
         }
     }
@@ -256,4 +260,6 @@ internal sealed class ReplicaCheck(
 
     private static string Shown(Value value) =>
         value is Value.Nil ? "nothing" : $"{value}" is { Length: > MaxShown } text ? $"{text[..MaxShown]}..." : $"{value}";
+
+    private sealed record KeyDifference(string Key, string Text);
 }
