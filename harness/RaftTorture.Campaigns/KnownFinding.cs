@@ -119,6 +119,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
             Episodes = [.. flags["--episode"].Select(Episode.Parse)],
             Rule = Rule.Find(flags["--rule"].FirstOrDefault()),
             Trial = Number("--trial"),
+            RepeatShare = isRetest || IsSaved ? 1 : ValidationSchedule.RepeatShareOfReplays,
             SnapshotThreshold = Number("--snapshot-threshold"),
             Trigger = IsSaved || Method == Campaigns.Method.Rules || Trigger is { IsTested: true } ? Trigger : null,
         };

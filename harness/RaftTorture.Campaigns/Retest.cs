@@ -86,6 +86,12 @@ public static class Retest
 
         if (replays.OtherFailures.Count > 0)
             return new(known, RetestStatus.FailingDifferently, $"Its replay now fails with {string.Join(" and ", replays.OtherFailures)}.");
+        if (replays.Passed >= needed && known is { IsSaved: false, Method: Method.Fuzz, Rate: { Runs: > 0, Failed: 0 } })
+        {
+            return new(known, RetestStatus.NotTriggered,
+                "Its replays pass, but they never failed before either, so they cannot show a fix. Run validate to search for it again.");
+        }
+
         if (replays.Passed >= needed)
         {
             var before = known.Rate is { Runs: > 0 } rate

@@ -48,8 +48,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>Shares of the budget: no known finding begins after the first, and all that still runs is ended after the second.</summary>
     private const double KnownShare = 0.5, Overtime = 1.03;
 
-    /// <summary>The share in which a finding of a real-time run gets further replays after its first. The methods need the rest.</summary>
+    /// <summary>The share in which a known finding gets further replays after its first. The methods need the rest.</summary>
     private const double FurtherReplayShare = 0.2;
+
+    /// <summary>The same, as a share of the time limit of a sweep of replays.</summary>
+    internal const double RepeatShareOfReplays = FurtherReplayShare / KnownShare;
 
     private const double ShrinkShare = 0.2;
 

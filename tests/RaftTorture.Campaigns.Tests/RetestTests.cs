@@ -138,6 +138,29 @@ public class RetestTests : ValidationFixture
     }
 
     [Test]
+    public async Task A_new_bug_does_not_take_over_the_id_of_an_open_finding_of_this_version()
+    {
+        var open = Seen(Broad) with { Trigger = new(TriggerClass.LeaderChange, IsTested: false) };
+        Campaign = Expecting(Broad);
+        await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, open) : null);
+
+        var outcome = await ValidateAsync(each => each.Method != Method.Fuzz ? null
+            : each.Known is null ? Found(each, Lost) : Replayed(each, new(Broad, Passed: 0)));
+
+        Assert.That((outcome.Validity, LifeOf(Lost.Id).Stage, LifeOf(Broad).Stage), Is.EqualTo(
+            (Validity.Invalid, FindingTrend.New, FindingTrend.NotTried)));
+    }
+
+    [TestCase(0, RetestStatus.NotTriggered)]
+    [TestCase(1, RetestStatus.Fixed)]
+    public void Only_a_replay_that_has_failed_before_can_show_a_fix(int failures, RetestStatus status)
+    {
+        var known = new KnownFinding("netns", "my.yaml", Lost.Id, 1) { Method = Method.Fuzz, Rate = new(failures, 3), PassesLeft = 17 };
+
+        Assert.That(Retest.Decide(known, new(Lost.Id, Passed: 17), seen: null).Status, Is.EqualTo(status));
+    }
+
+    [Test]
     public async Task A_search_does_not_compare_its_failures_with_an_expected_finding_that_is_fixed()
     {
         Campaign = Expecting(Lost.Id, Other.Id);

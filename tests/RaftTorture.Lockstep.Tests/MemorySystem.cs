@@ -65,6 +65,8 @@ internal sealed record MemorySystem(string Name)
 
     public int BatchEntries { get; init; } = 100;
 
+    public int BatchBytes { get; init; } = 1 << 20;
+
     public bool HasNoOp { get; init; } = true;
 
     /// <summary>Answers to writes and the applied index wait for a timer; 0 for none.</summary>
@@ -332,6 +334,7 @@ internal sealed record MemorySystem(string Name)
         ElectionTimeoutMinMs = StepsDownLate ? 3000 : 300, // The clock of a node that does not lead then runs ten times as fast.
         ElectionTimeoutMaxMs = StepsDownLate ? 6000 : 600,
         MaxEntriesPerAppend = BatchEntries,
+        MaxBytesPerAppend = BatchBytes,
         NoOpOnElection = HasNoOp,
         PreVote = HasPreVotes,
         CheckQuorum = StepsDown,

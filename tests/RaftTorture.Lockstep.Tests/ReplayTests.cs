@@ -14,6 +14,8 @@ internal sealed class ReplayTests
     private static readonly Plan Three = new() { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
     private static readonly MemorySystem Buggy = Plain with { SkipsElectionsAfterPowerCut = true };
 
+    private static IEnumerable<string> RuleNames => Rule.All.Select(rule => rule.Name);
+
     [Test]
     public void A_replay_fails_again_on_the_buggy_system_and_passes_on_the_fixed_one()
     {
@@ -57,7 +59,54 @@ internal sealed class ReplayTests
 
         Replay(Plain, played, Known("catch-up/behind: lost at message 2"));
 
-        Assert.That(played.Select(episode => episode[^1]), Is.EqualTo("222314"));
+        Assert.That(played.Select(episode => episode[^1]), Is.EqualTo("231422"));
+    }
+
+    [TestCase(1.0, 3)]
+    [TestCase(0.4, 1)]
+    public void A_late_replay_is_repeated_only_within_its_share_of_the_time(double share, int passes) =>
+        Assert.That(Replay(Plain, Known(PowerCut) with { RepeatShare = share }).Single().Passed, Is.EqualTo(passes));
+
+    [Test]
+    public void A_neighbour_that_was_cut_short_was_not_tried()
+    {
+        var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: [Known("catch-up/behind: lost at message 1")]);
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
+
+        search.Next(0)!.Add(new TrialEnd(new Verdict("run", Validity.Unknown, ""), WhyStopped: "the time limit was reached"));
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure());
+
+        Assert.That(search.ReplayResults.Single().Passed, Is.Zero);
+    }
+
+    [TestCase(2, 3)]
+    [TestCase(4, 0)]
+    public void A_fault_that_no_longer_fires_at_its_step_is_replayed_at_a_neighbour_where_it_does(int firesAt, int passes)
+    {
+        var replay = new EpisodeReplay([Known("catch-up/behind: torn-gap at disk 1")]);
+
+        while (replay.WantsTrial(0) && replay.Begin() is ([var episode], var isNeighbour))
+            replay.End(isNeighbour, [new(episode, episode.Accidents[0].Step.Number == firesAt ? null : "no write was torn")], [], null);
+
+        Assert.That(replay.Results(new([])).Single().Passed, Is.EqualTo(passes));
+    }
+
+    [Test]
+    public void A_scenario_that_the_design_rules_out_needs_nothing_more_and_counts_as_a_replay()
+    {
+        var (rule, system) = (Rule.Find("figure-8")!, Plain with { BatchEntries = 1000, BatchBytes = 8 << 20 });
+        var (search, states) = (new RuleSearch(Three, [rule]), new List<RuleState>());
+        var retest = new RuleSearch(Three, [rule], replays: [new("inversion", Passes: 5) { Rule = rule, Trial = 3 }]);
+
+        MemoryCluster.Sweep(retest, _ => system, Plain.Measure());
+        MemoryCluster.Sweep(search, _ => system, Plain.Measure(), (_, _) =>
+        {
+            states.Add(search.Tallies[0].Outcome!.State);
+            return states.Count == rule.Variants;
+        });
+
+        Assert.That(states, Is.EqualTo([.. Enumerable.Repeat(RuleState.NotTested, rule.Variants - 1), RuleState.Untestable]));
+        Assert.That((search.Ledger.OpenSubjects().Count(), retest.ReplayResults.Single().Passed), Is.EqualTo((0, 5)));
     }
 
     [Test]
@@ -89,6 +138,18 @@ internal sealed class ReplayTests
         MemoryCluster.Sweep(search, _ => system, Plain.Measure());
 
         Assert.That(search.ReplayResults.Select(result => (result.FailedAgainAs, result.Passed)), Is.EqualTo([(failedAs, passes)]));
+    }
+
+    [TestCaseSource(nameof(RuleNames))]
+    public void A_finding_in_any_variant_of_a_rule_can_be_shown_to_be_fixed(string name)
+    {
+        var rule = Rule.Find(name)!;
+        Replay[] known = [.. Enumerable.Range(0, rule.Variants).Select(n => new Replay($"{n}", Passes: 1) { Rule = rule, Trial = n })];
+        var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [rule], replays: known);
+
+        MemoryCluster.Sweep(search, _ => Plain, Plain.Measure());
+
+        Assert.That(search.ReplayResults.Where(each => each.Passed == 0).Select(each => (each.Id, each.WhyNotTriggered)), Is.Empty);
     }
 
     [TestCase("E01", "durable-vote", TriggerClass.Restart)]

@@ -36,12 +36,12 @@ internal sealed class Chains(Conductor c)
     /// <returns>Whether it has.</returns>
     public bool TryExtend(Member leader, Member[] followers, int count, int bytes = 0, double elections = Habits.LongestTimeout)
     {
-        c.Awaited = $"{leader} to commit {count} writes";
         var (width, rounds) = (Math.Min(count, Count), Math.Clamp(c.Abilities.MaxOpenRequests / (Count + 1), 1, MaxRounds));
         for (var (done, failures) = (0, 0); done < count;)
         {
             if (failures > 1 || !TryResume(leader, followers, elections))
                 return false;
+            c.Awaited = $"{leader} to commit {count} writes";
             var links = new List<Request>();
             for (var round = 0; round < rounds && done + links.Count < count; round++)
                 links.AddRange(SendRound(leader, width, bytes, isLast: done + links.Count + width >= count));

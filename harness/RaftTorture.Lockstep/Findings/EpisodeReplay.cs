@@ -20,6 +20,11 @@ internal sealed class EpisodeReplay
     private int _passed, _missed, _running, _runningNeighbours;
     private string? _whyNot, _whyKilled;
 
+    /// <summary>The first neighbour in which every fault fired. It takes over if the faults never fire at their own steps.</summary>
+    private ImmutableArray<Episode>? _firingNeighbour;
+
+    private bool _hasShifted;
+
     /// <param name="known">They have the same episodes.</param>
     public EpisodeReplay(IReadOnlyList<Replay> known)
     {
@@ -41,17 +46,23 @@ internal sealed class EpisodeReplay
     /// <summary>The number of episodes that it takes to show that it is fixed.</summary>
     public int Cost => (_wanted + _neighbours.Count) * _episodes.Length;
 
-    public bool WantsTrial => !HasFailed && _missed < MaxMisses + _passed && (_passed + _running < _wanted || _neighbours.Count > 0);
-
     private bool HasFailed => _failures.Exists(each => !each.IsNeighbour || Known.Any(known => IsSame(known, each.Finding.First)));
 
     /// <summary>Whether a failure has the symptom of a known finding. An id of an earlier version has no separate symptom.</summary>
     public static bool IsSame(Replay known, EpisodeFailure failure) =>
         (Triggers.ParseId(known.Id)?.Symptom ?? known.Id) == failure.Symptom || failure.Observed.FormerIds.Contains(known.Id);
 
+    /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
+    public bool WantsTrial(double elapsedShare)
+    {
+        var wanted = Known.Any(each => elapsedShare <= each.RepeatShare) ? _wanted : 1;
+        return !HasFailed && (_neighbours.Count > 0 || (_missed < MaxMisses + _passed && _passed + _running < wanted));
+    }
+
     public (ImmutableArray<Episode> Episodes, bool IsNeighbour) Begin()
     {
-        var isNeighbour = _passed + _running >= _wanted;
+        // No pass counts before the neighbours were tried. So they come early, in case the time is up before the last repeat.
+        var isNeighbour = Trials > 0 && _neighbours.Count > 0;
         Trials++;
         (_running, _runningNeighbours) = (_running + (isNeighbour ? 0 : 1), _runningNeighbours + (isNeighbour ? 1 : 0));
         return (isNeighbour ? _neighbours.Dequeue() : _episodes, isNeighbour);
@@ -64,17 +75,19 @@ internal sealed class EpisodeReplay
         (_running, _runningNeighbours) = (_running - (isNeighbour ? 0 : 1), _runningNeighbours - (isNeighbour ? 1 : 0));
         _failures.AddRange(failures.Select(finding => (finding, isNeighbour)));
         _whyKilled = abilities is { WhyNoPowerCut: not null } ? Replay.WhyKillIsNotEnough(abilities) : _whyKilled;
-        if (isNeighbour || failures.Count > 0)
+        if (failures.Count > 0)
             return;
-        if (outcomes.Count == _episodes.Length && outcomes.All(outcome => outcome.WhyNot is null))
-        {
+        var hasPassed = outcomes.Count == _episodes.Length && outcomes.All(outcome => outcome.WhyNot is null);
+        if (isNeighbour && hasPassed)
+            _firingNeighbour ??= [.. outcomes.Select(outcome => outcome.Episode)];
+        else if (hasPassed)
             _passed++;
-            return;
-        }
+        else if (!isNeighbour)
+            Miss(outcomes);
 
-        (_missed, _whyNot) = (_missed + 1, outcomes.Select(outcome => outcome.WhyNot).OfType<string>().FirstOrDefault() ?? _whyNot);
-        if (_passed == 0 && outcomes.Count == _episodes.Length)
-            _episodes = [.. outcomes.Select(outcome => outcome.Episode.AtNearest(outcome.Steps) ?? outcome.Episode)];
+        // The step may still exist and be another call now, at which the fault has no effect.
+        if (_passed == 0 && _missed >= MaxMisses && !_hasShifted && _firingNeighbour is { } shifted)
+            (_episodes, _missed, _hasShifted) = (shifted, 0, true);
     }
 
     /// <summary>Passes count only when the neighbouring steps have been tried too.</summary>
@@ -95,4 +108,11 @@ internal sealed class EpisodeReplay
             ],
             WhyNotTriggered = whyNot ?? _whyNot,
         };
+
+    private void Miss(IReadOnlyList<EpisodeOutcome> outcomes)
+    {
+        (_missed, _whyNot) = (_missed + 1, outcomes.Select(outcome => outcome.WhyNot).OfType<string>().FirstOrDefault() ?? _whyNot);
+        if (_passed == 0 && !_hasShifted && outcomes.Count == _episodes.Length)
+            _episodes = [.. outcomes.Select(outcome => outcome.Episode.AtNearest(outcome.Steps) ?? outcome.Episode)];
+    }
 }

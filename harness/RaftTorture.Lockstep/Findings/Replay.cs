@@ -19,6 +19,9 @@ internal sealed record Replay(string Id, int Passes)
     /// <summary>Null for that of the sweep.</summary>
     public int? SnapshotThreshold { get; init; }
 
+    /// <summary>After this share of the sweep's time limit, episodes that have passed once are not repeated.</summary>
+    public double RepeatShare { get; init; } = 1;
+
     /// <summary>Null if it was never explained. A failure of its replay is explained then.</summary>
     public TriggerEvidence? Trigger { get; init; }
 

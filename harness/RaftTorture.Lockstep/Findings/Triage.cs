@@ -27,6 +27,10 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     /// <summary>Whether a failure waits for its first or next replay.</summary>
     public bool HasBacklog => Unfinished.Any(finding => !finding.IsRunning);
 
+    /// <summary>Whether a failure needs no further replay. A second crash with the same error waits for those of the first.</summary>
+    public bool HasSettledFinding =>
+        _all.Exists(finding => finding.IsDone && !(finding.IsCrash && Unfinished.Any(other => other.Symptom == finding.Symptom)));
+
     private IEnumerable<Finding> Unfinished => _all.Where(finding => !finding.IsDone);
 
     /// <param name="known">What is known of it because it is the replay of an explained finding; otherwise null.</param>

@@ -49,7 +49,7 @@ internal sealed class FuzzSearch(
         .. _entries.Select(each => each.Failure is { } failure ? EntryOf(each.Entry, failure) : each.Entry),
     ]);
 
-    public override bool HasFinding => Triage.All.Any(finding => finding.IsDone);
+    public override bool HasFinding => Triage.HasSettledFinding;
 
     public override IEnumerable<string> KeptTrials =>
         Triage.Kept.Select(finding => finding.Failure.Trial).Union(_unresolved.Values.Select(each => each.Trial));
@@ -76,7 +76,7 @@ internal sealed class FuzzSearch(
             return Create("shrink", attempt, ended => EndAttempt(finding, attempt, ended), finding.First.SnapshotThreshold);
         }
 
-        if (_replays.Where(each => each.WantsTrial).MinBy(each => (each.Trials, each.Cost)) is { } replay)
+        if (_replays.Where(each => each.WantsTrial(elapsedShare)).MinBy(each => (each.Trials, each.Cost)) is { } replay)
         {
             var (known, isNeighbour) = replay.Begin();
             return Create("replay", new(known), ended => EndReplay(replay, isNeighbour, ended), replay.Known[0].SnapshotThreshold);
@@ -208,6 +208,8 @@ internal sealed class FuzzSearch(
 
     private void EndReplay(EpisodeReplay replay, bool isNeighbour, EndedTrial ended)
     {
+        if (isNeighbour && ended is { IsCutShort: true, Failures: [] })
+            return; // It stays open, so that the passes do not count without it.
         var findings = ended.Failures.Select(failure => Record(
             failure, replay.Known.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure) && known.Trigger is not null)?.Trigger));
         replay.End(isNeighbour, ended.Outcomes, [.. findings], ended.Abilities);

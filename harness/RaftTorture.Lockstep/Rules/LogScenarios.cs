@@ -118,9 +118,17 @@ internal static class LogScenarios
 
         // A request may have been refused. But if the last ones did not hold all the entries, the follower had taken the others before.
         var allBytes = c.Clients.WireBytes(entries, bytes);
-        trial.Observe(
-            lastBytes < allBytes && earlierBytes + lastBytes >= allBytes,
-            $"{first} had time and a reply for {(count == 1 ? "an entry" : "entries")} of an earlier term, and applied nothing");
+        if (lastBytes >= allBytes && first.Applied - applied > count)
+        {
+            trial.RuleOut("a leader that replicates old entries by themselves, but this one sends them all with its no-op entry");
+        }
+        else
+        {
+            trial.Observe(
+                lastBytes < allBytes && earlierBytes + lastBytes >= allBytes,
+                $"{first} had time and a reply for {(count == 1 ? "an entry" : "entries")} of an earlier term, and applied nothing");
+        }
+
         var isCommitted = first.Applied != applied;
         if (c.TryElect(rival, [voter], 6))
         {

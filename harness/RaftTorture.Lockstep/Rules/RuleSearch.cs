@@ -55,7 +55,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         {
             FailedAgainAs = same.FirstOrDefault(),
             OtherFailures = [.. failures.Select(each => each.Failure.Id).Except(same)],
-            WhyNotTriggered = whyKilled ?? (tally.Outcome is { State: < RuleState.Held } outcome ? outcome.Why : null),
+            WhyNotTriggered = whyKilled ?? (tally.OutcomeOf(known.Trial) is { State: < RuleState.Held } outcome ? outcome.Why : null),
         };
 
     /// <summary>The trial that failed, or the last one that was not built; null if there is none.</summary>

@@ -76,8 +76,12 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>
     /// How often the variant of a trial has passed. If the trial is not known, all variants count once the rule has held.
     /// </summary>
-    public int PassesOf(int? trial) =>
-        trial is { } number ? StandInOf(VariantOf(new(number))).Built : Outcome?.State == RuleState.Held ? PassedTrials : 0;
+    public int PassesOf(int? trial) => trial is { } number ? StandInOf(VariantOf(new(number))).Passes
+        : Outcome is { State: RuleState.Held } or { IsRuledOut: true } ? _variants.Sum(variant => variant.Passes)
+        : 0;
+
+    /// <summary>The best outcome of the variant of a trial, or that of the rule if there is none.</summary>
+    public RuleOutcome? OutcomeOf(int? trial) => (trial is { } number ? VariantOf(new(number)).Outcome : null) ?? Outcome;
 
     /// <summary>The trial that is most wanted, with its rank among those of all rules; null if none is.</summary>
     /// <param name="elapsedShare">The share of the sweep's time limit that has passed.</param>
@@ -132,6 +136,7 @@ internal sealed class RuleTally(Rule rule)
         variant.Running--;
         variant.Built += outcome.State == RuleState.Held ? 1 : 0;
         variant.Untestable += outcome.State == RuleState.Untestable || outcome.HasCrashed ? 1 : 0;
+        variant.RuledOut += outcome.IsRuledOut ? 1 : 0;
         variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
         variant.Unresolved += outcome.IsUnresolved ? 1 : 0;
         foreach (var resolved in _variants.Where(each => each.Case == variant.Case && outcome.State == RuleState.Held))
@@ -165,13 +170,13 @@ internal sealed class RuleTally(Rule rule)
     private Variant VariantOf(TrialChoice choice) => _variants[choice.Number % rule.Variants];
 
     /// <summary>A fix can make another guess of a case the one that works.</summary>
-    private Variant StandInOf(Variant failed) => failed.Built == 0 && failed.Attempts - failed.Running >= MaxAttempts
+    private Variant StandInOf(Variant failed) => failed.Passes == 0 && failed.Attempts - failed.Running >= MaxAttempts
         ? Array.Find(_variants, each => each.Case == failed.Case && each.Built > 0) ?? failed
         : failed;
 
     private bool LacksPasses(Variant variant) =>
-        _failure is null && variant.Untestable < FewAttempts && variant.Attempts < MaxAttempts * (variant.Built + 1)
-        && variant.Built + variant.Running < _variants.Where(each => StandInOf(each) == variant).Sum(each => each.Wanted);
+        _failure is null && variant.Untestable - variant.RuledOut < FewAttempts && variant.Attempts < MaxAttempts * (variant.Passes + 1)
+        && variant.Passes + variant.Running < _variants.Where(each => StandInOf(each) == variant).Sum(each => each.Wanted);
 
     /// <summary>Each case comes first, then further guesses and attempts of those that were not built, and repetitions last.</summary>
     private int? RankOf(Variant variant, int maxAttempts)
@@ -179,7 +184,11 @@ internal sealed class RuleTally(Rule rule)
         var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
         if (LacksPasses(variant))
             return variant.Attempts;
-        if (ofCase.Any(each => each.Running > 0 || each.HasFailed))
+
+        // Guesses take turns, because one is enough. To rule a situation out takes all of them, and to replay it only its own.
+        var ruledOut = Array.FindAll(ofCase, each => each.RuledOut > 0);
+        var mustWait = ruledOut is [] ? ofCase.Any(each => each.Running > 0) : variant.Running > 0;
+        if (mustWait || ofCase.Any(each => each.HasFailed) || ruledOut.Any(each => each.Wanted > 0))
             return null;
         if (variant.Untestable >= FewAttempts || variant.Unresolved > FewAttempts || variant.Attempts >= maxAttempts)
             return null;
@@ -203,7 +212,7 @@ internal sealed class RuleTally(Rule rule)
     private RuleOutcome? WithoutFailure()
     {
         var cases = _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case!)
-            .Select(same => (Name: same.Key, Outcome: BestOf([.. same.Select(variant => variant.Outcome).OfType<RuleOutcome>()])))
+            .Select(same => (Name: same.Key, Outcome: BestOf([.. same.Select(variant => variant.Outcome)])))
             .ToList();
         if (cases.All(each => each.Outcome is null))
             return null;
@@ -220,10 +229,13 @@ internal sealed class RuleTally(Rule rule)
         return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. Held: {string.Join("; ", held)}" };
 
         // A guess that was not built may be the right one, although another guess has found something missing.
-        static RuleOutcome? BestOf(RuleOutcome[] guesses) =>
-            guesses.FirstOrDefault(each => each.State == RuleState.Held)
-            ?? guesses.FirstOrDefault(each => each.State == RuleState.NotTested)
-            ?? guesses.LastOrDefault();
+        // A design may prevent the situation only at some sizes, so that must be seen in every guess.
+        static RuleOutcome? BestOf(RuleOutcome?[] guesses) =>
+            guesses.FirstOrDefault(each => each?.State == RuleState.Held)
+            ?? guesses.FirstOrDefault(each => each?.State == RuleState.NotTested)
+            ?? (guesses.Contains(null) && guesses.Any(each => each is { IsRuledOut: true })
+                ? new RuleOutcome(RuleState.NotTested, "not all of its variants had a trial")
+                : guesses.LastOrDefault(each => each is not null));
     }
 
     private class Attempted
@@ -240,6 +252,11 @@ internal sealed class RuleTally(Rule rule)
         public string? Case => name;
 
         public int Built { get; set; }
+
+        public int RuledOut { get; set; }
+
+        /// <summary>The trials that count for a replay. They ran the whole scenario, and nothing failed.</summary>
+        public int Passes => Built + RuledOut;
 
         /// <summary>How many passes the replay of a known failure needs.</summary>
         public int Wanted { get; set; }

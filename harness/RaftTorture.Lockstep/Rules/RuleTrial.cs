@@ -10,7 +10,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
 {
     private readonly int _number = plan.Trial ?? 0;
     private readonly List<string> _observations = [], _controls = [];
-    private string? _missing;
+    private string? _missing, _ruledOut;
 
     /// <summary>All nodes at the start of the scenario, the leader first.</summary>
     public Member[] Nodes { get; private set; } = [];
@@ -40,6 +40,10 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         _observations.Add(sentence);
         _missing ??= isSeen ? null : $"not seen: {sentence}{Conductor.Clients.LastError}";
     }
+
+    /// <summary>States that the system's design was seen to prevent the situation. The scenario still runs to its end.</summary>
+    /// <param name="prerequisite">What the rule needs, and what the system does instead.</param>
+    public void RuleOut(string prerequisite) => _ruledOut = $"needs {prerequisite}";
 
     /// <summary>States that the system does what the rule allows. Otherwise it may have refused the rest for any other reason.</summary>
     public void Control(bool succeeds, string sentence)
@@ -73,7 +77,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         c.BeginScenario();
         c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         var built = Build();
-        Situation = built.IsSetUp ? null : built;
+        Situation = built.IsSetUp || built.IsRuledOut ? null : built;
         var gap = Audit.Run(c);
         Situation ??= gap is null ? built : NotSetUp(WithConnections($"in the audit, {gap}"));
     }
@@ -86,18 +90,25 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             if (isBaseline)
                 return new(IsSetUp: true, $"built without {rule.DecisiveMove}");
             NotBuiltException.Require(_missing is null, _missing ?? "");
-            NotBuiltException.Require(_observations.Count > 0 && _controls.Count > 0, "the scenario has no observation, or no control");
+            if (_ruledOut is not null)
+                return Untestable(_ruledOut) with { IsRuledOut = true };
+
+            // An optional variant does not decide its rule, so it needs no control. It must be able to pass as the replay of a finding.
+            var hasControl = _controls.Count > 0 || rule.Cases[_number % rule.Variants] is null;
+            NotBuiltException.Require(_observations.Count > 0 && hasControl, "the scenario has no observation, or no control");
             var isKilled = rule.RestartsNodes && !Conductor.CutsPower;
             var kill = isKilled ? ". A kill stood in for the power cut, so a missing fsync would not show" : "";
-            var evidence = $"{string.Join("; ", _observations)}. Control: {string.Join("; ", _controls)}{kill}";
+            var evidence = $"{string.Join("; ", _observations)}. Control: {string.Join("; ", _controls.DefaultIfEmpty("none"))}{kill}";
             return new(IsSetUp: true, evidence);
         }
         catch (NotBuiltException failed)
         {
             if (failed.Message == _missing)
                 return NotSetUp(_missing);
+            if (failed.IsNeed)
+                return Untestable(failed.Message); // A prerequisite is no event, and would mislead in the timeline of a finding.
             Conductor.Say($"The scenario ends here: {failed.Message}.");
-            return failed.IsNeed ? Untestable(failed.Message) : NotSetUp(failed.Message + Conductor.Clients.LastError);
+            return NotSetUp(failed.Message + Conductor.Clients.LastError);
         }
     }
 }
