@@ -53,6 +53,29 @@ public sealed class GitHubActionTests
     }
 
     [Test]
+    public void Under_a_sudo_that_clears_the_environment_the_tool_gets_all_variables_and_none_is_an_argument()
+    {
+        File.WriteAllText(Path.Combine(_runner.FullName, "sudo"), """
+            #!/bin/bash
+            echo "$*" >> sudo.log
+            while [[ $1 == -* ]]; do shift; done
+            exec env -i PATH=/usr/bin:/bin "$@"
+            """);
+        File.WriteAllText(Path.Combine(_runner.FullName, "tool"), """
+            #!/bin/sh
+            mkdir "$RAFTTORTURE_STORE" && printf '%s|%s' "${PATH%%:*}" "$TOKEN" > "$GITHUB_STEP_SUMMARY"
+            """);
+
+        var (exitCode, outputs) = Run(
+            "install -D sudo bin/sudo; install -D tool raft-torture-tool/raft-torture",
+            """PATH=bin:$PATH AS_ROOT=true GITHUB_STEP_SUMMARY=summary TOKEN=$'hidden "a"\n$(id)' ARGUMENTS=rules step run""");
+
+        Assert.That((exitCode, outputs), Is.EqualTo((0, "verdict=valid\n")));
+        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "summary")), Is.EqualTo("bin|hidden \"a\"\n$(id)"));
+        Assert.That(File.ReadAllText(Path.Combine(_runner.FullName, "sudo.log")), Does.Contain("rules").And.Not.Contain("hidden"));
+    }
+
+    [Test]
     public void A_step_finds_its_trend_again_the_next_night_and_shares_it_with_no_other()
     {
         string[] night =
