@@ -39,7 +39,7 @@ public sealed class RetestCommand
     {
         var flags = new RetestCommand();
         var common = flags._options.Campaign;
-        common.Jobs.Description = "At most so many clusters at once. Default: two more than the processors.";
+        common.Jobs.Description = "At most so many clusters at once. Default: two more than the processors, if memory allows.";
         common.Trend.Description = "The trend file of the validations. Default: the one in the store.";
         var command = new DocumentedCommand("retest", "Replay the findings of earlier validations, and say of each whether it is fixed.")
         {

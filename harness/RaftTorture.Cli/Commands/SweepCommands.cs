@@ -58,7 +58,7 @@ public static class SweepCommands
         PlanOption[] options = [.. PlanOptions.Create().Where(option => flags.Any(each => each.Flag == option.Option.Name))];
         var seed = new Option<long?>("--seed") { HelpName = "N", Description = $"{seedDescription} Default: 1." };
         var (store, jobs) = (CommonOptions.Store(), CommonOptions.Jobs());
-        jobs.Description = "At most so many trials at once. Default: two more than the processors.";
+        jobs.Description = "At most so many trials at once. Default: two more than the processors, if memory allows.";
         var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
         var system = AddSystemArgument(command);
         command.Add("Options", flags.Select(each => Find(each.Flag)));

@@ -37,7 +37,7 @@ public sealed class ValidateCommand
         var flags = new ValidateCommand();
         var common = flags._options.Campaign;
         common.Jobs.Description = "At most so many methods at once, and so many clusters within rules or fuzz. "
-            + "Default: one of these two, beside a run in real time for every two processors.";
+            + "Default: one of these two, beside a run in real time for every two processors, if memory allows.";
         var command = new DocumentedCommand(
             "validate",
             "Test a Raft against the rules of the paper and under faults, and give one answer. "

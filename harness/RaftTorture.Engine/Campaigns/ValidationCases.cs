@@ -25,8 +25,8 @@ public sealed class ValidationCases(
     /// <summary>The system is measured once. A resumed validation may be on another machine, and measures it again.</summary>
     private volatile Habits? _habits;
 
-    /// <summary>One sweep, and a paced run for every two cores. Fewer while the runs are late.</summary>
-    public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + Math.Max(1, Environment.ProcessorCount / 2)), _ => { });
+    /// <summary>One sweep, and as many paced runs as fit beside it. Fewer while the runs are late.</summary>
+    public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + MachineCapacity.Read().RunsBesideLockstep), _ => { });
 
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>
     public ICaseRunner? Shrinker { get; init; }

@@ -18,8 +18,6 @@ public sealed class JobPool(int? jobs, Action<string> report)
     /// <summary>Runs that only wait still need memory, ports and the disk.</summary>
     private const int MaxJobsPerCore = 4;
 
-    private const long BytesPerJob = 1L << 30;
-
     private readonly HashSet<string> _measured = [];
     private int _maxJobs = jobs ?? int.MaxValue;
 
@@ -31,7 +29,7 @@ public sealed class JobPool(int? jobs, Action<string> report)
 
     internal int Cores { get; init; } = Environment.ProcessorCount;
 
-    internal long MemoryBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+    internal long MemoryBytes { get; init; } = MachineCapacity.Read().AvailableBytes;
 
     /// <summary>Starts a measurement. The result returns the mean number of cores that were used since.</summary>
     internal Func<Func<double>> MeasureCores { get; init; } = () =>
@@ -143,7 +141,7 @@ public sealed class JobPool(int? jobs, Action<string> report)
 
     private void Size(string kind, double usedCores)
     {
-        var carried = Math.Min(Cores * Math.Min(Utilization / usedCores, MaxJobsPerCore), MemoryBytes / BytesPerJob);
+        var carried = Math.Min(Cores * Math.Min(Utilization / usedCores, MaxJobsPerCore), MemoryBytes / MachineCapacity.BytesPerRun);
         _maxJobs = Math.Clamp((int)carried, 1, _maxJobs);
         Limit = _measured.Count == 0 ? _maxJobs : Math.Min(Limit, _maxJobs);
         _measured.Add(kind);

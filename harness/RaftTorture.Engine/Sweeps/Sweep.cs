@@ -2,6 +2,7 @@ using System.Diagnostics;
 using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Engine.Artifacts;
+using RaftTorture.Engine.Jobs;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Summaries;
@@ -9,6 +10,7 @@ using RaftTorture.Running;
 using RaftTorture.Running.Files;
 using RaftTorture.Running.Lockstep;
 using RaftTorture.Scenarios.Plans;
+using RaftTorture.Worlds.Lockstep;
 
 namespace RaftTorture.Engine.Sweeps;
 
@@ -42,7 +44,7 @@ public abstract class Sweep
         _directory = new(CreateDirectory);
     }
 
-    /// <summary>How many trials run at once; null for two more than the processors.</summary>
+    /// <summary>How many trials run at once, up to 256; null for two more than the processors, or fewer if memory is short.</summary>
     public int? Jobs { get; set; }
 
     /// <summary>Receives a line about the progress after each trial.</summary>
@@ -135,8 +137,9 @@ public abstract class Sweep
         Search.Enter = Enter;
         if (Habits.IsMeasured)
             _measured.SetResult();
+        var jobs = Math.Min(Jobs ?? MachineCapacity.Read().LockstepClusters, SubnetPool.Size);
         var first = Task.Run(WorkAsync, CancellationToken.None);
-        var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : (Jobs ?? Environment.ProcessorCount + 2) - 1;
+        var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : jobs - 1;
         await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
         if (!Habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };

@@ -38,8 +38,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             return;
         var at = new IPEndPoint(node.Address, port);
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        if (loop.Listen(socket, at, client => Accept(node, at, client)) is { } listener)
-            _listeners[(node, port)] = listener;
+        _listeners[(node, port)] = loop.Listen(socket, at, client => Accept(node, at, client));
     }
 
     public void Close(SteppedNode node)

@@ -36,10 +36,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (!_tcpPorts.Add(port))
             return;
         foreach (var node in nodes)
-        {
-            if (loop.Listen(CreateSocket(node), new IPEndPoint(IPAddress.Any, port), socket => Accept(node, socket)) is { } listener)
-                _listeners.Add(listener);
-        }
+            _listeners.Add(loop.Listen(CreateSocket(node), new IPEndPoint(IPAddress.Any, port), socket => Accept(node, socket)));
     }
 
     /// <inheritdoc cref="ISteppedNodes.LimitBuffers"/>

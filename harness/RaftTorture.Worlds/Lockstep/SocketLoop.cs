@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RaftTorture.Linux;
 using RaftTorture.Linux.Ports;
 
 namespace RaftTorture.Worlds.Lockstep;
@@ -13,6 +14,7 @@ internal sealed class SocketLoop : IDisposable
     /// <summary>The addresses at which the last connection has timed out.</summary>
     private readonly HashSet<IPEndPoint> _fullBacklogs = [];
 
+    private readonly HashSet<Socket> _listeners = [];
     private readonly Dictionary<Socket, Action?> _readers = [];
     private readonly Dictionary<Socket, Action> _writers = [];
     private readonly Epoll _epoll = new();
@@ -51,24 +53,28 @@ internal sealed class SocketLoop : IDisposable
         _readers.Remove(socket);
         _writers.Remove(socket);
         Update(socket);
+        // A child process has a copy of each socket between fork and exec. Only a shutdown frees the address in spite of that.
+        if (_listeners.Remove(socket))
+            socket.Shutdown(SocketShutdown.Both);
         socket.Dispose();
     }
 
-    /// <summary>Listens on a new socket, unless its address is in use.</summary>
-    /// <returns>Null if it is.</returns>
-    public Socket? Listen(Socket socket, IPEndPoint address, Action<Socket> accepted)
+    /// <summary>Listens on a new socket.</summary>
+    /// <exception cref="KernelException">The address is taken, so its traffic would reach someone else.</exception>
+    public Socket Listen(Socket socket, IPEndPoint address, Action<Socket> accepted)
     {
         try
         {
             socket.Bind(address);
             socket.Listen(1024);
         }
-        catch (SocketException)
+        catch (SocketException failed)
         {
             socket.Dispose();
-            return null;
+            throw new KernelException($"the harness cannot listen on {address}: {failed.Message}");
         }
 
+        _listeners.Add(socket);
         Watch(socket, () => accepted(socket.Accept()));
         return socket;
     }

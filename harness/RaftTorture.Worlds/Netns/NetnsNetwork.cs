@@ -45,6 +45,8 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
     private const string Subnet = "198.18.100";
     private const int FirstAddress = 11;
 
+    private static readonly IPAddress BridgeAddress = IPAddress.Parse($"{Subnet}.1");
+
     private readonly Dictionary<string, TemporaryNetNamespace> _namespaces = [];
     private bool _isWhole;
 
@@ -80,8 +82,8 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
     private static string[] BridgeLines() =>
     [
         "link set lo up",
-        $"link add {Bridge} type bridge",
-        $"addr add {Subnet}.1/24 dev {Bridge}",
+        $"link add {Bridge} address {StaticArp.MacOf(BridgeAddress)} type bridge",
+        $"addr add {BridgeAddress}/24 dev {Bridge}",
         $"link set {Bridge} up",
     ];
 
@@ -89,13 +91,16 @@ internal sealed class NetnsNetwork(IKernel kernel, IReadOnlyList<string> nodes) 
     [
         $"link add {PortOf(index)} type veth peer name eth0 netns {NamespaceOf(node)}",
         $"link set {PortOf(index)} master {Bridge} up",
+        StaticArp.Entry(Bridge, AddressOf(index)),
     ];
 
     private string[] NodeLines(int index) =>
     [
         "link set lo up",
         $"addr add {AddressOf(index)}/24 dev eth0",
-        "link set eth0 up",
+        $"link set eth0 address {StaticArp.MacOf(AddressOf(index))} up",
+        StaticArp.Entry("eth0", BridgeAddress),
+        .. Enumerable.Range(0, nodes.Count).Where(peer => peer != index).Select(peer => StaticArp.Entry("eth0", AddressOf(peer))),
     ];
 
     private static string PortOf(int index) => string.Create(CultureInfo.InvariantCulture, $"rt-v{index + 1}");

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using RaftTorture.Linux;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Lockstep;
@@ -44,6 +45,18 @@ public sealed class ClientRelaysTests
         _client?.Dispose();
         _loop?.Dispose();
         _node?.Dispose();
+    }
+
+    [Test]
+    public void An_address_of_another_cluster_is_an_error_until_that_cluster_closes_it()
+    {
+        var (other, port) = (new ClientRelays(_loop, IPAddress.Loopback), ((IPEndPoint)_client.RemoteEndPoint!).Port);
+
+        Assert.That(() => other.Open(_node, port), Throws.TypeOf<KernelException>());
+        _relays.Close(_node);
+        other.Open(_node, port);
+
+        Assert.That(other.IsOpen(_node, port), Is.True);
     }
 
     [Test]
