@@ -188,6 +188,33 @@ public sealed class TimekeeperTests
         Assert.That(Notes(), Is.EqualTo(["EIO", "None"]));
     }
 
+    [TestCase("a, b = log(), log()", "flush(a, a, b, b, file)", "EIO None EIO None None")]
+    [TestCase("a = os.dup(file); b = os.open('disk/other', os.O_CREAT)", "flush(a, b, log())", "None None None")]
+    [TestCase("a = log()", "b = os.dup(a); flush(b, a)", "EIO None")]
+    [TestCase("a = log(); fcntl.flock(a, fcntl.LOCK_EX)", "os.close(a); fcntl.flock(log(), fcntl.LOCK_EX); flush(a)", "None")]
+    [TestCase("a = log(os.O_DSYNC)", "attempt(os.write, a, b'y'); attempt(os.write, a, b'y')", "EIO 1")]
+    [TestCase("a = log()", "for flags in 2, 7, 7: note(libc.sync_file_range(a, 0, 0, flags))", "0 -1 0")]
+    [TestCase("if not os.fork(): a = log(); time.sleep(200); flush(a, a, file); os._exit(0)", "os.wait()", "EIO None None")]
+    public void A_failed_fsync_is_reported_once_to_each_description_that_was_open(string before, string after, string results)
+    {
+        Start($"""
+            def log(flags=0): return os.open('disk/log', os.O_RDWR | flags)
+            def flush(*files): [attempt(os.fdatasync, each) for each in files]
+            {OpenLog}
+            {before}
+            os.write(file, b'x'); attempt(os.fsync, file)
+            {after}
+            """);
+        _keeper.HoldDisk(DiskHold.Flushes);
+        _keeper.Advance(200 * Second, Limit);
+
+        _keeper.FailDisk(DiskFault.IoError);
+        _keeper.HoldDisk(DiskHold.None);
+        _keeper.Advance(200 * Second, Limit);
+
+        Assert.That(Notes(), Is.EqualTo(["EIO", .. results.Split(' ')]));
+    }
+
     [Test]
     public void A_full_disk_takes_some_pages_and_then_refuses_only_what_needs_space_in_the_data()
     {
@@ -291,7 +318,7 @@ public sealed class TimekeeperTests
     private void Start(string program)
     {
         const string start = """
-            import ctypes, errno, mmap, os, resource, select, signal, struct, threading, time
+            import ctypes, errno, fcntl, mmap, os, resource, select, signal, struct, threading, time
             notes = open('notes', 'w')
             def note(*words): print(*words, file=notes, flush=True)
             def attempt(call, *arguments):

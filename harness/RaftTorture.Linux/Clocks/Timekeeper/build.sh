@@ -7,6 +7,6 @@ to=$(cd "${1:-$here}" && pwd)
 cd "$here"
 gcc -Os -Wall -Wextra -Werror -ffreestanding -fno-builtin -fno-stack-protector -fno-asynchronous-unwind-tables -fcf-protection=none \
     -fno-toplevel-reorder -fpie -no-pie -nostdlib -static -Wl,--build-id=none -Wl,-z,noseparate-code -Wl,-z,norelro \
-    -o "$to/timekeeper.x86-64" timekeeper.c calls.c clock.c disk.c sockets.c threads.c timers.c waits.c
+    -o "$to/timekeeper.x86-64" timekeeper.c calls.c clock.c disk.c sockets.c threads.c timers.c waits.c writeback.c
 strip --strip-all -R .comment -R .note.gnu.property "$to/timekeeper.x86-64"
 chmod 644 "$to/timekeeper.x86-64"

@@ -3,11 +3,10 @@
  *
  * A filter cannot tell a file from a socket, so each write stops here. It is looked at only while calls are held or fail.
  */
-#include <asm/stat.h>
 #include <linux/aio_abi.h>
 #include "timekeeper.h"
 
-enum { AT_FDCWD = -100, F_GETFL = 3, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
+enum { F_GETFL = 3, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
 enum { SYNC_FLAGS = RWF_DSYNC | RWF_SYNC, PAGE_BYTES = 4096 };
 
 static enum disk_hold disk_hold;
@@ -21,10 +20,6 @@ static int has_written, has_refused_submission;
 static char *append(char *to, const char *text) {
     while ((*to = *text++)) to++;
     return to;
-}
-
-static char *link_of(char *to, int id, int file) {
-    return expand_proc(expand_proc(to, "/proc/#", id), file == AT_FDCWD ? "/cwd" : "/fd/#", file);
 }
 
 /* Returns the end of the path, after which the name of a file still fits. */
@@ -68,11 +63,8 @@ static int is_data(const char *path) {
 struct open_file { i64 is_regular, flags, position, length; };
 
 static struct open_file inspect(const struct thread *t, int file) {
-    enum { TYPE = 0170000, REGULAR = 0100000 };
-    char link[64];
     struct stat status;
-    link_of(link, t->id, file);
-    if (CALL(stat, link, &status) || (status.st_mode & TYPE) != REGULAR) return (struct open_file){0};
+    if (!stat_regular_file(t->id, file, &status)) return (struct open_file){0};
     int copy = borrow_file(t->process, file);
     struct open_file found = {copy >= 0, CALL(fcntl, copy, F_GETFL), CALL(lseek, copy, 0, SEEK_CURRENT), status.st_size};
     CALL(close, copy);
@@ -189,9 +181,22 @@ static int is_nonblocking_submission(const struct thread *t, const registers *r)
         && block.aio_rw_flags & RWF_NOWAIT;
 }
 
+static int is_fsync(const registers *r) { return r->orig_rax == __NR_fsync || r->orig_rax == __NR_fdatasync; }
+
+static int reports_writeback_errors(const registers *r, enum disk_kind kind) {
+    enum { WAIT_BEFORE = 1, WAIT_AFTER = 4 };
+    return is_fsync(r) || kind == SYNC_WRITE || (r->orig_rax == __NR_sync_file_range && r->r10 & (WAIT_BEFORE | WAIT_AFTER));
+}
+
+/* The call has stored its own data, and still fails for those that were lost before. */
+static void end_flush(struct thread *t, registers *r) {
+    if ((i64)r->rax >= 0 && take_writeback_error(t, r->rdi)) r->rax = -EIO, set_registers(t, r);
+}
+
 static void let_pass(struct thread *t, registers *r, const struct disk_call *call) {
     if (disk_hold == FLUSHES && call->kind == ASYNC_FLUSH && is_nonblocking_submission(t, r))
         has_refused_submission = 1, skip_call(t, r, -EAGAIN);
+    if (has_writeback_errors && reports_writeback_errors(r, call->kind)) t->on_return = end_flush;
     if (apply_fault(t, r, call) && !report.failed.kind) report.failed = *call;
     has_written |= call->kind == WRITE;
 }
@@ -211,7 +216,7 @@ static int must_wait(const struct thread *t, const registers *r, enum disk_kind 
 
 void begin_disk_call(struct thread *t, registers *r) {
     struct disk_call call;
-    if (!disk_hold && !disk_fault) return;
+    if (!disk_hold && !disk_fault && !has_writeback_errors) return;
     describe(t, r, &call);
     if (!(t->is_held = must_wait(t, r, call.kind))) let_pass(t, r, &call);
 }
@@ -231,6 +236,7 @@ static void release(struct thread *t, int fails) {
     if (!get_registers(t, &r)) return;
     describe(t, &r, &call);
     has_written &= call.kind == WRITEBACK;
+    if (fails && is_fsync(&r)) spread_writeback_error(t, r.rdi);
     if (fails) report.failed = call, skip_call(t, &r, -EIO);
     else let_pass(t, &r, &call);
     resume(t, 0);

@@ -1,5 +1,6 @@
 /* System calls without a C library. A result below zero is an error number. */
 #pragma once
+#include <asm/stat.h>
 #include <asm/unistd.h>
 #include <errno.h>
 #include <linux/ptrace.h>
@@ -23,7 +24,7 @@ typedef struct user_regs_struct registers;
 #define COUNT(array) ((int)(sizeof(array) / sizeof *(array)))
 #define INLINE static inline __attribute__((always_inline))
 
-enum { STDOUT = 1, STDERR = 2 };
+enum { STDOUT = 1, STDERR = 2, AT_FDCWD = -100 };
 enum { SIGTRAP = 5, SIGKILL = 9, SIGALRM = 14, SIGCHLD = 17 };
 enum { REALTIME = 0, MONOTONIC = 1, MONOTONIC_RAW = 4, REALTIME_COARSE = 5, MONOTONIC_COARSE = 6, BOOTTIME = 7 };
 enum { REALTIME_ALARM = 8, BOOTTIME_ALARM = 9, TAI = 11 };

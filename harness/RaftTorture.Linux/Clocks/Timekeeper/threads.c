@@ -113,6 +113,19 @@ int borrow_file(int process, int file) {
     return copy;
 }
 
+/* Writes the path in /proc of a descriptor. Returns its end. */
+char *link_of(char *to, int id, int file) {
+    return expand_proc(expand_proc(to, "/proc/#", id), file == AT_FDCWD ? "/cwd" : "/fd/#", file);
+}
+
+/* Returns 0 unless the descriptor is that of a regular file. */
+int stat_regular_file(int id, int file, struct stat *status) {
+    enum { TYPE = 0170000, REGULAR = 0100000 };
+    char link[64];
+    link_of(link, id, file);
+    return !CALL(stat, link, status) && (status->st_mode & TYPE) == REGULAR;
+}
+
 u64 *argument(registers *r, int index) {
     unsigned long long *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
     return (u64 *)all[index];

@@ -55,6 +55,8 @@ int outer_thread_id(int process, int inner_id);
 int read_memory(int id, i64 address, void *to, i64 bytes);
 int write_memory(int id, i64 address, const void *from, i64 bytes);
 int borrow_file(int process, int file);
+char *link_of(char *to, int id, int file);
+int stat_regular_file(int id, int file, struct stat *status);
 u64 *argument(registers *r, int index);
 int get_registers(const struct thread *t, registers *r);
 void set_registers(const struct thread *t, const registers *r);
@@ -125,6 +127,13 @@ void report_overruns(const struct thread *t, int signal);
 i64 next_timer_deadline(void);
 i64 before_second_expiry(void);
 void fire_due_timers(void);
+
+/* --- writeback.c: the error of a failed fsync, for the other open descriptions of its file --- */
+
+extern int has_writeback_errors;
+
+void spread_writeback_error(const struct thread *caller, int file);
+int take_writeback_error(const struct thread *t, int file);
 
 /* --- disk.c: disk calls, which can be held and can fail --- */
 
