@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Linux;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Running.Files;
@@ -20,6 +21,7 @@ public static class Failure
             case PlanException:
                 Say(failure.Message, error);
                 return ExitCode.BadArguments;
+            case KernelException:
             case ClusterException or IOException or SocketException or UnauthorizedAccessException or HistoryFormatException or JsonException:
                 Say(failure.Message, error);
                 return ExitCode.InternalError;

@@ -15,7 +15,7 @@ public sealed record PreparedWorld(string Node, Func<FaultKind, string?> WhyUnsu
     /// <summary>What is disposed of with it; null for nothing.</summary>
     public IAsyncDisposable? Owned { get; init; }
 
-    /// <summary>What the world leaves out of the system's configuration, one sentence each. Said before any node starts.</summary>
+    /// <summary>What the world cannot do here, or leaves out of the system's configuration. Said before any node starts.</summary>
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
     public ValueTask DisposeAsync() => Owned?.DisposeAsync() ?? ValueTask.CompletedTask;

@@ -66,6 +66,8 @@ internal sealed class TortureRun : IDisposable
 
     public static TortureRun StartValidate(params string[] flags) => new(null, flags, null, "validate");
 
+    public static TortureRun StartValidateUnder(string[] program, params string[] flags) => new(null, flags, program, "validate");
+
     public static TortureRun StartRetest(params string[] flags) => new(null, flags, null, "retest");
 
     public static TortureRun StartBlackBox(params string[] flags) => new(null, flags, null, "mutants black-box");

@@ -11,6 +11,7 @@ using RaftTorture.Reporting.Markup;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems;
+using RaftTorture.Worlds.Lockstep;
 
 namespace RaftTorture.Cli.Campaigns;
 
@@ -83,7 +84,8 @@ internal sealed class ValidationOptions
         var (run, subject, plan) = validation;
         if (string.Join('\n', plan.Problems()) is { Length: > 0 } problems)
             throw new PlanException(problems);
-        foreach (var warning in run.Notes.AddRange(run.System?.Warnings ?? []))
+        var machineWarnings = subject.WhyNoLockstep is null ? LockstepWorld.MachineWarnings : [];
+        foreach (var warning in machineWarnings.Concat(run.Notes).Concat(run.System?.Warnings ?? []))
             Failure.Say(warning, parsed.InvocationConfiguration.Error);
         var saved = plan.IsRetest ? [] : ReproducerFiles.Read(ReproducerFiles.FolderOf(plan.Systems[0]), plan);
         using var images = run.World.HasContainers ? await ImageWatch.OpenAsync(run.Plan, run.System, CancellationToken.None) : null;
