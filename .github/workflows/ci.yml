@@ -49,7 +49,7 @@ jobs:
     steps:
       - run: |
           apt-get update
-          apt-get install -y --no-install-recommends git ca-certificates gcc libc6-dev gcc-aarch64-linux-gnu linux-libc-dev-arm64-cross
+          apt-get install -y --no-install-recommends git ca-certificates gcc libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross
       - uses: actions/checkout@v6
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -18,11 +18,10 @@ internal sealed class Timekeeper : IDisposable
     private const int SlowdownBits = 8;
 
     /// <summary>As in <c>timekeeper.h</c>: a reply has two numbers, and then two disk calls.</summary>
-    private const int HeaderBytes = 2 * sizeof(long), PathBytes = 1024, CallBytes = (5 * sizeof(long)) + PathBytes;
+    private const int HeaderBytes = 2 * sizeof(long), NameBytes = 16, PathBytes = 1024;
+    private const int CallBytes = (4 * sizeof(long)) + NameBytes + PathBytes;
 
-    private const long Msync = 26;
-
-    private static readonly EmbeddedProgram Program = new("Clocks.timekeeper.x86-64");
+    private static readonly EmbeddedProgram Program = EmbeddedProgram.ForThisProcessor("Clocks.timekeeper");
     private static readonly Lazy<string?> Missing = new(Probe);
 
     private readonly string _name = $"raft-torture-{Guid.NewGuid():n}";
@@ -151,14 +150,14 @@ internal sealed class Timekeeper : IDisposable
     /// <summary>Reads a <c>struct disk_call</c>.</summary>
     private DiskCall? ReadCall(ReadOnlySpan<byte> bytes)
     {
-        if (MemoryMarshal.Cast<byte, long>(bytes) is not [not 0 and var code, var number, var thread, var address, var followsWrite, ..])
+        if (MemoryMarshal.Cast<byte, long>(bytes) is not [not 0 and var code, var thread, var address, var followsWrite, ..])
             return null;
-        var (kind, isMapped) = ((DiskCallKind)code, number == Msync);
-        var text = bytes[^PathBytes..];
-        var path = isMapped ? FindMappedPath((int)thread, address) : Encoding.UTF8.GetString(text[..text.IndexOf((byte)0)]);
+        var name = ReadText(bytes[^(NameBytes + PathBytes)..]);
+        var (kind, isMapped) = ((DiskCallKind)code, name == "msync");
+        var path = isMapped ? FindMappedPath((int)thread, address) : ReadText(bytes[^PathBytes..]);
         var isData = _data is not "" && $"{path}/".StartsWith($"{_data}/", StringComparison.Ordinal);
         var hasNewData = followsWrite != 0 || isMapped || kind is DiskCallKind.SyncWrite or DiskCallKind.Write;
-        return new(NameOfCall(number), kind, isData ? Path.GetRelativePath(_data, path) : path, isData, hasNewData);
+        return new(name, kind, isData ? Path.GetRelativePath(_data, path) : path, isData, hasNewData);
     }
 
     private static string FindMappedPath(int thread, long address)
@@ -173,27 +172,13 @@ internal sealed class Timekeeper : IDisposable
         }
     }
 
-    private static string NameOfCall(long number) => number switch
-    {
-        1 or 18 or 20 or 296 or 328 => "write",
-        2 or 85 or 257 => "open",
-        Msync => "msync",
-        74 => "fsync",
-        75 => "fdatasync",
-        82 or 264 or 316 => "rename",
-        83 or 258 => "mkdir",
-        87 or 263 => "unlink",
-        209 => "io_submit",
-        277 => "sync_file_range",
-        285 => "fallocate",
-        _ => "sync",
-    };
+    private static string ReadText(ReadOnlySpan<byte> bytes) => Encoding.UTF8.GetString(bytes[..bytes.IndexOf((byte)0)]);
 
     /// <summary>Lets a program sleep for an hour.</summary>
     private static string? Probe()
     {
-        if (!OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture != Architecture.X64)
-            return "clocks can be controlled only on Linux on x86-64";
+        if (!OperatingSystem.IsLinux() || RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64))
+            return "the tracer needs Linux on x86-64 or arm64";
         try
         {
             using var keeper = new Timekeeper();

@@ -23,8 +23,7 @@ internal sealed class ContainerSetup
 {
     private const int WordsPerStep = 5;
 
-    private static readonly EmbeddedProgram Runtime =
-        new($"Containers.runtime.{(RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "x86-64")}");
+    private static readonly EmbeddedProgram Runtime = EmbeddedProgram.ForThisProcessor("Containers.runtime");
 
     private readonly List<string> _words = [];
 

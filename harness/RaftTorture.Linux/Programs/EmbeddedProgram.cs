@@ -12,6 +12,10 @@ internal sealed class EmbeddedProgram(string resource)
     /// <summary>Valid while this process lives.</summary>
     public string Path => $"/proc/{Environment.ProcessId}/fd/{_file.Value.DangerousGetHandle()}";
 
+    /// <summary>Chooses between the builds of a program for x86-64 and arm64.</summary>
+    public static EmbeddedProgram ForThisProcessor(string name) =>
+        new($"{name}.{(RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "x86-64")}");
+
     private static SafeFileHandle Create(string resource)
     {
         const int closeOnExec = 1, allowSealing = 2;

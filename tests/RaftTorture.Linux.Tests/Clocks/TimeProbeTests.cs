@@ -15,19 +15,19 @@ public sealed partial class TimeProbeTests
     /// <summary>Of a probe's 100 s. It needs fewer than 50.</summary>
     private const long UnitNs = 100_000_000_000, MaxUnits = 200;
 
-    private TemporaryDirectory _directory;
+    /// <summary>The emulated machine of <see cref="Arm64Tests"/> has no compiler, and gets the program by this variable.</summary>
+    internal const string ProgramVariable = "RAFTTORTURE_TIME_PROBES";
 
-    private string Program => Path.Combine(_directory.Path, "time-probes");
+    private TemporaryDirectory _directory;
+    private string _program;
 
     [OneTimeSetUp]
-    public void Compile()
+    public void SetUp()
     {
         Assume.That(Timekeeper.WhyMissing, Is.Null.Or.Not.Contain("x86-64"));
-        Require.That(ExternalProgram.Locate("gcc") is not null && Timekeeper.WhyMissing is null, "gcc and ptrace");
+        Require.That(Timekeeper.WhyMissing is null, "ptrace");
         _directory = new TemporaryDirectory();
-        using var compiler = Process.Start("gcc", ["-pthread", "-o", Program, Source(), "-lrt"]);
-        compiler.WaitForExit();
-        Assert.That(compiler.ExitCode, Is.Zero);
+        _program = Environment.GetEnvironmentVariable(ProgramVariable) ?? Compile(_directory.Path, "gcc");
     }
 
     [OneTimeTearDown]
@@ -36,9 +36,9 @@ public sealed partial class TimeProbeTests
     [TestCaseSource(nameof(Probes))]
     public void A_program_sees_the_same_as_without_the_tracer(string probe)
     {
-        using var native = Start([Program, "native", probe]);
+        using var native = Start([_program, "native", probe]);
         using var keeper = new Timekeeper();
-        using var traced = Start(keeper.Command([Program, "held", probe], Timekeeper.OffsetOfNow()));
+        using var traced = Start(keeper.Command([_program, "held", probe], Timekeeper.OffsetOfNow()));
 
         Assert.That(keeper.TryConnect(Hang.Limit), Is.True);
         for (var unit = 0; unit < MaxUnits && !keeper.HasEnded; unit++)
@@ -49,12 +49,23 @@ public sealed partial class TimeProbeTests
         Assert.That((native.ExitCode, traced.ExitCode), Is.EqualTo((0, 0)));
     }
 
+    /// <returns>The path of the program.</returns>
+    internal static string Compile(string directory, string compiler, params string[] flags)
+    {
+        Require.That(ExternalProgram.Locate(compiler) is not null, compiler);
+        var program = Path.Combine(directory, "time-probes");
+        using var process = Process.Start(compiler, [.. flags, "-pthread", "-o", program, Source(), "-lrt"]);
+        process.WaitForExit();
+        Assert.That(process.ExitCode, Is.Zero);
+        return program;
+    }
+
     private static IEnumerable<string> Probes() => ProbeName().Matches(File.ReadAllText(Source())).Select(match => match.Groups[1].Value);
 
     [GeneratedRegex(@"(?<!#define) (?:WAIT|PROBE)\((\w+)")]
     private static partial Regex ProbeName();
 
-    private static string Source([CallerFilePath] string file = "") => Path.Combine(Path.GetDirectoryName(file)!, "time-probes.c");
+    internal static string Source([CallerFilePath] string file = "") => Path.Combine(Path.GetDirectoryName(file)!, "time-probes.c");
 
     private static Process Start(string[] command) =>
         Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true })!;

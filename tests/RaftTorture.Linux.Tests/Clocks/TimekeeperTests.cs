@@ -138,8 +138,8 @@ public sealed class TimekeeperTests
     [TestCase("libc.sync_file_range(file, 0, 0, 7)", DiskCallKind.Writeback)]
     [TestCase("m = mmap.mmap(file, 1); libc.msync(ctypes.byref(ctypes.c_char.from_buffer(m)), 1, 1)", DiskCallKind.Writeback)]
     [TestCase(
-        "c = ctypes.c_long(); libc.syscall(206, 1, ctypes.byref(c)); block = ctypes.c_char_p(struct.pack('16xHxxI40x', 3, file)); "
-        + "libc.syscall(209, c, ctypes.c_long(1), ctypes.byref(block))", DiskCallKind.AsyncFlush)]
+        "c = ctypes.c_long(); libc.syscall(IO_SETUP, 1, ctypes.byref(c)); block = ctypes.c_char_p(struct.pack('16xHxxI40x', 3, file)); "
+        + "libc.syscall(IO_SUBMIT, c, ctypes.c_long(1), ctypes.byref(block))", DiskCallKind.AsyncFlush)]
     public void A_call_that_returns_before_its_data_are_durable_is_a_step_but_no_flush(string call, DiskCallKind kind)
     {
         Start($"{OpenLog}; os.write(file, b'x')\nwhile True: {call}; note('passed'); time.sleep(100)");
@@ -157,10 +157,10 @@ public sealed class TimekeeperTests
     public void An_asynchronous_write_that_must_not_block_is_refused_and_its_blocking_repetition_hangs()
     {
         Start($"""
-            {OpenLog}; c = ctypes.c_long(); libc.syscall(206, 1, ctypes.byref(c)); libc = ctypes.CDLL(None, use_errno=True)
+            {OpenLog}; c = ctypes.c_long(); libc.syscall(IO_SETUP, 1, ctypes.byref(c)); libc = ctypes.CDLL(None, use_errno=True)
             for flags in os.RWF_DSYNC | os.RWF_NOWAIT, os.RWF_DSYNC:
                 block = ctypes.c_char_p(struct.pack('12xIHxxIQQ24x', flags, 1, file, ctypes.addressof(c), 8))
-                note(libc.syscall(209, c, ctypes.c_long(1), ctypes.byref(block)) == 1 or ctypes.get_errno())
+                note(libc.syscall(IO_SUBMIT, c, ctypes.c_long(1), ctypes.byref(block)) == 1 or ctypes.get_errno())
             """);
 
         _keeper.HoldDisk(DiskHold.Flushes);
@@ -319,6 +319,7 @@ public sealed class TimekeeperTests
     {
         const string start = """
             import ctypes, errno, fcntl, mmap, os, resource, select, signal, struct, threading, time
+            IO_SETUP, IO_SUBMIT = {'x86_64': (206, 209), 'aarch64': (0, 2)}[os.uname().machine]
             notes = open('notes', 'w')
             def note(*words): print(*words, file=notes, flush=True)
             def attempt(call, *arguments):

@@ -102,18 +102,29 @@ static long futex(int *address, int operation, struct timespec *timeout) {
     return syscall(SYS_futex, address, operation, 0, timeout, &other_word, FUTEX_BITSET_MATCH_ANY);
 }
 
-static long select_silent(long call, void *timeout) {
+/* arm64 has no system calls select and time. There the C library builds them from others. */
+#ifdef SYS_select
+#define select(...) syscall(SYS_select, __VA_ARGS__)
+#define time_by_system_call() syscall(SYS_time, NULL)
+#else
+#define time_by_system_call() time(NULL)
+#endif
+
+enum select_call { SELECT, PSELECT };
+
+static long select_silent(enum select_call call, void *timeout) {
     fd_set set;
     FD_ZERO(&set);
     FD_SET(silent[0], &set);
-    long result = syscall(call, FD_SETSIZE, &set, NULL, NULL, timeout, NULL);
+    long result = call == SELECT ? select(FD_SETSIZE, &set, NULL, NULL, timeout)
+        : syscall(SYS_pselect6, FD_SETSIZE, &set, NULL, NULL, timeout, NULL);
     return result ?: FD_ISSET(silent[0], &set);
 }
 
 static long by_poll(long ns) { return poll(&(struct pollfd){silent[0], POLLIN, 0}, 1, ms(ns)); }
 static long by_ppoll(long ns) { return syscall(SYS_ppoll, &(struct pollfd){silent[0], POLLIN, 0}, 1, IN(ns), NULL, 8); }
-static long by_select(long ns) { return select_silent(SYS_select, (struct timeval[]){val(ns)}); }
-static long by_pselect6(long ns) { return select_silent(SYS_pselect6, IN(ns)); }
+static long by_select(long ns) { return select_silent(SELECT, (struct timeval[]){val(ns)}); }
+static long by_pselect6(long ns) { return select_silent(PSELECT, IN(ns)); }
 static long by_epoll_wait(long ns) { return epoll_wait(epoll, &(struct epoll_event){0}, 1, ms(ns)); }
 static long by_epoll_pwait(long ns) { return epoll_pwait(epoll, &(struct epoll_event){0}, 1, ms(ns), &(sigset_t){0}); }
 static long by_epoll_pwait2(long ns) { return syscall(SYS_epoll_pwait2, epoll, &(struct epoll_event){0}, 1, IN(ns), NULL, 8); }
@@ -242,7 +253,7 @@ static void waits_that_succeed(void) {
     pthread_t writer;
     struct timeval timeout = val(LONG * unit);
     start(), pthread_create(&writer, NULL, write_later, &silent[1]);
-    SHOW(select_silent(SYS_select, &timeout)), took(2), report_left(us_of(timeout) * 1000, LONG - 2);
+    SHOW(select_silent(SELECT, &timeout)), took(2), report_left(us_of(timeout) * 1000, LONG - 2);
     SHOW(by_recv(LONG * unit));
 
     /* A deadline in the past does not keep a call from succeeding. */
@@ -282,7 +293,7 @@ static void clocks_by_system_call(void) {
     gettimeofday(&before, NULL), sleep_units(4), syscall(SYS_gettimeofday, &later, NULL);
     report("gettimeofday", ((us_of(later) - us_of(before)) * 1000 + unit / 2) / unit, 4);
     report("times, in threes", ((times(NULL) - ticks) * 10 * MS + unit / 2) / unit / 3, 1);
-    long first = time(NULL), second = syscall(SYS_time, NULL), third = time(NULL);
+    long first = time(NULL), second = time_by_system_call(), third = time(NULL);
     SHOW(first <= second && second <= third);
     SHOW(syscall(SYS_clock_gettime, CLOCK_MONOTONIC, "read only memory"));
     SHOW(syscall(SYS_clock_gettime, 10, &later));

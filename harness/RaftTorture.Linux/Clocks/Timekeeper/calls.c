@@ -6,14 +6,7 @@
 #include <linux/seccomp.h>
 #include "timekeeper.h"
 
-static const short disk_calls[] = {
-    __NR_fsync, __NR_fdatasync, __NR_msync, __NR_sync, __NR_syncfs, __NR_sync_file_range, __NR_io_submit,
-    __NR_rename, __NR_renameat, __NR_renameat2, __NR_unlink, __NR_unlinkat,
-    __NR_write, __NR_pwrite64, __NR_writev, __NR_pwritev, __NR_pwritev2,
-    __NR_open, __NR_openat, __NR_creat, __NR_mkdir, __NR_mkdirat, __NR_fallocate,
-};
-
-/* Besides these, and the timed calls of waits.c. */
+/* Besides the disk calls of disk.c and the timed calls of waits.c. */
 static const struct {
     short number;
     void (*begin)(struct thread *, registers *);
@@ -26,11 +19,23 @@ static const struct {
     {__NR_timer_getoverrun, begin_timer_call}, {__NR_io_uring_setup, begin_io_uring},
 };
 
+/*
+ * Whether the tracer may have to correct the call's EINTR, and can do so only at its exit. Such a call must stop at its entry even
+ * without a timeout.
+ */
+static int needs_exit_stop(i64 number) { return !SIGNAL_STOP_SHOWS_CALL && (fails_at_any_signal(number) || can_wait_for_socket(number)); }
+
+static void await_exit(struct thread *t, i64 number) {
+    if (can_wait_for_socket(number)) watch_socket_call(t);
+    else t->on_return = restart_unless_handled;
+}
+
 void begin_call(struct thread *t, registers *r) {
+    if (needs_exit_stop(r->number)) await_exit(t, r->number);
     for (int n = 0; n < COUNT(handlers); n++)
-        if (handlers[n].number == (i64)r->orig_rax) return handlers[n].begin(t, r);
-    for (int n = 0; n < COUNT(disk_calls); n++)
-        if (disk_calls[n] == (i64)r->orig_rax) return begin_disk_call(t, r);
+        if (handlers[n].number == r->number) return handlers[n].begin(t, r);
+    for (int n = 0; n < disk_call_count; n++)
+        if (disk_calls[n].number == r->number) return begin_disk_call(t, r);
     begin_wait(t, r);
 }
 
@@ -57,7 +62,9 @@ static void allow_unless_among(const unsigned *values, int count) {
 
 static void allow_without_timeout(const struct timed_call *call) {
     load_argument(call->timeout, 0);
-    if (call->format == MILLISECONDS) return allow_if(EQUALS, 0), allow_if(HAS_BITS, 1U << 31);
+    if (call->format == MILLISECONDS) allow_if(EQUALS, 0);
+    if (needs_exit_stop(call->number)) return;
+    if (call->format == MILLISECONDS) return allow_if(HAS_BITS, 1U << 31);
     emit(EQUALS, 0, 0, 3), load_argument(call->timeout, UPPER_HALF), allow_if(EQUALS, 0);
 }
 
@@ -89,6 +96,7 @@ static void allow_by_arguments(int number) {
 }
 
 static void emit_block(int number, const struct timed_call *call) {
+    if (number < 0) return;
     int start = filter_length;
     emit(EQUALS, number, 0, 0);
     allow_by_arguments(number);
@@ -98,11 +106,14 @@ static void emit_block(int number, const struct timed_call *call) {
 }
 
 i64 install_filter(void) {
-    static const unsigned architecture[] = {AUDIT_ARCH_X86_64};
+    enum { CALL_NUMBERS = 512 };
+    static const unsigned architecture[] = {AUDIT_ARCHITECTURE};
     emit(LOAD, ARCHITECTURE, 0, 0), allow_unless_among(architecture, COUNT(architecture)), emit(LOAD, NUMBER, 0, 0);
     for (int n = 0; n < COUNT(handlers); n++) emit_block(handlers[n].number, 0);
-    for (int n = 0; n < COUNT(disk_calls); n++) emit_block(disk_calls[n], 0);
+    for (int n = 0; n < disk_call_count; n++) emit_block(disk_calls[n].number, 0);
     for (int n = 0; n < timed_call_count; n++) emit_block(timed_calls[n].number, &timed_calls[n]);
+    for (int number = 0; number < CALL_NUMBERS; number++)
+        if (needs_exit_stop(number)) emit_block(number, 0); /* If the call has a block above, that one decides. */
     emit(BPF_RET, SECCOMP_RET_ALLOW, 0, 0);
     struct sock_fprog all = {filter_length, filter};
 

@@ -4,7 +4,6 @@
  * The monotonic clock is (real one / 256 + offset), and the wall clock follows it. It does not stand quite still, because some runtimes
  * spin until it has moved. Clocks of processor time stay real.
  */
-#include <elf.h>
 #include "timekeeper.h"
 
 enum { SLOWDOWN_BITS = 8 };
@@ -19,26 +18,27 @@ struct clock {
 __asm__(".section patch, \"ax\", @progbits\n.balign 16\npatched_clock: .zero 16\n.text");
 extern struct clock patched_clock;
 extern char __start_patch[], __stop_patch[];
-#define PATCH static __attribute__((section("patch"), used))
+#define PATCHED_CLOCK RELATIVE_ADDRESS(patched_clock)
+#define PATCH static __attribute__((section("patch")))
 
 INLINE i64 time_of(const struct clock *clock) { return (read_real_clock(MONOTONIC) >> SLOWDOWN_BITS) + clock->offset_ns; }
 
 PATCH i64 patched_clock_gettime(int id, i64 *timespec) {
     if (!is_among(id, HELD_CLOCKS)) return CALL(clock_gettime, id, timespec);
-    i64 ns = time_of(&patched_clock) + (is_among(id, WALL_CLOCKS) ? patched_clock.wall_ns : 0);
+    i64 ns = time_of(PATCHED_CLOCK) + (is_among(id, WALL_CLOCKS) ? PATCHED_CLOCK->wall_ns : 0);
     timespec[0] = ns / SECOND_NS, timespec[1] = ns % SECOND_NS;
     return 0;
 }
 
 PATCH i64 patched_gettimeofday(i64 *timeval, void *zone) {
     if (zone) return CALL(gettimeofday, timeval, zone);
-    i64 ns = time_of(&patched_clock) + patched_clock.wall_ns;
+    i64 ns = time_of(PATCHED_CLOCK) + PATCHED_CLOCK->wall_ns;
     if (timeval) timeval[0] = ns / SECOND_NS, timeval[1] = ns % SECOND_NS / 1000;
     return 0;
 }
 
 PATCH i64 patched_time(i64 *to) {
-    i64 seconds = (time_of(&patched_clock) + patched_clock.wall_ns) / SECOND_NS;
+    i64 seconds = (time_of(PATCHED_CLOCK) + PATCHED_CLOCK->wall_ns) / SECOND_NS;
     if (to) *to = seconds;
     return seconds;
 }
@@ -76,7 +76,7 @@ static void open_vdso(struct thread *t) {
     i64 vdso = vdso_of(t->id);
     t->memory = vdso ? open_proc("/proc/#/mem", t->id, READ_WRITE) : -1;
     t->patch = t->memory >= 0 ? vdso + patch_offset() : 0;
-    if (!t->patch && get_registers(t, &r)) FAIL("the vDSO of the program cannot be opened; it must be a program for x86-64");
+    if (!t->patch && get_registers(t, &r)) FAIL("the vDSO of the program cannot be opened; it must be a program for " ARCHITECTURE_NAME);
 }
 
 /* For a process that has called exec. */
@@ -90,12 +90,13 @@ void patch_vdso(struct thread *t) {
     for (u64 at = 0; at < table->sh_size; at += sizeof(Elf64_Sym)) {
         const Elf64_Sym *symbol = (const void *)(own_vdso + table->sh_offset + at);
         const char *name = own_vdso + sections[table->sh_link].sh_offset + symbol->st_name;
-        char *code = starts_with(name, "__vdso_clock_gettime") ? (char *)patched_clock_gettime
-            : starts_with(name, "__vdso_gettimeofday") ? (char *)patched_gettimeofday
-            : starts_with(name, "__vdso_time") ? (char *)patched_time
+        char *code = starts_with(name, VDSO_PREFIX "clock_gettime") ? (char *)patched_clock_gettime
+            : starts_with(name, VDSO_PREFIX "gettimeofday") ? (char *)patched_gettimeofday
+            : __NR_time >= 0 && starts_with(name, VDSO_PREFIX "time") ? (char *)patched_time
             : 0;
-        u64 jump = 0xe9 | (u64)(patch_offset() + (code - __start_patch) - (symbol->st_value + 5)) << 8;
-        if (code) write_vdso(t, t->patch - patch_offset() + symbol->st_value, &jump, 5);
+        if (!code) continue;
+        struct code jump = encode_jump(own_vdso + symbol->st_value, own_vdso + patch_offset() + (code - __start_patch));
+        write_vdso(t, t->patch - patch_offset() + symbol->st_value, &jump.bytes, jump.length);
     }
 }
 
@@ -151,22 +152,22 @@ static int write_time(const struct thread *t, i64 address, i64 ns, enum format f
 
 static void end_times(struct thread *t, registers *r) {
     enum { TICK_NS = 10 * MS_NS };
-    if ((i64)r->rax != -EFAULT) r->rax = now() / TICK_NS;
+    if (r->result != -EFAULT) r->result = now() / TICK_NS;
     set_registers(t, r);
 }
 
 void begin_clock_call(struct thread *t, registers *r) {
     i64 ns = now(), wall_ns = ns + clock.wall_ns, seconds = wall_ns / SECOND_NS, zone;
-    switch (r->orig_rax) {
+    switch (r->number) {
     case __NR_clock_gettime:
-        if (is_among(r->rdi, HELD_CLOCKS)) skip_call(t, r, write_time(t, r->rsi, is_among(r->rdi, WALL_CLOCKS) ? wall_ns : ns, TIMESPEC));
-        return;
+        if (!is_among(r->arg0, HELD_CLOCKS)) return;
+        return skip_call(t, r, write_time(t, r->arg1, is_among(r->arg0, WALL_CLOCKS) ? wall_ns : ns, TIMESPEC));
     case __NR_gettimeofday:
         CALL(gettimeofday, 0, &zone);
-        if (r->rdi && write_time(t, r->rdi, wall_ns, TIMEVAL)) return skip_call(t, r, -EFAULT);
-        return skip_call(t, r, r->rsi ? write_memory(t->id, r->rsi, &zone, sizeof zone) : 0);
+        if (r->arg0 && write_time(t, r->arg0, wall_ns, TIMEVAL)) return skip_call(t, r, -EFAULT);
+        return skip_call(t, r, r->arg1 ? write_memory(t->id, r->arg1, &zone, sizeof zone) : 0);
     case __NR_time:
-        return skip_call(t, r, r->rdi && write_memory(t->id, r->rdi, &seconds, sizeof seconds) ? -EFAULT : seconds);
+        return skip_call(t, r, r->arg0 && write_memory(t->id, r->arg0, &seconds, sizeof seconds) ? -EFAULT : seconds);
     case __NR_times:
         t->on_return = end_times;
     }

@@ -9,6 +9,16 @@
 enum { F_GETFL = 3, O_APPEND = 02000, O_DSYNC = 010000, O_PATH = 010000000, MS_SYNC = 4, SEEK_CURRENT = 1 };
 enum { SYNC_FLAGS = RWF_DSYNC | RWF_SYNC, PAGE_BYTES = 4096 };
 
+const struct named_call disk_calls[] = {
+    {__NR_fsync, "fsync"}, {__NR_fdatasync, "fdatasync"}, {__NR_msync, "msync"}, {__NR_sync, "sync"}, {__NR_syncfs, "sync"},
+    {__NR_sync_file_range, "sync_file_range"}, {__NR_io_submit, "io_submit"},
+    {__NR_rename, "rename"}, {__NR_renameat, "rename"}, {__NR_renameat2, "rename"}, {__NR_unlink, "unlink"}, {__NR_unlinkat, "unlink"},
+    {__NR_write, "write"}, {__NR_pwrite64, "write"}, {__NR_writev, "write"}, {__NR_pwritev, "write"}, {__NR_pwritev2, "write"},
+    {__NR_open, "open"}, {__NR_openat, "open"}, {__NR_creat, "open"}, {__NR_mkdir, "mkdir"}, {__NR_mkdirat, "mkdir"},
+    {__NR_fallocate, "fallocate"},
+};
+const int disk_call_count = COUNT(disk_calls);
+
 static enum disk_hold disk_hold;
 static enum disk_fault disk_fault;
 static struct disk_report report;
@@ -25,7 +35,7 @@ static char *append(char *to, const char *text) {
 /* Returns the end of the path, after which the name of a file still fits. */
 static char *read_link(const char *link, char *path) {
     enum { NAME_BYTES = 257 };
-    i64 length = CALL(readlink, link, path, PATH_BYTES - NAME_BYTES - 1);
+    i64 length = CALL(readlinkat, AT_FDCWD, link, path, PATH_BYTES - NAME_BYTES - 1);
     return append(path + (length > 0 ? length : 0), "");
 }
 
@@ -44,10 +54,10 @@ static int find_named_path(const struct thread *t, int directory, i64 address, c
 
     char *start = *name == '/' ? expand_proc(whole, "/proc/#/root", t->id) : link_of(whole, t->id, directory);
     char *end = append(append(start, "/"), name), *last = end - 1;
-    int exists = !CALL(access, whole, 0);
+    int exists = !CALL(faccessat, AT_FDCWD, whole, 0);
     while (*--last != '/') continue;
     *last++ = 0;
-    int parent = CALL(open, whole, O_PATH);
+    int parent = CALL(openat, AT_FDCWD, whole, O_PATH);
     if (parent >= 0 && end - last <= 256) expand_proc(link, "/proc/self/fd/#", parent), append(append(read_link(link, path), "/"), last);
     CALL(close, parent);
     return exists;
@@ -71,7 +81,7 @@ static struct open_file inspect(const struct thread *t, int file) {
     return found;
 }
 
-static int write_flags(const registers *r) { return r->orig_rax == __NR_pwritev2 ? r->r9 : 0; }
+static int write_flags(const registers *r) { return r->number == __NR_pwritev2 ? r->arg5 : 0; }
 
 /* O_SYNC has the bit of O_DSYNC too. */
 static enum disk_kind classify_write(const struct thread *t, int file, int flags, char *path) {
@@ -83,8 +93,8 @@ static enum disk_kind classify_write(const struct thread *t, int file, int flags
 
 static enum disk_kind classify_submission(const struct thread *t, const registers *r, char *path) {
     struct iocb block;
-    for (i64 n = 0, address; n < (i64)r->rsi; n++) {
-        if (read_memory(t->id, r->rdx + 8 * n, &address, 8) || read_memory(t->id, address, &block, sizeof block)) break;
+    for (i64 n = 0, address; n < (i64)r->arg1; n++) {
+        if (read_memory(t->id, r->arg2 + 8 * n, &address, 8) || read_memory(t->id, address, &block, sizeof block)) break;
         int command = block.aio_lio_opcode;
         if (command == IOCB_CMD_FSYNC || command == IOCB_CMD_FDSYNC) return find_open_path(t, block.aio_fildes, path), ASYNC_FLUSH;
         if (command != IOCB_CMD_PWRITE && command != IOCB_CMD_PWRITEV) continue;
@@ -96,49 +106,51 @@ static enum disk_kind classify_submission(const struct thread *t, const register
 static enum disk_kind classify(const struct thread *t, const registers *r, char *path) {
     enum { KEEP_SIZE = 1 };
     *path = 0;
-    switch (r->orig_rax) {
+    switch (r->number) {
     case __NR_sync: case __NR_syncfs:
         return FLUSH;
     case __NR_msync:
-        return r->rdx & MS_SYNC ? FLUSH : WRITEBACK;
+        return r->arg2 & MS_SYNC ? FLUSH : WRITEBACK;
     case __NR_fsync: case __NR_fdatasync:
-        return find_open_path(t, r->rdi, path), FLUSH;
+        return find_open_path(t, r->arg0, path), FLUSH;
     case __NR_sync_file_range:
-        return find_open_path(t, r->rdi, path), WRITEBACK;
+        return find_open_path(t, r->arg0, path), WRITEBACK;
     case __NR_rename: case __NR_unlink:
-        return find_named_path(t, AT_FDCWD, r->rdi, path), NAME;
+        return find_named_path(t, AT_FDCWD, r->arg0, path), NAME;
     case __NR_renameat: case __NR_renameat2: case __NR_unlinkat:
-        return find_named_path(t, r->rdi, r->rsi, path), NAME;
+        return find_named_path(t, r->arg0, r->arg1, path), NAME;
     case __NR_open: case __NR_creat: case __NR_mkdir:
-        return find_named_path(t, AT_FDCWD, r->rdi, path) ? NO_DISK_CALL : ALLOCATION;
+        return find_named_path(t, AT_FDCWD, r->arg0, path) ? NO_DISK_CALL : ALLOCATION;
     case __NR_openat: case __NR_mkdirat:
-        return find_named_path(t, r->rdi, r->rsi, path) ? NO_DISK_CALL : ALLOCATION;
+        return find_named_path(t, r->arg0, r->arg1, path) ? NO_DISK_CALL : ALLOCATION;
     case __NR_fallocate:
-        return find_open_path(t, r->rdi, path), (int)r->rsi & ~KEEP_SIZE ? NO_DISK_CALL : ALLOCATION;
+        return find_open_path(t, r->arg0, path), (int)r->arg1 & ~KEEP_SIZE ? NO_DISK_CALL : ALLOCATION;
     case __NR_io_submit:
         return classify_submission(t, r, path);
     default:
-        return r->rdx ? classify_write(t, r->rdi, write_flags(r), path) : NO_DISK_CALL;
+        return r->arg2 ? classify_write(t, r->arg0, write_flags(r), path) : NO_DISK_CALL;
     }
 }
 
 static void describe(const struct thread *t, const registers *r, struct disk_call *call) {
     call->kind = classify(t, r, call->path);
-    call->number = r->orig_rax, call->thread = t->id, call->address = r->rdi, call->follows_write = has_written;
+    call->thread = t->id, call->address = r->arg0, call->follows_write = has_written;
+    for (int n = 0; n < disk_call_count; n++)
+        if (disk_calls[n].number == r->number) append(call->name, disk_calls[n].name);
 }
 
 /* --- Faults --- */
 
 static void end_short_write(struct thread *t, registers *r) {
     if (t->short_write.address) write_memory(t->id, t->short_write.address, &t->short_write.length, sizeof(i64));
-    r->rdx = t->short_write.count;
+    r->arg2 = t->short_write.count;
     set_registers(t, r);
 }
 
 static i64 write_offset(const struct thread *t, const registers *r) {
-    struct open_file open = inspect(t, r->rdi);
+    struct open_file open = inspect(t, r->arg0);
     if (open.flags & O_APPEND || write_flags(r) & RWF_APPEND) return open.length;
-    return r->orig_rax == __NR_write || r->orig_rax == __NR_writev || (i64)r->r10 < 0 ? open.position : (i64)r->r10;
+    return r->number == __NR_write || r->number == __NR_writev || (i64)r->arg3 < 0 ? open.position : (i64)r->arg3;
 }
 
 /*
@@ -147,19 +159,19 @@ static i64 write_offset(const struct thread *t, const registers *r) {
  */
 static int shorten(struct thread *t, registers *r) {
     static struct { i64 base, length; } buffers[1024];
-    int is_vector = r->orig_rax != __NR_write && r->orig_rax != __NR_pwrite64;
-    i64 bytes = is_vector ? 0 : r->rdx, offset = write_offset(t, r), last = 0;
-    if (is_vector && (r->rdx > COUNT(buffers) || read_memory(t->id, r->rsi, buffers, r->rdx * sizeof *buffers))) return 0;
-    for (u64 n = 0; is_vector && n < r->rdx; n++) bytes += buffers[n].length;
+    int is_vector = r->number != __NR_write && r->number != __NR_pwrite64;
+    i64 bytes = is_vector ? 0 : r->arg2, offset = write_offset(t, r), last = 0;
+    if (is_vector && (r->arg2 > COUNT(buffers) || read_memory(t->id, r->arg1, buffers, r->arg2 * sizeof *buffers))) return 0;
+    for (u64 n = 0; is_vector && n < r->arg2; n++) bytes += buffers[n].length;
     i64 kept = PAGE_BYTES - offset % PAGE_BYTES;
     if (kept >= bytes) return 0;
     kept += (bytes - kept) / 2 / PAGE_BYTES * PAGE_BYTES;
 
     while (is_vector && buffers[last].length < kept) kept -= buffers[last++].length;
-    t->short_write.count = r->rdx, t->short_write.length = buffers[last].length;
-    t->short_write.address = is_vector ? r->rsi + last * sizeof *buffers + sizeof(i64) : 0;
+    t->short_write.count = r->arg2, t->short_write.length = buffers[last].length;
+    t->short_write.address = is_vector ? r->arg1 + last * sizeof *buffers + sizeof(i64) : 0;
     if (is_vector && write_memory(t->id, t->short_write.address, &kept, sizeof kept)) return 0;
-    r->rdx = is_vector ? last + 1 : kept;
+    r->arg2 = is_vector ? last + 1 : kept;
     set_registers(t, r);
     t->on_return = end_short_write;
     return 1;
@@ -177,20 +189,20 @@ static int apply_fault(struct thread *t, registers *r, const struct disk_call *c
 static int is_nonblocking_submission(const struct thread *t, const registers *r) {
     struct iocb block;
     i64 address;
-    return !read_memory(t->id, r->rdx, &address, 8) && !read_memory(t->id, address, &block, sizeof block)
+    return !read_memory(t->id, r->arg2, &address, 8) && !read_memory(t->id, address, &block, sizeof block)
         && block.aio_rw_flags & RWF_NOWAIT;
 }
 
-static int is_fsync(const registers *r) { return r->orig_rax == __NR_fsync || r->orig_rax == __NR_fdatasync; }
+static int is_fsync(const registers *r) { return r->number == __NR_fsync || r->number == __NR_fdatasync; }
 
 static int reports_writeback_errors(const registers *r, enum disk_kind kind) {
     enum { WAIT_BEFORE = 1, WAIT_AFTER = 4 };
-    return is_fsync(r) || kind == SYNC_WRITE || (r->orig_rax == __NR_sync_file_range && r->r10 & (WAIT_BEFORE | WAIT_AFTER));
+    return is_fsync(r) || kind == SYNC_WRITE || (r->number == __NR_sync_file_range && r->arg3 & (WAIT_BEFORE | WAIT_AFTER));
 }
 
 /* The call has stored its own data, and still fails for those that were lost before. */
 static void end_flush(struct thread *t, registers *r) {
-    if ((i64)r->rax >= 0 && take_writeback_error(t, r->rdi)) r->rax = -EIO, set_registers(t, r);
+    if (r->result >= 0 && take_writeback_error(t, r->arg0)) r->result = -EIO, set_registers(t, r);
 }
 
 static void let_pass(struct thread *t, registers *r, const struct disk_call *call) {
@@ -236,7 +248,7 @@ static void release(struct thread *t, int fails) {
     if (!get_registers(t, &r)) return;
     describe(t, &r, &call);
     has_written &= call.kind == WRITEBACK;
-    if (fails && is_fsync(&r)) spread_writeback_error(t, r.rdi);
+    if (fails && is_fsync(&r)) spread_writeback_error(t, r.arg0);
     if (fails) report.failed = call, skip_call(t, &r, -EIO);
     else let_pass(t, &r, &call);
     resume(t, 0);
@@ -268,6 +280,6 @@ const struct disk_report *report_disk(void) {
 
 void start_disk(const char *data_directory) { data = data_directory; }
 
-static void end_io_uring(struct thread *t, registers *r) { (void)t, report.uses_io_uring |= (i64)r->rax >= 0; }
+static void end_io_uring(struct thread *t, registers *r) { (void)t, report.uses_io_uring |= r->result >= 0; }
 
 void begin_io_uring(struct thread *t, registers *r) { (void)r, t->on_return = end_io_uring; }

@@ -2,9 +2,9 @@
 #pragma once
 #include <asm/stat.h>
 #include <asm/unistd.h>
+#include <elf.h>
 #include <errno.h>
 #include <linux/ptrace.h>
-#include <sys/user.h>
 
 /* Older headers lack these. */
 #ifndef __NR_futex_waitv
@@ -16,7 +16,6 @@
 
 typedef long i64;
 typedef unsigned long u64;
-typedef struct user_regs_struct registers;
 
 #define SECOND_NS 1000000000L
 #define MS_NS 1000000L
@@ -33,15 +32,35 @@ enum { SOL_SOCKET = 1, SO_RCVTIMEO = 20, SO_SNDTIMEO = 21, SO_DOMAIN = 39, SO_RC
 /* Results that only a tracer sees. After ERESTARTNOHAND the call fails with EINTR if a handler runs, and otherwise begins again. */
 enum { ERESTARTSYS = 512, ERESTARTNOHAND = 514, ERESTART_RESTARTBLOCK = 516 };
 
-enum { CANNOT_RUN = 126 };
-
-INLINE i64 system_call(i64 number, i64 a, i64 b, i64 c, i64 d, i64 e, i64 f) {
-    i64 result;
-    register i64 r10 __asm__("r10") = d, r8 __asm__("r8") = e, r9 __asm__("r9") = f;
-    __asm__ volatile("syscall" : "=a"(result) : "a"(number), "D"(a), "S"(b), "d"(c), "r"(r10), "r"(r8), "r"(r9) : "rcx", "r11", "memory");
-    return result;
-}
+enum { CANNOT_RUN = 126, NO_CALL = -1 };
 
 #define CALL6(name, a, b, c, d, e, f, ...) system_call(__NR_##name, (i64)(a), (i64)(b), (i64)(c), (i64)(d), (i64)(e), (i64)(f))
 #define CALL(...) CALL6(__VA_ARGS__, 0, 0, 0, 0, 0, 0)
 #define FAIL(why) (CALL(write, 2, "timekeeper: " why "\n", sizeof why + 12), CALL(exit, CANNOT_RUN))
+
+/* Where a thread has stopped. */
+struct stop {
+    enum { CALL_ENTRY, CALL_EXIT, SIGNAL_STOP } kind; /* SIGNAL_STOP also stands for the other events of ptrace */
+    u64 arguments[6];                                 /* of its last call, where the registers do not keep them */
+};
+
+struct code { u64 bytes, length; };
+
+/*
+ * The header of an architecture defines:
+ *
+ * ARCHITECTURE_NAME, AUDIT_ARCHITECTURE   its names for people and for seccomp
+ * VDSO_PREFIX                             how the names of the vDSO's functions begin
+ * START_CODE                              the entry point, which calls begin with the stack pointer
+ * RELATIVE_ADDRESS                        the address of data that are copied together with the code
+ * SIGNAL_STOP_SHOWS_CALL                  whether an interrupted call can still be read and restarted when its thread stops for the signal
+ * registers                               a system call: number, arg0 to arg5, and result
+ * system_call                             makes one
+ * read_registers, write_registers         access that of a stopped thread
+ * encode_jump                             the code that makes a function of the vDSO jump to a target
+ */
+#ifdef __aarch64__
+#include "arm64.h"
+#else
+#include "x86-64.h"
+#endif

@@ -23,6 +23,8 @@ static int option_of(i64 call) {
     }
 }
 
+int can_wait_for_socket(i64 call) { return option_of(call) != 0; }
+
 /* Reads the timeout as the program has set it. Returns 0 if the file has none that is held. */
 static int get_timeout(int socket, int option, i64 *timeval) {
     int bytes = 2 * sizeof *timeval;
@@ -33,25 +35,25 @@ static int get_timeout(int socket, int option, i64 *timeval) {
 
 static void set_option(struct thread *t, registers *r, int socket) {
     i64 time[2];
-    if ((int)r->r8 < (int)sizeof time || read_memory(t->id, r->r10, time, sizeof time) || to_nanoseconds(time, TIMEVAL) <= 0) return;
+    if ((int)r->arg4 < (int)sizeof time || read_memory(t->id, r->arg3, time, sizeof time) || to_nanoseconds(time, TIMEVAL) <= 0) return;
     if (time[0] > NEVER - EXTRA_SECONDS) return;
     time[0] += EXTRA_SECONDS, has_timeouts = 1;
-    skip_call(t, r, CALL(setsockopt, socket, SOL_SOCKET, r->rdx, time, sizeof time));
+    skip_call(t, r, CALL(setsockopt, socket, SOL_SOCKET, r->arg2, time, sizeof time));
 }
 
 static void get_option(struct thread *t, registers *r, int socket) {
     i64 time[2];
     int bytes;
-    if (!get_timeout(socket, r->rdx, time) || read_memory(t->id, r->r8, &bytes, sizeof bytes) || bytes < 0) return;
+    if (!get_timeout(socket, r->arg2, time) || read_memory(t->id, r->arg4, &bytes, sizeof bytes) || bytes < 0) return;
     bytes = earlier(bytes, sizeof time);
-    skip_call(t, r, write_memory(t->id, r->r10, time, bytes) ?: write_memory(t->id, r->r8, &bytes, sizeof bytes));
+    skip_call(t, r, write_memory(t->id, r->arg3, time, bytes) ?: write_memory(t->id, r->arg4, &bytes, sizeof bytes));
 }
 
 /* A call that is wrong, or that sets no timeout, is left to the kernel. */
 void begin_socket_option(struct thread *t, registers *r) {
-    int socket = borrow_file(t->process, r->rdi);
+    int socket = borrow_file(t->process, r->arg0);
     if (socket < 0) return;
-    (r->orig_rax == __NR_setsockopt ? set_option : get_option)(t, r, socket);
+    (r->number == __NR_setsockopt ? set_option : get_option)(t, r, socket);
     CALL(close, socket);
 }
 
@@ -67,10 +69,27 @@ static void begin_socket_wait(struct thread *t, i64 call, int file) {
     CALL(close, socket);
 }
 
+/* How often a thread sleeps from an ignored signal until it waits again: at each stop, and in the restarted call. */
+static int sleeps_of_restart(const registers *r) {
+    if (!SIGNAL_STOP_SHOWS_CALL) return 4; /* It stops at the exit, for the signal, and at the filter. */
+    int stops_at_filter = (r->number == __NR_write || r->number == __NR_writev) && r->arg0 != STDOUT && r->arg0 != STDERR;
+    return 2 + stops_at_filter;
+}
+
+/* Makes an interrupted call time out or restart. One that has moved some bytes returns their number, as it does at a real timeout. */
+static void end_socket_call(struct thread *t, registers *r) {
+    int is_due = t->socket.is_due;
+    t->socket.is_due = 0;
+    if (!has_timeouts || r->result != -EINTR || !option_of(r->number)) return;
+    r->result = is_due ? t->socket.result : -ERESTARTNOHAND;
+    set_registers(t, r);
+    if (!is_due && count_sleeps(t) == t->socket.sleeps + 1) t->socket.sleeps += sleeps_of_restart(r);
+}
+
 static void find_socket_wait(struct thread *t) {
     char line[48] = {0}; /* "running", or the number of the call and its arguments: "45 0x3 ..." */
     const char *file = line;
-    if (!t->on_return) CALL(pread64, t->syscall, line, sizeof line - 1, 0);
+    if (!t->on_return || t->on_return == end_socket_call) CALL(pread64, t->syscall, line, sizeof line - 1, 0);
     i64 call = line[0] >= '0' && line[0] <= '9' ? parse(line, 10) : -1;
     if (!option_of(call)) return (void)(t->socket.deadline = t->socket.sleeps = 0);
     while (*file && *file++ != 'x') continue;
@@ -84,18 +103,15 @@ void find_socket_waits(void) {
     if (has_timeouts) EACH_THREAD(t) if (!t->socket.is_due) find_socket_wait(t);
 }
 
-/* Called like interrupt_wait. A call that has moved some bytes returns their number, as it does at a real timeout. */
+/* Called like interrupt_wait. After a handler, the next call is a new wait. */
 void interrupt_socket_wait(struct thread *t, registers *r, int signal) {
-    int is_due = t->socket.is_due;
-    t->socket.is_due = 0;
-    if (!has_timeouts || (i64)r->rax != -EINTR || !option_of(r->orig_rax)) return;
-    r->rax = is_due ? t->socket.result : -ERESTARTNOHAND;
-    set_registers(t, r);
+    end_socket_call(t, r);
+    if (t->socket.sleeps && signal && has_signal(t->id, "SigCgt:", signal)) t->socket.sleeps = 0;
+}
 
-    /* This stop and the restarted call are two more sleeps of the same wait. After a handler, the next call is a new wait. */
-    if (is_due || (signal && has_signal(t->id, "SigCgt:", signal))) return;
-    int stops_at_filter = (r->orig_rax == __NR_write || r->orig_rax == __NR_writev) && r->rdi != STDOUT && r->rdi != STDERR;
-    if (count_sleeps(t) == t->socket.sleeps + 1) t->socket.sleeps += 2 + stops_at_filter;
+/* For an architecture on which the stop for a signal comes too late. */
+void watch_socket_call(struct thread *t) {
+    if (has_timeouts) t->on_return = end_socket_call;
 }
 
 i64 next_socket_deadline(void) {

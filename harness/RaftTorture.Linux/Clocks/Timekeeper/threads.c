@@ -6,6 +6,17 @@ enum { MAX_THREADS = 8192 };
 struct thread threads[MAX_THREADS];
 int thread_count;
 
+/* The compiler may call these two to copy or clear a struct. */
+void *memcpy(void *to, const void *from, u64 bytes) {
+    while (bytes--) ((char *)to)[bytes] = ((const char *)from)[bytes];
+    return to;
+}
+
+void *memset(void *to, int value, u64 bytes) {
+    while (bytes--) ((char *)to)[bytes] = value;
+    return to;
+}
+
 i64 parse(const char *digits, int base) {
     for (u64 number = 0;; digits++) {
         int digit = *digits >= 'a' ? *digits - 'a' + 10 : *digits <= '9' ? *digits - '0' : -1;
@@ -32,7 +43,7 @@ char *expand_proc(char *to, const char *pattern, int id) {
 int open_proc(const char *pattern, int id, int flags) {
     char path[64];
     expand_proc(path, pattern, id);
-    return CALL(open, path, flags);
+    return CALL(openat, AT_FDCWD, path, flags);
 }
 
 i64 read_proc(const char *pattern, int id, void *to, int bytes) {
@@ -123,23 +134,23 @@ int stat_regular_file(int id, int file, struct stat *status) {
     enum { TYPE = 0170000, REGULAR = 0100000 };
     char link[64];
     link_of(link, id, file);
-    return !CALL(stat, link, status) && (status->st_mode & TYPE) == REGULAR;
+    return !CALL(newfstatat, AT_FDCWD, link, status) && (status->st_mode & TYPE) == REGULAR;
 }
 
 u64 *argument(registers *r, int index) {
-    unsigned long long *all[] = {&r->rdi, &r->rsi, &r->rdx, &r->r10, &r->r8, &r->r9};
-    return (u64 *)all[index];
+    u64 *all[] = {&r->arg0, &r->arg1, &r->arg2, &r->arg3, &r->arg4, &r->arg5};
+    return all[index];
 }
 
 /* Returns 0 if the stopped thread has been killed meanwhile. */
-int get_registers(const struct thread *t, registers *r) { return !CALL(ptrace, PTRACE_GETREGS, t->id, 0, r); }
+int get_registers(struct thread *t, registers *r) { return !read_registers(t->id, &t->stop, r); }
 
-void set_registers(const struct thread *t, const registers *r) { CALL(ptrace, PTRACE_SETREGS, t->id, 0, r); }
+void set_registers(const struct thread *t, const registers *r) { write_registers(t->id, &t->stop, r); }
 
 void resume(const struct thread *t, int signal) { CALL(ptrace, t->on_return ? PTRACE_SYSCALL : PTRACE_CONT, t->id, 0, signal); }
 
 /* Answers the call in place of the kernel. */
 void skip_call(const struct thread *t, registers *r, i64 result) {
-    r->orig_rax = -1, r->rax = result;
+    r->number = NO_CALL, r->result = result;
     set_registers(t, r);
 }

@@ -12,6 +12,7 @@ struct thread {
     int memory;        /* of a process whose vDSO is patched: its open file in /proc */
     i64 patch;         /* of such a process: the address of the patch */
 
+    struct stop stop;
     void (*on_return)(struct thread *, registers *); /* null unless the end of its system call is awaited */
     char is_held;                                    /* whether it is stopped before a disk call */
 
@@ -58,7 +59,7 @@ int borrow_file(int process, int file);
 char *link_of(char *to, int id, int file);
 int stat_regular_file(int id, int file, struct stat *status);
 u64 *argument(registers *r, int index);
-int get_registers(const struct thread *t, registers *r);
+int get_registers(struct thread *t, registers *r);
 void set_registers(const struct thread *t, const registers *r);
 void resume(const struct thread *t, int signal);
 void skip_call(const struct thread *t, registers *r, i64 result);
@@ -106,6 +107,8 @@ struct timed_call {
 extern const struct timed_call timed_calls[];
 extern const int timed_call_count;
 
+int fails_at_any_signal(i64 call);
+void restart_unless_handled(struct thread *t, registers *r);
 void begin_wait(struct thread *t, registers *r);
 void interrupt_wait(struct thread *t, registers *r, int signal);
 i64 next_wait_deadline(void);
@@ -113,6 +116,8 @@ void end_due_waits(void);
 
 /* --- sockets.c: SO_RCVTIMEO and SO_SNDTIMEO --- */
 
+int can_wait_for_socket(i64 call);
+void watch_socket_call(struct thread *t);
 void begin_socket_option(struct thread *t, registers *r);
 void find_socket_waits(void);
 void interrupt_socket_wait(struct thread *t, registers *r, int signal);
@@ -142,12 +147,19 @@ enum disk_hold { NO_CALLS, FLUSHES, ALL_CALLS, WAITING_CALLS, CALLS_AND_WRITES }
 enum disk_kind { NO_DISK_CALL, FLUSH, NAME, WRITEBACK, SYNC_WRITE, ASYNC_FLUSH, WRITE, ALLOCATION };
 enum disk_fault { NO_FAULT, IO_ERROR, FULL, SHORT_WRITES };
 
-enum { O_CREAT = 0100, PATH_BYTES = 1024 };
+enum { O_CREAT = 0100, NAME_OF_CALL_BYTES = 16, PATH_BYTES = 1024 };
+
+/* The variants of a call share one name, which is the same on every architecture. */
+struct named_call { short number; char name[NAME_OF_CALL_BYTES]; };
+
+extern const struct named_call disk_calls[];
+extern const int disk_call_count;
 
 struct disk_call {
-    i64 kind, number, thread;
+    i64 kind, thread;
     i64 address;           /* of an msync, which has no path */
     i64 follows_write;     /* whether a file of the node's data was written since the last call that was held */
+    char name[NAME_OF_CALL_BYTES];
     char path[PATH_BYTES]; /* empty if it has none */
 };
 

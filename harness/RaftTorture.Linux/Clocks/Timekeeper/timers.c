@@ -200,24 +200,24 @@ static void set(struct thread *t, registers *r, struct timer *timer, int is_abso
 
 static void begin_file_call(struct thread *t, registers *r) {
     enum { KNOWN_FLAGS = 3 };
-    int file = borrow_file(t->process, r->rdi);
-    struct timer *timer = timer_of_file(file, t->process, r->rdi);
+    int file = borrow_file(t->process, r->arg0);
+    struct timer *timer = timer_of_file(file, t->process, r->arg0);
     CALL(close, file);
     if (!timer) return;
-    timer->process = t->process, timer->id = r->rdi;
-    if (r->orig_rax == __NR_timerfd_gettime) skip_call(t, r, write_setting(t, timer, r->rsi, TIMESPEC));
-    else if (!((int)r->rsi & ~KNOWN_FLAGS)) set(t, r, timer, r->rsi & ABSOLUTE, r->rdx, r->r10);
+    timer->process = t->process, timer->id = r->arg0;
+    if (r->number == __NR_timerfd_gettime) skip_call(t, r, write_setting(t, timer, r->arg1, TIMESPEC));
+    else if (!((int)r->arg1 & ~KNOWN_FLAGS)) set(t, r, timer, r->arg1 & ABSOLUTE, r->arg2, r->arg3);
     if (timer->deadline == NEVER && !timer->interval) drop(timer); /* Most files are closed in this state, and a close is not seen. */
 }
 
 static void begin_alarm_call(struct thread *t, registers *r) {
     enum { ITIMER_REAL = 0 };
-    if (r->orig_rax != __NR_alarm && (int)r->rdi != ITIMER_REAL) return;
+    if (r->number != __NR_alarm && (int)r->arg0 != ITIMER_REAL) return;
     struct timer *timer = find(ALARM, t->process, 0) ?: add(ALARM, t->process, 0);
     timer->signal = SIGALRM;
-    if (r->orig_rax == __NR_setitimer) return set(t, r, timer, 0, r->rsi, r->rdx);
-    if (r->orig_rax == __NR_getitimer) return skip_call(t, r, write_setting(t, timer, r->rsi, TIMEVAL));
-    i64 left = time_left(timer), seconds = (unsigned)r->rdi;
+    if (r->number == __NR_setitimer) return set(t, r, timer, 0, r->arg1, r->arg2);
+    if (r->number == __NR_getitimer) return skip_call(t, r, write_setting(t, timer, r->arg1, TIMEVAL));
+    i64 left = time_left(timer), seconds = (unsigned)r->arg0;
     timer->interval = 0, timer->deadline = seconds ? now() + seconds * SECOND_NS : NEVER;
     skip_call(t, r, left && left < SECOND_NS ? 1 : (left + SECOND_NS / 2) / SECOND_NS);
 }
@@ -225,30 +225,31 @@ static void begin_alarm_call(struct thread *t, registers *r) {
 static void end_timer_create(struct thread *t, registers *r) {
     struct { i64 value; int signal, notify, thread; } event = {.signal = SIGALRM};
     int id;
-    if (r->rax || read_memory(t->id, r->rdx, &id, sizeof id) || (r->rsi && read_memory(t->id, r->rsi, &event, sizeof event))) return;
+    if (r->result || read_memory(t->id, r->arg2, &id, sizeof id)) return;
+    if (r->arg1 && read_memory(t->id, r->arg1, &event, sizeof event)) return;
     struct timer *timer = add(POSIX_TIMER, t->process, id);
-    timer->clock_id = r->rdi;
-    timer->value = r->rsi ? event.value : id;
+    timer->clock_id = r->arg0;
+    timer->value = r->arg1 ? event.value : id;
     timer->signal = event.notify == SIGEV_NONE ? 0 : event.signal;
     timer->thread = event.notify == SIGEV_THREAD_ID ? outer_thread_id(t->process, event.thread) : 0;
 }
 
 static void begin_posix_call(struct thread *t, registers *r) {
-    struct timer *timer = find(POSIX_TIMER, t->process, r->rdi);
+    struct timer *timer = find(POSIX_TIMER, t->process, r->arg0);
     if (!timer) return;
-    switch (r->orig_rax) {
-    case __NR_timer_settime: return set(t, r, timer, r->rsi & ABSOLUTE, r->rdx, r->r10);
-    case __NR_timer_gettime: return skip_call(t, r, write_setting(t, timer, r->rsi, TIMESPEC));
+    switch (r->number) {
+    case __NR_timer_settime: return set(t, r, timer, r->arg1 & ABSOLUTE, r->arg2, r->arg3);
+    case __NR_timer_gettime: return skip_call(t, r, write_setting(t, timer, r->arg1, TIMESPEC));
     case __NR_timer_getoverrun: return skip_call(t, r, timer->overruns);
     case __NR_timer_delete: return drop(timer);
     }
 }
 
 void begin_timer_call(struct thread *t, registers *r) {
-    switch (r->orig_rax) {
+    switch (r->number) {
     case __NR_timerfd_settime: case __NR_timerfd_gettime: return begin_file_call(t, r);
     case __NR_alarm: case __NR_setitimer: case __NR_getitimer: return begin_alarm_call(t, r);
-    case __NR_timer_create: return (void)(t->on_return = is_among(r->rdi, HELD_CLOCKS) ? end_timer_create : 0);
+    case __NR_timer_create: return (void)(t->on_return = is_among(r->arg0, HELD_CLOCKS) ? end_timer_create : 0);
     default: return begin_posix_call(t, r);
     }
 }

@@ -44,13 +44,13 @@ static int futex_clock(int id) { return id == REALTIME || id == MONOTONIC ? id :
 /* The clock on which the call's timeout is an absolute time. Clocks that the call refuses are left to the kernel. */
 static int clock_of(const registers *r) {
     enum { ABSOLUTE = 1, SLEEP_CLOCKS = HELD_CLOCKS & ~(1 << MONOTONIC_RAW | 1 << REALTIME_COARSE | 1 << MONOTONIC_COARSE) };
-    switch (r->orig_rax) {
+    switch (r->number) {
     case __NR_futex:
-        if ((r->rsi & 127) == FUTEX_WAIT) return RELATIVE;
-        return (r->rsi & 127) == FUTEX_LOCK_PI || r->rsi & FUTEX_CLOCK_REALTIME ? REALTIME : MONOTONIC;
-    case __NR_futex_waitv: return futex_clock(r->r8);
-    case __NR_futex_wait: return futex_clock(r->r9);
-    case __NR_clock_nanosleep: return !is_among(r->rdi, SLEEP_CLOCKS) ? NOT_HELD : r->rsi & ABSOLUTE ? (int)r->rdi : RELATIVE;
+        if ((r->arg1 & 127) == FUTEX_WAIT) return RELATIVE;
+        return (r->arg1 & 127) == FUTEX_LOCK_PI || r->arg1 & FUTEX_CLOCK_REALTIME ? REALTIME : MONOTONIC;
+    case __NR_futex_waitv: return futex_clock(r->arg4);
+    case __NR_futex_wait: return futex_clock(r->arg5);
+    case __NR_clock_nanosleep: return !is_among(r->arg0, SLEEP_CLOCKS) ? NOT_HELD : r->arg1 & ABSOLUTE ? (int)r->arg0 : RELATIVE;
     case __NR_mq_timedsend:
     case __NR_mq_timedreceive: return REALTIME;
     default: return RELATIVE;
@@ -108,7 +108,7 @@ static int write_time_left(const struct thread *t, registers *r) {
 /* Empties the three sets of select. The kernel touches no more bits than the table of open files has. */
 static int empty_sets(const struct thread *t, registers *r) {
     static char zeros[4096];
-    i64 files = (int)r->rdi <= 64 ? (int)r->rdi : earlier((int)r->rdi, status_field(t->id, "FDSize:", 10));
+    i64 files = (int)r->arg0 <= 64 ? (int)r->arg0 : earlier((int)r->arg0, status_field(t->id, "FDSize:", 10));
     i64 bytes = (files + 63) / 64 * 8;
     for (int set = 1; set <= 3; set++)
         for (i64 done = 0; *argument(r, set) && done < bytes; done += sizeof zeros)
@@ -118,20 +118,20 @@ static int empty_sets(const struct thread *t, registers *r) {
 
 /* Whether the call may begin again after a handler, as with SA_RESTART. The others fail with EINTR then, if they have a timeout. */
 static int restarts_after_handler(const struct thread *t, const registers *r) {
-    return t->wait.is_absolute && !(r->orig_rax == __NR_futex && (r->rsi & 127) == FUTEX_WAIT_BITSET);
+    return t->wait.is_absolute && !(r->number == __NR_futex && (r->arg1 & 127) == FUTEX_WAIT_BITSET);
 }
 
 /* Gives the thread its registers back, with the result that the call would have had with its timeout. */
 static void end_wait(struct thread *t, registers *r) {
     const struct timed_call *call = t->wait.call;
-    i64 error = -r->rax;
+    i64 error = -r->result;
     int is_interrupted = error == EINTR || (error >= ERESTARTSYS && error <= ERESTART_RESTARTBLOCK);
     *argument(r, call->timeout) = t->wait.timeout;
-    r->orig_rax = call->number;
+    r->number = call->number;
     if (is_interrupted && t->wait.is_due)
-        r->rax = call->number == __NR_select || call->number == __NR_pselect6 ? empty_sets(t, r) : call->result;
+        r->result = call->number == __NR_select || call->number == __NR_pselect6 ? empty_sets(t, r) : call->result;
     else if (is_interrupted && !restarts_after_handler(t, r))
-        r->rax = -ERESTARTNOHAND, t->wait.will_restart = 1; /* Not by restart_syscall, which would go on without a timeout. */
+        r->result = -ERESTARTNOHAND, t->wait.will_restart = 1; /* Not by restart_syscall, which would go on without a timeout. */
     if (!is_sleep(call)) write_time_left(t, r);             /* Like the kernel, select and ppoll ignore an error here. */
     if (!t->wait.will_restart) t->wait.call = 0;
     set_registers(t, r);
@@ -143,7 +143,7 @@ static void end_if_due(struct thread *t, i64 time) {
 
 /* Takes the timeout out of a call. One whose deadline has passed is still made, because it may succeed without waiting. */
 void begin_wait(struct thread *t, registers *r) {
-    const struct timed_call *call = timed_call(r->orig_rax);
+    const struct timed_call *call = timed_call(r->number);
     if (!call) return;
     u64 *timeout = argument(r, call->timeout);
     int is_restart = t->wait.will_restart && t->wait.call == call && t->wait.timeout == *timeout;
@@ -151,20 +151,29 @@ void begin_wait(struct thread *t, registers *r) {
     if (!is_restart && !set_deadline(t, r, call)) return;
     t->wait.call = call, t->wait.timeout = *timeout, t->on_return = end_wait;
     *timeout = call->format == MILLISECONDS ? -1 : 0;
-    if (is_sleep(call)) r->orig_rax = __NR_pause;
+    if (is_sleep(call)) r->number = __NR_pause;
     set_registers(t, r);
     end_if_due(t, now());
+}
+
+/* These fail with EINTR at any wake-up, also without a timeout. */
+int fails_at_any_signal(i64 call) {
+    return call == __NR_epoll_wait || call == __NR_epoll_pwait || call == __NR_epoll_pwait2 || call == __NR_rt_sigtimedwait
+        || call == __NR_semop || call == __NR_semtimedop || call == __NR_io_getevents;
+}
+
+/* Makes an interrupted call fail only if a handler runs. */
+void restart_unless_handled(struct thread *t, registers *r) {
+    if (r->result == -EINTR) r->result = -ERESTARTNOHAND, set_registers(t, r);
 }
 
 /* Called before the thread gets a signal, or with 0 when it was interrupted from here. */
 void interrupt_wait(struct thread *t, registers *r, int signal) {
     if (t->wait.will_restart && signal && has_signal(t->id, "SigCgt:", signal)) {
-        if (is_sleep(t->wait.call) && write_time_left(t, r)) r->rax = -EFAULT, set_registers(t, r);
+        if (is_sleep(t->wait.call) && write_time_left(t, r)) r->result = -EFAULT, set_registers(t, r);
         t->wait.call = 0, t->wait.will_restart = 0;
     }
-
-    /* epoll_wait and others fail at any wake-up, also without a timeout. Now they do only if a handler runs. */
-    if ((i64)r->rax == -EINTR && (timed_call(r->orig_rax) || r->orig_rax == __NR_semop)) r->rax = -ERESTARTNOHAND, set_registers(t, r);
+    if (timed_call(r->number) || r->number == __NR_semop) restart_unless_handled(t, r);
 }
 
 static int is_waiting(const struct thread *t) { return t->on_return == end_wait && !t->wait.is_due; }
