@@ -28,6 +28,9 @@ public sealed record SystemFactory(string Name, Func<SystemContext, ISystem> Mak
     /// <summary>The size of the disk that each node gets for power cuts and disk faults.</summary>
     internal int DiskSizeMib { get; init; } = DefaultDiskSizeMib;
 
+    /// <summary>The .proto files of its target file with their imports, as a serialized <c>FileDescriptorSet</c>; empty for none.</summary>
+    internal ImmutableArray<byte> ProtoDescriptors { get; init; } = [];
+
     /// <summary>Faults besides those that the system has itself.</summary>
     internal ImmutableArray<CustomFault> Faults { get; init; } = [];
 

@@ -59,6 +59,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             HasCustomCommands = !target.Faults.IsEmpty || !target.Checkers.IsEmpty,
             Checkers = (plan, directory) => CheckersOf(TargetOf(plan), plan, directory),
             Options = options,
+            ProtoDescriptors = target.Proto?.DescriptorSet ?? [],
             Trace = target.Trace,
             DiskSizeMib = target.DiskSizeMib,
             ComposeNodes = target.Containers.Compose?.Nodes,
@@ -490,14 +491,14 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         return new Installation(target.Name, [.. files], [.. NodeWords.Fill(target.VersionCommand, target, node, [node])], target.Install);
     }
 
-    /// <summary>The programs of nodes and clients, the files among their arguments, and the Compose file.</summary>
+    /// <summary>The programs of nodes and clients, the files among their arguments, the Compose file and the schemas.</summary>
     private static IEnumerable<string> FilesOf(TargetFile target)
     {
         var node = new NodeEndpoint("n1", IPAddress.Loopback, "/data");
         var words = new[] { target.Command, target.Client }.SelectMany(command =>
             NodeWords.Fill(command, target, node, [node], ("process", "0"))
                 .Select((word, index) => index == 0 ? ExternalProgram.Locate(word) : word.Split('=')[^1]));
-        return words.Concat(target.Files).Concat(target.Containers.Compose?.Files ?? []).OfType<string>()
+        return words.Concat(target.Files).Concat(target.Containers.Compose?.Files ?? []).Concat(target.Proto?.Paths ?? []).OfType<string>()
             .Where(path => !path.StartsWith("/dev/", StringComparison.Ordinal) && File.Exists(path) && new FileInfo(path).Length > 0);
     }
 

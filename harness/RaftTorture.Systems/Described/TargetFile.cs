@@ -4,6 +4,7 @@ using System.Text;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Http;
+using RaftTorture.Systems.Protobuf;
 
 namespace RaftTorture.Systems.Described;
 
@@ -52,6 +53,9 @@ internal sealed record TargetFile
 
     /// <summary>By name.</summary>
     public required ImmutableSortedDictionary<string, int> Ports { get; init; }
+
+    /// <summary>The schemas of gRPC calls; null if the file names none.</summary>
+    public ProtoFiles? Proto { get; init; }
 
     public string? Image { get; init; }
 

@@ -7,6 +7,7 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
+using RaftTorture.Systems.Protobuf;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
@@ -21,6 +22,7 @@ internal static class TargetYaml
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
         "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers",
+        "proto", "proto-path",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
         "disk-size-mib", "witnesses",
     ];
@@ -46,10 +48,12 @@ internal static class TargetYaml
     {
         var ports = inCode is null || fields.Has("ports") ? PortsOf(fields) : inCode.Ports;
         var steps = fields.Fields("after-start")?.Only("first", "each", "once", "restart", "save");
+        var here = Path.GetDirectoryName(Path.GetFullPath(path))!;
         var target = new TargetFile
         {
             Name = fields.Text("name") ?? Path.GetFileNameWithoutExtension(path),
-            Here = Path.GetDirectoryName(Path.GetFullPath(path))!,
+            Here = here,
+            Proto = ParseProto(fields, here),
             Ports = ports,
             Peer = fields.Text("peer") ?? inCode?.Peer ?? "{ip}:{port.peer}",
             PeerSeparator = fields.Text("peer-separator") ?? ",",
@@ -124,6 +128,30 @@ internal static class TargetYaml
             Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct(), .. BareIdWarnings(fields)],
             WhyIncomplete = forms.Missing is [var first, ..] ? $"{first}. `raft-torture target check` finds that by experiment" : null,
         };
+    }
+
+    private static ProtoFiles? ParseProto(YamlFieldReader fields, string here)
+    {
+        var (files, importPaths) = (Paths("proto"), Paths("proto-path"));
+        if (files is [])
+            return importPaths is [] ? null : throw fields.Refusal("proto-path", "is for the imports of 'proto', which names no file");
+        if (importPaths.Find(path => !Directory.Exists(path)) is { } missing)
+            throw fields.Refusal("proto-path", $"has {missing}, which is not a directory");
+        try
+        {
+            return ProtoFiles.Parse(files, importPaths);
+        }
+        catch (FormatException invalid)
+        {
+            throw fields.Refusal("proto", $"cannot be loaded: {invalid.Message}");
+        }
+
+        List<string> Paths(string name) =>
+        [
+            .. fields.Texts(name).Select(path => path.Contains("{here}") || path.Contains('\0')
+                ? throw fields.Refusal(name, "takes plain paths, which are relative to the target file without {here}")
+                : Path.GetFullPath(path, here)),
+        ];
     }
 
     private static IEnumerable<string> BareIdWarnings(YamlFieldReader fields) =>
