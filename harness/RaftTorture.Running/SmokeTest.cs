@@ -334,7 +334,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
         // An error without a rule is a mistake of the description only if the node keeps giving it.
         bool MayBePassingRefusal() =>
-            client.LastAnswer is { RuleLine: null, Status: >= 300 } && Stopwatch.GetElapsedTime(start) < timeLimit / 10;
+            client.LastAnswer is { RuleLine: null } last && !GrpcStatus.IsSuccess(last.Status)
+            && Stopwatch.GetElapsedTime(start) < timeLimit / 10;
 
         string Route() => client.Node == node ? node
             : $"{client.Node}, because {node} {(wasOpen || first != node ? "leaves the outcome open" : "refuses")}";

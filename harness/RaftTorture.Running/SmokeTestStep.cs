@@ -84,7 +84,7 @@ internal static partial class SmokeTestComparison
     public static bool LeavesOpen(Completion actual, RawAnswer? answer) => actual is Completion.Unknown { IsUnreadable: false } unknown
         && (answer is null
             ? !unknown.Error.StartsWith("the client program", StringComparison.Ordinal)
-            : answer is { RuleLine: not null } or { Status: 408 or >= 500 });
+            : answer is { RuleLine: not null } or { Status: 408 or >= 500 } || GrpcStatus.IsServerError(answer.Status));
 
     /// <summary>Whether two answers differ only in numbers, such as a revision or a time, and in identifiers made of them.</summary>
     public static bool IsAlike(RawAnswer one, RawAnswer other) =>
@@ -95,22 +95,26 @@ internal static partial class SmokeTestComparison
     {
         if (answer is not { RuleLine: null, Status: var status })
             return null;
+        var (name, isGrpc) = (GrpcStatus.Format(status), GrpcStatus.IsDefined(status));
+        var (place, field) = isGrpc ? ("/FIELD", "grpc") : ("body", "request");
         var (meaning, condition) = (expected, status) switch
         {
+            _ when GrpcStatus.IsServerError(status) => (null, ""),
             (_, >= 300 and < 400) => ("redirect", ""),
             (Completion.Ok { Value: Value.Nil }, < 500) => ("absent", "if it is the answer for an absent key, "),
             (Completion.Fail, < 500) => ("miss", "if it says that the key has another value, "),
-            (_, < 300) => (operation.F == Functions.Read ? "ok, value: body" : "ok", "if it is a success, "),
+            _ when GrpcStatus.IsSuccess(status) => (operation.F == Functions.Read ? $"ok, value: {place}" : "ok", "if it is a success, "),
             _ => (null, ""),
         };
-        var rule = $"{{status: {status}, then: {meaning}}}";
+        var rule = $"{{status: {name}, then: {meaning}}}";
         return meaning is not null ? $"{condition}add {rule} to the answers of '{operation.F}'"
-            : operation.F == Functions.Read ? "check 'request' and 'port' of 'read'"
-            : $"if the node refuses before it writes anything, as a follower does, add {{status: {status}, matches: TEXT, then: fail}} "
+            : operation.F == Functions.Read ? $"check '{field}' and 'port' of 'read'"
+            : $"if the node refuses before it writes anything, as a follower does, add {{status: {name}, matches: TEXT, then: fail}} "
                 + $"to the answers of '{operation.F}', or 'then: redirect' with the 'value' that names the leader";
     }
 
-    public static string Words(RawAnswer answer) => $"{answer.Status} {Shorten(answer.Body.ReplaceLineEndings(" "), MaxBodyShown)}".Trim();
+    public static string Words(RawAnswer answer) =>
+        $"{GrpcStatus.Format(answer.Status)} {Shorten(answer.Body.ReplaceLineEndings(" "), MaxBodyShown)}".Trim();
 
     /// <summary>The answer itself if there is one, and else the result.</summary>
     public static string Words(Completion result, RawAnswer? answer) => answer is null ? Words(result) : Words(answer);

@@ -37,6 +37,9 @@ public interface ISystem
     /// <summary>Whether the status comes from the nodes' logs, so that it outlasts their processes.</summary>
     internal bool LogsStatus => false;
 
+    /// <summary>Whether its clients make unary gRPC calls, so that a request ends with its HTTP/2 stream.</summary>
+    internal bool MakesGrpcCalls => false;
+
     /// <inheritdoc cref="ICluster.ReportsFollowerTerms"/>
     internal bool ReportsFollowerTerms => true;
 

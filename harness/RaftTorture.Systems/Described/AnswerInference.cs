@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using RaftTorture.Running.Clusters;
 using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
@@ -51,7 +52,7 @@ internal static partial class AnswerInference
 
         // A follower that forwards writes may give the same error after it has sent one.
         Meaning MeaningOfWrites(Exchange[] kind) =>
-            kind.Any(each => each is { HadEffect: true, Moment: Moment.Calm, Answer.Status: < 300 }) ? Meaning.Ok
+            kind.Any(each => each is { HadEffect: true, Moment: Moment.Calm } && GrpcStatus.IsSuccess(each.Answer.Status)) ? Meaning.Ok
             : kind.Any(each => each.HadEffect) || !wasDeposed || IsAnswerToOpenWrite(kind[0], exchanges) ? Meaning.Info
             : FindRedirect(kind, all) is not null ? Meaning.Redirect
             : kind.Any(each => each.Moment == Moment.Calm) && !kind.Any(each => each.Moment == Moment.NoMajority) ? Meaning.Fail
@@ -102,6 +103,7 @@ internal static partial class AnswerInference
         IEnumerable<ProposedCondition> specific =
         [
             .. messages.OrderBy(field => !ErrorWord().IsMatch(field.Location)).Select(Has),
+            .. FindGrpcFlags(meaning, kind[0].Answer, answers).Select(Has),
             .. text is null ? [] : (ProposedCondition[])[plain.When with { Matches = text }],
             plain.When with { Matches = whole },
         ];
@@ -122,11 +124,25 @@ internal static partial class AnswerInference
                 return specific.Prepend(first).Where(when => when != plain.When || when.Status is >= 300 and < 400)
                     .Select(when => named with { When = when });
             default:
-                var isTelling = meaning == Meaning.Info || (meaning == Meaning.Absent && plain.When.Status is 204 or 404);
+                var isTelling = meaning == Meaning.Info
+                    || (meaning == Meaning.Absent && plain.When.Status is 204 or 404 or GrpcStatus.NotFound);
                 return (isTelling ? specific.Prepend(plain.When) : specific).Select(when => plain with { When = when });
         }
 
         ProposedCondition Has(AnswerField field) => plain.When with { Json = field.Location, Is = field.Value };
+    }
+
+    /// <summary>
+    /// The flags that a gRPC response sets, such as <c>not_leader</c>. A default value, such as <c>found: false</c>, is in refusals too.
+    /// So it stands for an absent key only if no refusal had the status OK.
+    /// </summary>
+    private static IEnumerable<AnswerField> FindGrpcFlags(
+        Meaning meaning, HttpOutcome.Answered answer, List<(Exchange Exchange, Meaning Meaning)> answers)
+    {
+        var fields = answer.IsGrpc ? AnswerField.AllIn(answer) : [];
+        var mayRefuseWithOk = fields.Exists(field => ErrorWord().IsMatch(field.Location))
+            || answers.Exists(each => each is { Meaning: not (Meaning.Ok or Meaning.Absent), Exchange.Answer.Status: GrpcStatus.Ok });
+        return fields.Where(field => field.Value is "true" || (field.Value is "false" or "[]" && meaning == Meaning.Absent && !mayRefuseWithOk));
     }
 
     private static ProposedRule WithValue(ProposedRule rule, (string Location, bool IsBase64) value, bool isStatusShared) => rule with

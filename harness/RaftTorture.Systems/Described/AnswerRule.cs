@@ -44,8 +44,8 @@ internal sealed record AnswerRule(Condition When, Meaning Then, Extraction? Valu
 }
 
 /// <summary>Matches answers. Null properties are ignored.</summary>
-/// <param name="Statuses">Allowed HTTP status codes; empty for any.</param>
-/// <param name="Json">A place in the answer's JSON. Its value must be neither null nor false.</param>
+/// <param name="Statuses">Allowed HTTP or gRPC status codes; empty for any.</param>
+/// <param name="Json">A place in the answer's JSON. Its value must be neither null nor false, and with gRPC not a default.</param>
 /// <param name="Is">The text that must be at that place.</param>
 /// <param name="Matches">Must match somewhere in the body.</param>
 internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json, string? Is, Regex? Matches)
@@ -53,13 +53,13 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
     private const string Expected = "expected";
 
     /// <summary>Matches no answer.</summary>
-    public static readonly Condition Never = new([0], null, null, null);
+    public static readonly Condition Never = new([-1], null, null, null);
 
     /// <summary>Whether <c>{expected}</c> stands for an absent key, which JSON has as null, as an empty text or not at all.</summary>
     private bool ExpectsAbsent { get; init; }
 
     public bool Fits(HttpOutcome.Answered answer) =>
-        FitsStatus(answer) && (Json is null || FitsJson(Json, answer.Body)) && (Matches is null || Matches.IsMatch(answer.Body));
+        FitsStatus(answer) && (Json is null || FitsJson(Json, answer)) && (Matches is null || Matches.IsMatch(answer.Body));
 
     /// <summary>Whether it depends on a body that could not be decoded.</summary>
     public bool IsUndecidedBy(HttpOutcome.Answered answer) =>
@@ -94,9 +94,13 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
 
     private bool FitsStatus(HttpOutcome.Answered answer) => Statuses.IsEmpty || Statuses.Contains(answer.Status);
 
-    private bool FitsJson(JsonPointer place, string body) => place.In(body) is { } found
-        ? (Is is null ? found is not "false" : IsExpected(found))
-        : ExpectsAbsent && (JsonPointer.Root.In(body) is not null || JsonPointer.Root.IsNullIn(body));
+    private bool FitsJson(JsonPointer place, HttpOutcome.Answered answer) => place.In(answer.Body) switch
+    {
+        null => ExpectsAbsent && (JsonPointer.Root.In(answer.Body) is not null || JsonPointer.Root.IsNullIn(answer.Body)),
+        var found when Is is not null => IsExpected(found),
+        _ when answer.IsGrpc => !place.IsDefaultIn(answer.Body),
+        var found => found is not "false",
+    };
 
     /// <summary>JSON has one spelling of true and of false, and YAML has three. A whole number may come as a float.</summary>
     private bool IsExpected(string found) => found == Is

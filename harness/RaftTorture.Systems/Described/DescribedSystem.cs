@@ -129,6 +129,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
 
     public bool LogsStatus => _loggedLeader is not null;
 
+    public bool MakesGrpcCalls => !target.GrpcRequests.IsEmpty;
+
     public bool ReportsFollowerTerms => target.LeaderLines is not { } lines || lines.Until?.GroupNumberFromName("term") > 0;
 
     public bool MayInferLeader => !TellsStatus && Hooks is null;
@@ -232,6 +234,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
             await RunStepAsync("after-start", target.OnceStarted, all[0], all, cancellation);
             if (target.Saved.Keys.Except(target.Run.Saved.Keys).FirstOrDefault() is { } missing)
                 throw new ClusterException($"no command of after-start printed the value '{missing}': check its location in 'save'");
+            foreach (var request in target.GrpcRequests)
+                await LoadSchemaAsync(request, all[0], cancellation);
             return;
         }
 
@@ -304,13 +308,14 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         if (target.ClientTellsDigest)
             return await AskProgramAsync(endpoint, ClientProgramProtocol.Digest, ParseDigest, cancellation);
         if (target.Digest is not { } digest
-            || await _longQuestions.GetAsync(endpoint, digest.Port, digest.Path.Fill(WordsOf(endpoint)), cancellation) is not { } answer)
+            || await digest.Request.AskAsync(_longQuestions, endpoint, WordsOf(endpoint), cancellation) is not { } answer)
         {
             return null;
         }
 
-        var (applied, value) =
-            answer.Status == 200 ? (digest.Applied.From(answer), DigestText.Normalize(digest.Value.From(answer))) : (null, null);
+        var (applied, value) = answer.Status is 200 or GrpcStatus.Ok
+            ? (digest.Applied.From(answer), DigestText.Normalize(digest.Value.From(answer)))
+            : (null, null);
         _monitor.RecordUntilRead("'applied' of 'digest'", endpoint.Node, applied is not null, answer.Quote);
         _monitor.RecordUntilRead("'value' of 'digest'", endpoint.Node, value is not null, answer.Quote);
         return applied is null || value is null ? null : new StateDigest(endpoint.Node, applied, value);
@@ -386,14 +391,16 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private async Task<NodeStatus?> AskPageAsync(NodeEndpoint endpoint, LeaderForm leader, bool isAtRest, CancellationToken cancellation)
     {
         var words = WordsOf(endpoint);
-        var request = leader.Request.RequestTo(endpoint.ReachOf(leader.Request.Port), words);
-        var asking = isAtRest ? _questions.SendAsync(request, cancellation) : _statusPages.AskAsync(endpoint.Node, request, cancellation);
+        var asking = isAtRest ? AskAsync(_questions, cancellation) : _statusPages.AskWithAsync(endpoint.Node, AskAsync, cancellation);
         if (await asking is not { } answer)
             return null;
         _statusAnswers[endpoint.Node] = answer;
         var status = ReadStatus(endpoint, leader, answer, leader.IsLeader(answer, words));
         _monitor.RecordSnapshotField("'snapshot' of 'leader'", status, answer.Quote);
         return status;
+
+        Task<HttpOutcome.Answered?> AskAsync(NodeQuestions questions, CancellationToken timeout) =>
+            leader.Request.AskAsync(questions, endpoint, words, timeout);
     }
 
     /// <param name="parse">Gets what follows <c>OK</c>, and returns null if that is not valid.</param>
@@ -457,6 +464,31 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
         _statusAnswers.GetValueOrDefault(endpoint.Node) is { } answer && !target.Leader!.IsLeader(answer, WordsOf(endpoint))
             ? $"'when' of 'leader' does not match its answer: {answer.Quote()}"
             : null;
+
+    /// <summary>Asks a node for the schema of a call that has none, so that a mistake in the file ends the run before the load.</summary>
+    private async Task LoadSchemaAsync(OperationForm request, NodeEndpoint node, CancellationToken cancellation)
+    {
+        var call = request.Grpc!;
+        var client = request.GrpcClientFor(node, call.ExampleWords.ToImmutableDictionary().SetItems(WordsOf(node)));
+        for (var start = Stopwatch.GetTimestamp(); ; await Task.Delay(StepInterval, cancellation))
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            deadline.CancelAfter(ReadyPatience);
+            try
+            {
+                await call.BindAsync(client, deadline.Token);
+                return;
+            }
+            catch (IOException) when (Stopwatch.GetElapsedTime(start) < ReadyPatience)
+            {
+                // A node may be ready on one port before it serves another.
+            }
+            catch (Exception failure) when (failure is IOException or FormatException)
+            {
+                throw new ClusterException($"{call.Origin}: {failure.Message}", failure);
+            }
+        }
+    }
 
     /// <summary>Repeats a command until it succeeds, and saves the values in its output that are still missing.</summary>
     /// <param name="what">For the message.</param>

@@ -73,7 +73,9 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
         var ((key, value), all) = (cluster.NewPair(), cluster.All);
         var writes = await Task.WhenAll(all.Select(node => cluster.WriteAsync(node, key, value)));
         var reads = await Task.WhenAll(all.Select(node => cluster.ReadAsync(node, key)));
-        var suspect = _written.Client.IsEmpty ? "'request' and 'body' of both" : "the client program";
+        var suspect = !_written.Client.IsEmpty ? "the client program"
+            : _written.Operations[Functions.Write].Grpc is null ? "'request' and 'body' of both"
+            : "'grpc' and 'body' of both, and that the port serves gRPC without TLS";
         return
         [
             $"no value that was written could be read within {_written.Ready.Within.TotalSeconds} s: check {suspect}",
@@ -94,7 +96,7 @@ internal sealed class DescriptionExperiment(ExperimentCluster cluster)
     private TargetFile WithContentType(string type)
     {
         var lacking = _written.Operations.Where(each => each.Key is Functions.Read or Functions.Write && each.Value.Body is not null
-            && !each.Value.Headers.Keys.Contains(ContentType, StringComparer.OrdinalIgnoreCase));
+            && each.Value.Grpc is null && !each.Value.Headers.Keys.Contains(ContentType, StringComparer.OrdinalIgnoreCase));
         return lacking.Aggregate(_written, (file, each) => file with
         {
             Operations = file.Operations.SetItem(each.Key, each.Value with { Headers = each.Value.Headers.Add(ContentType, type) }),

@@ -64,7 +64,7 @@ internal static partial class DescriptionWriter
     }
 
     private static bool IsDigestUnread(TargetFile target, ProposedStatus status, IReadOnlyList<StatusSample> samples) =>
-        target.Digest is { } digest && digest.Path == target.Leader!.Request.Path && status.Digest is [_, ..]
+        target.Digest is { } digest && digest.Request.Path == target.Leader!.Request.Path && status.Digest is [_, ..]
         && samples[0].Answers[status.Leaders[0]] is var answer
         && (digest.Value.From(answer) is null || digest.Applied.From(answer) is null);
 
@@ -77,7 +77,7 @@ internal static partial class DescriptionWriter
     private static IEnumerable<string> LeaderSection(TargetFile target, ProposedStatus status)
     {
         var request = target.Leader!.Request;
-        var isPlain = request.Method == HttpMethod.Get && request.Body is null;
+        var isPlain = (request.Method == HttpMethod.Get || request.Grpc is not null) && request.Body is null;
         yield return "leader:";
         foreach (var line in RequestLines(target, request, asPath: isPlain))
             yield return line;
@@ -86,9 +86,10 @@ internal static partial class DescriptionWriter
             yield return $"  {line}";
         if (!isPlain || !request.Headers.IsEmpty || status.Digest is [])
             yield break;
+        var field = request.Grpc is null ? "path" : "grpc";
         yield return status is { Digest: [var digest], Applied: [var applied] } && WhyAppliedIsUnproved(status) is null
             ? "digest: " + Mapping(
-                [("port", PortName(target, request)), ("path", request.Path.Text), ("value", digest), ("applied", applied)])
+                [("port", PortName(target, request)), (field, request.Path.Text), ("value", digest), ("applied", applied)])
             : $"# 'digest' needs 'applied' and one hash of the state. That can be {Choices(status.Digest)}.";
     }
 
@@ -148,7 +149,9 @@ internal static partial class DescriptionWriter
 
     private static IEnumerable<string> RequestLines(TargetFile target, OperationForm form, bool asPath) => new[]
     {
-        asPath ? $"  path: {Scalar(form.Path.Text)}" : $"  request: {Scalar($"{form.Method} {form.Path.Text}")}",
+        form.Grpc is not null ? $"  grpc: {Scalar(form.Path.Text)}"
+            : asPath ? $"  path: {Scalar(form.Path.Text)}"
+            : $"  request: {Scalar($"{form.Method} {form.Path.Text}")}",
         PortName(target, form) is { } port ? $"  port: {Scalar(port)}" : null,
         form.Headers.IsEmpty ? null : $"  headers: {Mapping([.. form.Headers.Select(each => (each.Key, (string?)each.Value.Text))])}",
         form.Body is null ? null : $"  body: {Scalar(form.Body.Text)}",
@@ -159,7 +162,10 @@ internal static partial class DescriptionWriter
         target.Ports[TargetFile.ClientPort] == form.Port ? null : target.Ports.First(port => port.Value == form.Port).Key;
 
     private static (string, string?)[] Fields(ProposedCondition when) =>
-        [("status", when.Status is { } status ? $"{status}" : null), ("json", when.Json), ("is", when.Is), ("matches", when.Matches)];
+    [
+        ("status", when.Status is { } status ? GrpcStatus.Format(status) : null),
+        ("json", when.Json), ("is", when.Is), ("matches", when.Matches),
+    ];
 
     private static string Mapping((string Name, string? Value)[] fields) =>
         $"{{{string.Join(", ", fields.Where(field => field.Value is not null).Select(e => $"{Scalar(e.Name)}: {Scalar(e.Value!)}"))}}}";

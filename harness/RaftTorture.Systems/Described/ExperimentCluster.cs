@@ -162,7 +162,7 @@ internal sealed class ExperimentCluster(
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         deadline.CancelAfter(timeout);
         using var http = new SingleSendHttp();
-        var outcome = await http.SendAsync(form.RequestTo(node.ReachOf(form.Port), words), deadline.Token);
+        var outcome = await form.SendAsync(http, node, words, deadline.Token);
         cancellation.ThrowIfCancellationRequested();
         return outcome as HttpOutcome.Answered;
     }

@@ -67,6 +67,9 @@ internal sealed record JsonPointer(ImmutableArray<string> Steps)
     /// <summary>Whether the document has this place, and null at it.</summary>
     public bool IsNullIn(string json) => Find(json, found => $"{found.ValueKind}") == nameof(JsonValueKind.Null);
 
+    /// <summary>Whether the value at this place is one that proto3 does not send, so that it stands for a field that is not set.</summary>
+    public bool IsDefaultIn(string json) => Find(json, found => found.GetRawText()) is "false" or "0" or "\"\"" or "[]";
+
     private string? Find(string json, Func<JsonElement, string?> read)
     {
         try

@@ -5,7 +5,7 @@ using RaftTorture.Systems.Http;
 
 namespace RaftTorture.Systems.Described;
 
-/// <summary>A client that sends operations over HTTP as a target file describes, and follows redirects to other nodes.</summary>
+/// <summary>A client that sends operations over HTTP or gRPC as a target file describes, and follows redirects to other nodes.</summary>
 internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IReadOnlyList<NodeEndpoint> all) : IClient
 {
     private readonly SingleSendHttp _http = new();
@@ -65,7 +65,7 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
         for (var redirects = 0; ; redirects++)
         {
             AnsweredBy = node.Node;
-            var outcome = await _http.SendAsync(form.RequestTo(node.ReachOf(form.Port), words), deadline);
+            var outcome = await form.SendAsync(_http, node, words, deadline);
             var meant = InterpretedAnswer.Of(form, operation, outcome);
             var source = outcome is HttpOutcome.Answered answer ? RedirectResolver.NodeOf(form.AnsweredBy?.From(answer), all) : null;
             AnsweredBy = (source ?? node).Node;

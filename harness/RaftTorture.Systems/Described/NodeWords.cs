@@ -50,9 +50,17 @@ internal static class NodeWords
     /// <summary>Fills in arguments that also concern another node, which <c>{member}</c> stands for.</summary>
     public static IEnumerable<string> FillFor(string member, IEnumerable<Argument> arguments, TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all)
     {
+        var words = ForMember(member, target, endpoint, all);
+        return arguments.SelectMany(argument => argument.Words.Select(word => word.Fill(words)));
+    }
+
+    /// <summary>The placeholders of the node that is asked, and those of the member that the request is about.</summary>
+    public static Dictionary<string, string> ForMember(
+        string member, TargetFile target, NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all)
+    {
         var site = all.Single(each => each.Node == member);
         var own = AsSeenBy(endpoint, target, site, all);
-        var words = new Dictionary<string, string>(Of(target, endpoint, all))
+        return new Dictionary<string, string>(Of(target, endpoint, all))
         {
             ["member"] = member,
             ["member.ip"] = own["ip"],
@@ -61,7 +69,6 @@ internal static class NodeWords
             ["member.index"] = own["index"],
             ["member.peer"] = Written(endpoint, target, site, all),
         };
-        return arguments.SelectMany(argument => argument.Words.Select(word => word.Fill(words)));
     }
 
     /// <summary>A copy with one more value.</summary>

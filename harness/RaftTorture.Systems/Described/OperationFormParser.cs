@@ -1,13 +1,14 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
 
-/// <summary>Parses the parts of a target file that describe HTTP requests and their answers.</summary>
-internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedDictionary<string, int> ports)
+/// <summary>Parses the parts of a target file that describe HTTP or gRPC requests and their answers.</summary>
+internal sealed class OperationFormParser(TemplateParser words, TargetFile target)
 {
     private static readonly string[] OfCondition = ["status", "json", "is", "matches"];
 
@@ -30,6 +31,9 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
 
     /// <summary>The missing fields that <c>target check</c> can find by experiment, one line each.</summary>
     public List<string> Missing { get; } = [];
+
+    /// <summary>The gRPC calls in what was parsed so far.</summary>
+    public List<OperationForm> GrpcRequests { get; } = [];
 
     /// <summary>Parses the operations that the file defines.</summary>
     /// <exception cref="PlanException">An operation is invalid.</exception>
@@ -84,7 +88,7 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
 
     /// <inheritdoc cref="All"/>
     public ReadyForm Ready(YamlFieldReader? fields) => fields is null
-        ? new ReadyForm(ports[TargetFile.ClientPort], null, ReadyForm.UsualPatience)
+        ? new ReadyForm(target.Ports[TargetFile.ClientPort], null, ReadyForm.UsualPatience)
         : new ReadyForm(
             Port(fields.Only("port", "path", "within")),
             words.Template(fields, "path"),
@@ -109,7 +113,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         if (fields is null)
             return null;
         fields.Only(
-            "port", "path", "request", "headers", "body", "when", "term", "applied", "snapshot", "voters", "learners", "log-line", "until");
+            "port", "path", "request", "grpc", "headers", "body",
+            "when", "term", "applied", "snapshot", "voters", "learners", "log-line", "until");
         if (fields.Has("log-line") || fields.Has("until"))
             return null;
         var when = fields.Fields("when");
@@ -117,14 +122,12 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
             Missing.Add(fields.Refusal("leader needs a 'when': what the answer of a leader is like; or a 'log-line'").Message);
         if (fields.Has("path") && (fields.Has("request") || fields.Has("body")))
             throw fields.Refusal("path", "is for a GET without a body: write only 'request', such as POST /status");
-        var (method, path) = fields.Has("request")
-            ? RequestLine(fields, [])
-            : (HttpMethod.Get, words.Template(fields, "path") ?? throw fields.Refusal("leader needs a 'path', or a 'request'"));
-        var request = new OperationForm(
-            method, Port(fields), path, words.Templates(fields.Fields("headers")), words.Template(fields, "body"), Answers: []);
+        if (!fields.Has("path") && !fields.Has("request") && !fields.Has("grpc"))
+            throw fields.Refusal("leader needs a 'path', or a 'request', or a 'grpc' method");
+        var request = Request(fields, []);
         if (when is not null)
             words.Template(when, "is");
-        var condition = when is null ? Condition.Never : When(when.Only(OfCondition));
+        var condition = when is null ? Condition.Never : When(when.Only(OfCondition), request.Grpc is not null);
         return new LeaderForm(request, condition, Where(fields, "term"), Where(fields, "applied"))
         {
             Snapshot = Where(fields, "snapshot"),
@@ -144,14 +147,34 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     {
         if (fields is null)
             return null;
-        fields.Only("port", "path", "value", "applied");
-        foreach (var name in (string[])["path", "value", "applied"])
+        fields.Only("port", "path", "grpc", "headers", "body", "value", "applied");
+        if (fields.Has("body") && !fields.Has("grpc"))
+            throw fields.Refusal("body", "needs a 'grpc' method, because 'path' is for a GET");
+        foreach (var name in (string[])[fields.Has("grpc") ? "grpc" : "path", "value", "applied"])
             fields.Demand(name);
-        return new DigestForm(Port(fields), words.Template(fields, "path")!, Where(fields, "value")!, Where(fields, "applied")!);
+        return new DigestForm(Request(fields, []), Where(fields, "value")!, Where(fields, "applied")!);
     }
 
     /// <inheritdoc cref="All"/>
     public OperationForm? LocalRead(YamlFieldReader? fields) => fields is null ? null : Operation(Functions.Read, fields, ["key"]);
+
+    /// <summary>Parses a gRPC call, a GET of a path, or any other HTTP request, without the rules for its answers.</summary>
+    /// <param name="own">The placeholders that only this request has.</param>
+    /// <exception cref="PlanException">The request is invalid.</exception>
+    public OperationForm Request(YamlFieldReader fields, string[] own)
+    {
+        var (method, path) = fields.Has("grpc") ? (HttpMethod.Post, new TextTemplate(fields.Demand("grpc")))
+            : fields.Has("path") ? (HttpMethod.Get, words.Template(fields, "path")!)
+            : RequestLine(fields, own);
+        var body = words.Template(fields, "body", own);
+        var request = new OperationForm(method, Port(fields), path, words.Templates(fields.Fields("headers"), own), body, Answers: [])
+        {
+            Grpc = fields.Has("grpc") ? GrpcCallParser.Parse(fields, target, body, own) : null,
+        };
+        if (request.Grpc is not null)
+            GrpcRequests.Add(request);
+        return request;
+    }
 
     /// <param name="own">The placeholders of the operation.</param>
     /// <param name="syntax">Null for the operations of registers and transactions.</param>
@@ -159,9 +182,9 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         string f, YamlFieldReader fields, string[] own, OperationSyntax? syntax = null, bool canBeLearned = false)
     {
         string[] ofCas = f == Functions.Cas ? ["keys"] : [];
-        fields.Only(["request", "port", "headers", "body", "answers", "answered-by", .. ofCas]);
+        fields.Only(["request", "grpc", "port", "headers", "body", "answers", "answered-by", .. ofCas]);
         own = [.. own, "process", "request"];
-        var (method, path) = RequestLine(fields, own);
+        var request = Request(fields, own);
         var answers = fields.List("answers").Select(answer => fields.FieldsOf(answer, "an answer")).ToList();
         if (answers.Count == 0)
         {
@@ -169,20 +192,34 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
             Missing.Add(canBeLearned ? refusal.Message : throw refusal);
         }
 
-        var form = new OperationForm(
-            method,
-            Port(fields),
-            path,
-            words.Templates(fields.Fields("headers"), own),
-            words.Template(fields, "body", own),
-            [.. answers.Select(answer => Rule(f, answer, syntax))])
+        var form = request with
         {
+            Answers = [.. answers.Select(answer => Rule(f, answer, syntax, request.Grpc is not null))],
             Syntax = syntax,
             AnsweredBy = Where(fields, "answered-by"),
         };
         words.RejectMisspelled(fields, ["request", "body"], own);
         ValidateRules(f, form, fields, answers);
+        if (form.Grpc is not null && f != Functions.Read)
+            RejectGuessedOutcomes(form, answers);
         return form;
+    }
+
+    /// <summary>
+    /// Rejects a rule that decides an operation by UNAVAILABLE or DEADLINE_EXCEEDED alone. Libraries and forwarding nodes send those also
+    /// after the write was applied.
+    /// </summary>
+    private static void RejectGuessedOutcomes(OperationForm form, List<YamlFieldReader> answers)
+    {
+        foreach (var status in (int[])[GrpcStatus.Unavailable, GrpcStatus.DeadlineExceeded])
+        {
+            var (index, rule) = form.Answers.Index().FirstOrDefault(each => each.Item.When.Covers(new([status], null, null, null)));
+            if (rule is { Then: not Meaning.Info })
+            {
+                throw answers[index].Refusal($"this rule matches every {GrpcStatus.Format(status)}, after which the outcome is unknown: "
+                    + "name another 'status', or add 'matches' with the message of a node that refuses the request");
+            }
+        }
     }
 
     private (HttpMethod Method, TextTemplate Path) RequestLine(YamlFieldReader fields, string[] own) =>
@@ -197,7 +234,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         {
             var why = form.Answers.Take(index).FirstOrDefault(earlier => earlier.When.Covers(rule.When)) is { } cover
                 ? $"the rule in line {cover.Line} matches all its answers first: swap them"
-                : rule.When.Statuses is [_, ..] codes && codes.All(code => code is < 100 or > 599) ? "there is no such HTTP status"
+                : form.Grpc is null && rule.When.Statuses is [_, ..] codes && codes.All(code => code is < 100 or > 599)
+                    ? "there is no such HTTP status"
                 : null;
             if (why is not null)
                 Warnings.Add(answers[index].Refusal($"this rule never applies, because {why}").Message);
@@ -208,10 +246,11 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
         if (!form.Answers.IsEmpty && form.Answers.All(rule => rule.Then is not (Meaning.Ok or Meaning.Absent)))
             Warnings.Add(fields.Refusal("answers", $"has no rule with 'then: ok', so no {f} can succeed").Message);
 
-        static bool IsError(ImmutableArray<int> statuses) => statuses.IsEmpty || statuses.Any(status => status >= 500);
+        static bool IsError(ImmutableArray<int> statuses) =>
+            statuses.IsEmpty || statuses.Any(status => status >= 500 || GrpcStatus.IsServerError(status));
     }
 
-    private static AnswerRule Rule(string f, YamlFieldReader fields, OperationSyntax? syntax)
+    private static AnswerRule Rule(string f, YamlFieldReader fields, OperationSyntax? syntax, bool isGrpc)
     {
         string[] reference = f == Functions.Read ? ["revision"] : f == Functions.Consume ? ["tag"] : [];
         fields.Only([.. OfCondition, "then", "value", "decode", "revision", "tag"]);
@@ -240,19 +279,28 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
                 throw fields.Refusal(name, "is compared with a text without its quotes: write {expected}");
         }
 
-        return new AnswerRule(When(fields), Meanings[then], Where(fields, "value"), fields.Line)
+        return new AnswerRule(When(fields, isGrpc), Meanings[then], Where(fields, "value"), fields.Line)
         {
             Reference = reference is [var field] && fields.Has(field) ? Where(fields, field)! with { IsBase64 = false } : null,
         };
     }
 
-    private static Condition When(YamlFieldReader fields)
+    private static Condition When(YamlFieldReader fields, bool isGrpc)
     {
         if (fields.Has("is") && !fields.Has("json"))
             throw fields.Refusal("is", "(the expected value) needs 'json', the pointer to compare");
-        var statuses = fields.Texts("status")
-            .Select(text => int.TryParse(text, out var status) ? status : throw fields.Refusal("status", $"is a number, not {text}"));
+        var statuses = fields.Texts("status").Select(text => isGrpc ? GrpcCode(text) : HttpCode(text));
         return new Condition([.. statuses], Pointer(fields, "json"), fields.Text("is"), Pattern(fields, "matches"));
+
+        int HttpCode(string text) => int.TryParse(text, out var code) ? code : throw fields.Refusal("status", $"is a number, not {text}");
+
+        int GrpcCode(string text)
+        {
+            var code = int.TryParse(text, out var number) ? number : GrpcStatus.Names.IndexOf(text);
+            return GrpcStatus.IsDefined(code)
+                ? code
+                : throw fields.Refusal("status", $"must be a gRPC status, not {text}: choose from {string.Join(", ", GrpcStatus.Names)}");
+        }
     }
 
     /// <summary>
@@ -290,8 +338,8 @@ internal sealed class OperationFormParser(TemplateParser words, ImmutableSortedD
     private int Port(YamlFieldReader fields)
     {
         var name = fields.Text("port") ?? TargetFile.ClientPort;
-        return ports.TryGetValue(name, out var port)
+        return target.Ports.TryGetValue(name, out var port)
             ? port
-            : throw fields.Refusal("port", $"must be one of {string.Join(", ", ports.Keys)}");
+            : throw fields.Refusal("port", $"must be one of {string.Join(", ", target.Ports.Keys)}");
     }
 }

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using RaftTorture.Kv.Api;
 using RaftTorture.Running;
+using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Systems.Http;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
@@ -35,7 +37,13 @@ internal static class OperatorCommands
 
     /// <summary>The names of the commands that are lines for the client program.</summary>
     public static ImmutableArray<string> ForClient(YamlFieldReader? fields) =>
-        [.. Names.Where(name => name != Join && fields?.Find(name) is YamlMappingNode)];
+        [.. Names.Where(name => name != Join && fields?.Find(name) is YamlMappingNode && !IsCall(fields, name))];
+
+    /// <summary>Parses the commands that are gRPC calls.</summary>
+    public static ImmutableDictionary<string, OperationForm> ParseCalls(YamlFieldReader? fields, OperationFormParser forms) =>
+        Names.Where(name => IsCall(fields, name)).ToImmutableDictionary(
+            name => name,
+            name => forms.Request(fields!.Fields(name)!.Only("grpc", "port", "headers", "body"), name == Snapshot ? [] : MemberWords));
 
     /// <summary>A file says only what a removed member does, and whether there is an <c>add</c>. The rest shows when it is tried.</summary>
     public static MembershipBehavior BehaviorOf(TargetFile target)
@@ -79,12 +87,17 @@ internal static class OperatorCommands
         _ => false,
     };
 
+    private static bool IsCall(YamlFieldReader? fields, string name) =>
+        name != Join && fields?.Find(name) is YamlMappingNode && fields.Fields(name)!.Has("grpc");
+
     private static ImmutableArray<Argument> Parse(YamlFieldReader fields, string name, TemplateParser words)
     {
+        if (IsCall(fields, name))
+            return [];
         var more = name is Snapshot or Join ? [] : MemberWords;
         if (!ForClient(fields).Contains(name))
             return words.Arguments(fields, name, more);
-        var line = fields.Fields(name)!.Only(Client);
+        var line = fields.Fields(name)!.Only(Client, "grpc");
         return [new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)];
     }
 }
@@ -116,12 +129,23 @@ internal sealed class CommandAdminApi(TargetFile target, NodeEndpoint endpoint, 
         if (!target.Operator.TryGetValue(name, out var arguments))
             return new AdminReply.Refused($"'operator' has no '{name}'");
         string[] command = [.. NodeWords.FillFor(member, arguments, target, endpoint, all)];
-        var why = target.ClientCommands.Contains(name)
-            ? await WhyRefusedAsync(command[0], cancellation)
+        var why = target.OperatorCalls.TryGetValue(name, out var call) ? await WhyCallFailedAsync(call, member, cancellation)
+            : target.ClientCommands.Contains(name) ? await WhyRefusedAsync(command[0], cancellation)
             : (await ExternalProgram.TryRunAsync(command, Timeout, cancellation)).WhyFailed;
         if (why is null && name == OperatorCommands.Snapshot)
             Monitor?.RecordSnapshotCommand();
         return why is null ? new AdminReply.Ok() : new AdminReply.Unknown($"'{name}' of 'operator': {why}");
+    }
+
+    /// <returns>Null if the status is OK.</returns>
+    private async Task<string?> WhyCallFailedAsync(OperationForm call, string member, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(Timeout);
+        var words = NodeWords.ForMember(member, target, endpoint, all);
+        var outcome = await call.Grpc!.SendAsync(call.GrpcClientFor(endpoint, words), words, limit.Token);
+        cancellation.ThrowIfCancellationRequested();
+        return outcome is HttpOutcome.Answered { Status: GrpcStatus.Ok } ? null : outcome.Describe();
     }
 
     /// <summary>Each command gets a program of its own, because it may wait for a commit.</summary>

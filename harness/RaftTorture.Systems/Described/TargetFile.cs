@@ -57,6 +57,9 @@ internal sealed record TargetFile
     /// <summary>The schemas of gRPC calls; null if the file names none.</summary>
     public ProtoFiles? Proto { get; init; }
 
+    /// <summary>All requests of the file that are gRPC calls.</summary>
+    public ImmutableArray<OperationForm> GrpcRequests { get; init; } = [];
+
     public string? Image { get; init; }
 
     public ContainerSettings Containers { get; init; } = new();
@@ -140,6 +143,9 @@ internal sealed record TargetFile
 
     /// <summary>The names of those that are no program, but a line for the client program.</summary>
     public ImmutableArray<string> ClientCommands { get; init; } = [];
+
+    /// <summary>Those that are gRPC calls, by name. Their command line is empty.</summary>
+    public ImmutableDictionary<string, OperationForm> OperatorCalls { get; init; } = ImmutableDictionary<string, OperationForm>.Empty;
 
     /// <inheritdoc cref="OperatorCommands.RemovedMembersRun"/>
     public bool RemovedMembersRun { get; init; }
@@ -233,7 +239,7 @@ internal sealed record LeaderForm(OperationForm Request, Condition When, Extract
 }
 
 /// <summary>How to read a hash of the state of a node, together with the index up to which it has applied the log.</summary>
-internal sealed record DigestForm(int Port, TextTemplate Path, Extraction Value, Extraction Applied);
+internal sealed record DigestForm(OperationForm Request, Extraction Value, Extraction Applied);
 
 /// <summary>How to read the wall clock of a node.</summary>
 /// <param name="Port">The port to ask.</param>
@@ -258,10 +264,10 @@ internal sealed record ClockReadingForm(int Port, TextTemplate Path, Extraction?
     }
 }
 
-/// <summary>How to send an operation over HTTP, and how to interpret the answers.</summary>
+/// <summary>How to send an operation over HTTP or gRPC, and how to interpret the answers.</summary>
 /// <param name="Method">Such as <c>PUT</c>.</param>
 /// <param name="Port">The port.</param>
-/// <param name="Path">The path, including the query.</param>
+/// <param name="Path">The path, including the query; or the gRPC method.</param>
 /// <param name="Headers">By name.</param>
 /// <param name="Body">Null for none.</param>
 /// <param name="Answers">Tried in order. If no rule matches, the outcome is unknown, or a failure for reads.</param>
@@ -269,6 +275,9 @@ internal sealed record OperationForm(
     HttpMethod Method, int Port, TextTemplate Path, ImmutableSortedDictionary<string, TextTemplate> Headers, TextTemplate? Body, ImmutableArray<AnswerRule> Answers)
 {
     private const string ContentType = "Content-Type";
+
+    /// <summary>Null for plain HTTP.</summary>
+    public GrpcCall? Grpc { get; init; }
 
     /// <summary>Null for the operations of registers and transactions.</summary>
     public OperationSyntax? Syntax { get; init; }
@@ -279,9 +288,26 @@ internal sealed record OperationForm(
     /// <summary>Whether the request has a placeholder, in any encoding.</summary>
     public bool Uses(string word) => Headers.Values.Append(Path).Append(Body).Any(template => template?.Uses(word) == true);
 
+    /// <summary>Sends the request at most once.</summary>
+    /// <param name="words">The values of the placeholders.</param>
+    public Task<HttpOutcome> SendAsync(
+        SingleSendHttp http, NodeEndpoint node, IReadOnlyDictionary<string, string> words, CancellationToken deadline) =>
+        Grpc?.SendAsync(GrpcClientFor(node, words), words, deadline) ?? http.SendAsync(RequestTo(node.ReachOf(Port), words), deadline);
+
+    /// <summary>Sends a request that has no effect, such as that for a status.</summary>
+    /// <returns>Null if there is no answer in time.</returns>
+    public Task<HttpOutcome.Answered?> AskAsync(
+        NodeQuestions questions, NodeEndpoint node, IReadOnlyDictionary<string, string> words, CancellationToken cancellation) =>
+        Grpc is null
+            ? questions.SendAsync(RequestTo(node.ReachOf(Port), words), cancellation)
+            : questions.AskAsync(soon => Grpc.SendAsync(GrpcClientFor(node, words), words, soon), cancellation);
+
+    public SingleSendGrpc GrpcClientFor(NodeEndpoint node, IReadOnlyDictionary<string, string> words) =>
+        new(node.ReachOf(Port), Headers.ToDictionary(header => header.Key, header => header.Value.Fill(words)));
+
     /// <param name="authority">The address of the node, <c>host:port</c>.</param>
     /// <param name="words">The values of the placeholders.</param>
-    public HttpRequestMessage RequestTo(string authority, IReadOnlyDictionary<string, string> words)
+    private HttpRequestMessage RequestTo(string authority, IReadOnlyDictionary<string, string> words)
     {
         var request = new HttpRequestMessage(Method, $"http://{authority}{Path.Fill(words)}");
         if (Body is not null)

@@ -7,7 +7,6 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
-using RaftTorture.Systems.Protobuf;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
@@ -53,7 +52,7 @@ internal static class TargetYaml
         {
             Name = fields.Text("name") ?? Path.GetFileNameWithoutExtension(path),
             Here = here,
-            Proto = ParseProto(fields, here),
+            Proto = GrpcCallParser.ParseProto(fields, here),
             Ports = ports,
             Peer = fields.Text("peer") ?? inCode?.Peer ?? "{ip}:{port.peer}",
             PeerSeparator = fields.Text("peer-separator") ?? ",",
@@ -69,7 +68,7 @@ internal static class TargetYaml
             Ready = new ReadyForm(ports[TargetFile.ClientPort], null, ReadyForm.UsualPatience),
         };
         var words = new TemplateParser(fields, target);
-        var forms = new OperationFormParser(words, ports);
+        var forms = new OperationFormParser(words, target);
         target = target with
         {
             Containers = ContainerSettings.Parse(fields, target),
@@ -89,6 +88,7 @@ internal static class TargetYaml
             Faults = FaultCommands.Parse(fields.Fields("faults"), words),
             Checkers = CheckersOf(fields.Fields("checkers"), words),
             Operator = OperatorCommands.Read(fields.Fields("operator"), words),
+            OperatorCalls = OperatorCommands.ParseCalls(fields.Fields("operator"), forms),
             ClientCommands = OperatorCommands.ForClient(fields.Fields("operator")),
             RemovedMembersRun = OperatorCommands.RemovedMembersRun(fields.Fields("operator")),
             Ready = forms.Ready(fields.Fields("ready")),
@@ -125,33 +125,10 @@ internal static class TargetYaml
             throw new PlanException(missing);
         return target with
         {
+            GrpcRequests = [.. forms.GrpcRequests],
             Warnings = [.. target.Containers.Warnings, .. forms.Warnings.Distinct(), .. BareIdWarnings(fields)],
             WhyIncomplete = forms.Missing is [var first, ..] ? $"{first}. `raft-torture target check` finds that by experiment" : null,
         };
-    }
-
-    private static ProtoFiles? ParseProto(YamlFieldReader fields, string here)
-    {
-        var (files, importPaths) = (Paths("proto"), Paths("proto-path"));
-        if (files is [])
-            return importPaths is [] ? null : throw fields.Refusal("proto-path", "is for the imports of 'proto', which names no file");
-        if (importPaths.Find(path => !Directory.Exists(path)) is { } missing)
-            throw fields.Refusal("proto-path", $"has {missing}, which is not a directory");
-        try
-        {
-            return ProtoFiles.Parse(files, importPaths);
-        }
-        catch (FormatException invalid)
-        {
-            throw fields.Refusal("proto", $"cannot be loaded: {invalid.Message}");
-        }
-
-        List<string> Paths(string name) =>
-        [
-            .. fields.Texts(name).Select(path => path.Contains("{here}") || path.Contains('\0')
-                ? throw fields.Refusal(name, "takes plain paths, which are relative to the target file without {here}")
-                : Path.GetFullPath(path, here)),
-        ];
     }
 
     private static IEnumerable<string> BareIdWarnings(YamlFieldReader fields) =>

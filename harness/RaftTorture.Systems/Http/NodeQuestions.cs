@@ -36,6 +36,15 @@ internal sealed class NodeQuestions(TimeSpan? patience = null) : IDisposable
             await HttpOutcome.Answered.ReadAsync(await _http.SendAsync(request, soon), soon);
     }
 
+    /// <inheritdoc cref="GetAsync"/>
+    /// <param name="sendAsync">Sends a request with another client, and gets the time limit.</param>
+    public async Task<HttpOutcome.Answered?> AskAsync(Func<CancellationToken, Task<HttpOutcome>> sendAsync, CancellationToken cancellation)
+    {
+        var outcome = await SoonAsync(sendAsync, cancellation);
+        cancellation.ThrowIfCancellationRequested();
+        return outcome as HttpOutcome.Answered;
+    }
+
     public void Dispose() => _http.Dispose();
 
     private async Task<T?> SoonAsync<T>(Func<CancellationToken, Task<T>> askAsync, CancellationToken cancellation)
@@ -71,12 +80,17 @@ internal sealed class PagePoller(TimeSpan limit) : IDisposable
     public bool HasTimedOut(string node) => _latest.GetValueOrDefault(node).IsTimedOut;
 
     /// <returns>Null if there is no answer in time.</returns>
-    public async Task<HttpOutcome.Answered?> AskAsync(string node, HttpRequestMessage request, CancellationToken cancellation)
+    public Task<HttpOutcome.Answered?> AskAsync(string node, HttpRequestMessage request, CancellationToken cancellation) =>
+        AskWithAsync(node, (questions, timeout) => questions.SendAsync(request, timeout), cancellation);
+
+    /// <returns>Null if there is no answer in time.</returns>
+    public async Task<HttpOutcome.Answered?> AskWithAsync(
+        string node, Func<NodeQuestions, CancellationToken, Task<HttpOutcome.Answered?>> askAsync, CancellationToken cancellation)
     {
         var wait = NodeQuestions.DefaultTimeout + (2 * _latest.GetValueOrDefault(node).Latency);
         try
         {
-            return await SendAsync(node, request).WaitAsync(wait, cancellation);
+            return await SendAsync(node, timeout => askAsync(_questions, timeout)).WaitAsync(wait, cancellation);
         }
         catch (TimeoutException)
         {
@@ -84,17 +98,17 @@ internal sealed class PagePoller(TimeSpan limit) : IDisposable
         }
     }
 
-    /// <summary>Also ends the requests that nobody waits for.</summary>
+    /// <summary>Also ends the HTTP requests that nobody waits for.</summary>
     public void Dispose() => _questions.Dispose();
 
-    private async Task<HttpOutcome.Answered?> SendAsync(string node, HttpRequestMessage request)
+    private async Task<HttpOutcome.Answered?> SendAsync(string node, Func<CancellationToken, Task<HttpOutcome.Answered?>> askAsync)
     {
         using var timeout = new CancellationTokenSource(limit);
         var start = Stopwatch.GetTimestamp();
         HttpOutcome.Answered? answer = null;
         try
         {
-            answer = await _questions.SendAsync(request, timeout.Token);
+            answer = await askAsync(timeout.Token);
         }
         catch (OperationCanceledException)
         {

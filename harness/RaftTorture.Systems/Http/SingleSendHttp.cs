@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems.Http;
 
@@ -93,13 +95,24 @@ internal abstract record HttpOutcome
     {
     }
 
-    /// <param name="Status">Such as 200.</param>
+    /// <summary>The answer, or why there is none, for messages.</summary>
+    public string Describe() => this switch
+    {
+        Answered answer => answer.Quote(),
+        NotSent notSent => notSent.Why,
+        NoAnswer noAnswer => noAnswer.Why,
+        _ => throw new UnreachableException($"{this}"),
+    };
+
+    /// <param name="Status">Such as 200, or a <see cref="GrpcStatus"/>.</param>
     /// <param name="Body">Decoded as text.</param>
     /// <param name="Location">The target of a redirect; null if there is none.</param>
     /// <param name="Date">The Date header, whole seconds; null if there is none.</param>
     public sealed record Answered(int Status, string Body, Uri? Location, DateTimeOffset? Date) : HttpOutcome
     {
         private const int MaxQuoted = 200;
+
+        public bool IsGrpc => GrpcStatus.IsDefined(Status);
 
         /// <summary>Null if they are not known.</summary>
         public HttpResponseHeaders? Headers { get; init; }
@@ -111,7 +124,7 @@ internal abstract record HttpOutcome
         public string Quote()
         {
             var body = UndecodedCoding is null ? Body : $"with a body in the encoding '{UndecodedCoding}', which could not be decoded";
-            var line = $"{Status} {body}".ReplaceLineEndings(" ").Trim();
+            var line = $"{GrpcStatus.Format(Status)} {body}".ReplaceLineEndings(" ").Trim();
             return line.Length <= MaxQuoted ? line : line[..MaxQuoted] + "...";
         }
 

@@ -11,8 +11,11 @@ namespace RaftTorture.Systems.Protobuf;
 /// <param name="Paths">The files that were read. Google's well-known imports are built in, and have no path.</param>
 internal sealed record ProtoFiles(ImmutableArray<byte> DescriptorSet, ImmutableArray<string> Paths)
 {
+    /// <exception cref="FormatException">The files are inconsistent.</exception>
+    public ProtoSchema Schema => field ??= new(FileDescriptorSet.Parser.ParseFrom(DescriptorSet.AsSpan()).File);
+
     /// <param name="files">Full paths.</param>
-    /// <param name="importPaths">The directories that are searched for imports first, before those in and above which the files lie.</param>
+    /// <param name="importPaths">Are searched for imports first, before the files' own directories and their parents.</param>
     /// <exception cref="FormatException">A file or an import is missing or invalid. The message has its name and line.</exception>
     public static ProtoFiles Parse(IReadOnlyList<string> files, IReadOnlyList<string> importPaths)
     {

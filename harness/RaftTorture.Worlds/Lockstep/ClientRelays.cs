@@ -18,6 +18,9 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
     /// <summary>Whether the next request is passed on without its last byte.</summary>
     public bool IsNextSlow { get; set; }
 
+    /// <summary>Whether HTTP/2 connections carry unary calls. A client program may instead keep one stream open for all requests.</summary>
+    public bool ExpectsGrpc { get; set; }
+
     public void ClientBegins() => Interlocked.Increment(ref _busy);
 
     /// <summary>May be called from any thread.</summary>
@@ -86,13 +89,16 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             return;
         }
 
-        if (!relay.IsAsking)
+        if (ExpectsGrpc && data.AsSpan().StartsWith(Http2Frames.Preface))
+            relay.Requests ??= new(isClient: true);
+        var (isRequest, lastByte) = relay.Requests?.Read(data) ?? (true, data.Length - 1);
+        if (isRequest && !relay.IsAsking)
             ClientWaitsOrEnds();
-        relay.IsAsking = true;
-        if (IsNextSlow)
+        relay.IsAsking |= isRequest;
+        if (IsNextSlow && lastByte is not null)
             (_slow, IsNextSlow) = (relay, false);
         if (relay == _slow)
-            (data, relay.LastByte) = ([.. relay.LastByte, .. data[..^1]], data[^1..]);
+            data = relay.HoldFrom(lastByte, data);
         relay.Node.Send(data);
     }
 
@@ -109,8 +115,11 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
     /// <remarks>A client that has finished may also have left. Nobody must wait for it then, and only a write to it shows that.</remarks>
     private void FromNode(Relay relay, byte[] data)
     {
-        var isClientsTurn = relay.IsAsking && (data.Length > 0 || !relay.HasClientFinished);
-        relay.IsAsking = false;
+        // A server may send its first frame before the client's preface has shown that this is HTTP/2.
+        var endsStream = ExpectsGrpc && relay.Responses.Read(data).EndsStream;
+        var isResponse = relay.Requests is null || endsStream || data.Length == 0;
+        var isClientsTurn = isResponse && relay.IsAsking && (data.Length > 0 || !relay.HasClientFinished);
+        relay.IsAsking &= !isResponse;
         if (isClientsTurn)
             ClientBegins();
         if (data.Length == 0)
@@ -133,7 +142,12 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
 
         public SocketEnd Client { get; set; } = null!;
 
-        /// <summary>Whether the last bytes were the client's.</summary>
+        /// <summary>Null unless the connection carries gRPC calls.</summary>
+        public Http2Frames? Requests { get; set; }
+
+        public Http2Frames Responses { get; } = new(isClient: false);
+
+        /// <summary>Whether the client waits for a response.</summary>
         public bool IsAsking { get; set; }
 
         /// <summary>Whether the client sends no more.</summary>
@@ -142,7 +156,18 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
         /// <summary>Whether it has answered a write with a reset, which on loopback comes at once.</summary>
         public bool HasClientLeft => HasClientFinished && (Client.IsBroken || client.Poll(0, SelectMode.SelectError));
 
+        /// <summary>The last byte of a slow request, and any HTTP/2 frames that have followed it.</summary>
         public byte[] LastByte { get; set; } = [];
+
+        /// <param name="lastByte">The index from which the data is held; null if none of it belongs to the request's body.</param>
+        /// <returns>What can be passed on now.</returns>
+        public byte[] HoldFrom(int? lastByte, byte[] data)
+        {
+            byte[] all = [.. LastByte, .. data];
+            var passed = lastByte is { } index ? LastByte.Length + index : 0;
+            LastByte = all[passed..];
+            return all[..passed];
+        }
 
         public void Close()
         {
