@@ -12,6 +12,12 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
     /// <summary>Nodes draw their timeouts, and a vote may be split. So one election says little.</summary>
     private const int Elections = 3;
 
+    /// <summary>A timer may refresh the status just after a change, so one sample of its lag says little either.</summary>
+    private const int LagSamples = 8;
+
+    /// <summary>An election in which statuses are awaited is given up after so many election times on any node's clock.</summary>
+    private const int MaxElectionsWithWaits = 30;
+
     public static ElectionMeasurement[] MeasureSome(Conductor c, long statusLagNs = 0) =>
         [.. Enumerable.Range(0, Elections).Select(_ => Measure(c, statusLagNs))];
 
@@ -25,6 +31,14 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
             : "'log-line' gives only the terms of leaders: add 'until' with the group 'term'";
         var mayLag = c.Abilities is { ReportsFollowerTerms: true, OwnsClocks: true }
             && (wrong is not null || (c.Habits.ReactionNs == 0 && !elections.Any(each => each.IsTermPrompt)));
+        if (mayLag && FindSlowStatus(c) is > 0 and var slowNs)
+        {
+            var why = $"the status lags: a deposed leader reported its old role and term for another {slowNs / 1e6:0} ms, "
+                + $"and a node can wait only {c.Habits.ElectionNs / 2e6:0} ms before it may start an election";
+            c.Habits = c.Habits with { HasTerms = false, TermProblem = why, SlowStatusNs = slowNs };
+            return;
+        }
+
         var wrongAfterWait = mayLag ? MeasureWithWaits(c, wrong) : null;
         var lagNs = wrongAfterWait is null && c.StatusLag.LongestNs > 0 ? c.StatusLag.LongestNs + c.StatusLag.StepNs : 0;
         var problem = lagNs > 0 ? $"the status lags: it showed a new role or term {c.StatusLag.LongestNs / 1e6:0} ms late"
@@ -39,6 +53,36 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
             c.Habits = c.Habits with { LeaderProblem = loss };
     }
 
+    /// <returns>A lag of the status that is too long to wait for; 0 if none is seen.</returns>
+    private static long FindSlowStatus(Conductor c) => Enumerable.Range(0, LagSamples).Select(_ => MeasureStepDownLag(c))
+        .TakeWhile(ns => ns > 0)
+        .FirstOrDefault(ns => ns > c.Habits.ElectionNs / 2);
+
+    /// <summary>
+    /// Deposes the leader, and measures for how long its status stays the same after it has heard its successor. It gets heartbeats
+    /// meanwhile, so the lag may be longer than the election timeout.
+    /// </summary>
+    private static long MeasureStepDownLag(Conductor c)
+    {
+        var old = c.Stabilize();
+        var term = old.Term;
+        MeasureWithout(c, old);
+        if (Service.LeaderAmong(c.Others(old)) is not { } successor)
+            return 0;
+        var heard = old.CountFrom(successor);
+        c.Elapse(c.All, 4 * LongestTimeout, () => heard() > 0);
+        c.Flow(c.All);
+        var startNs = old.ClockNs;
+        while (old.ClaimsToLead && old.Term == term && old.ClockNs - startNs < 4 * LongestTimeout * c.Habits.ElectionNs)
+        {
+            foreach (var node in c.All)
+                c.Tick(node, c.StatusLag.StepNs);
+            c.Flow(c.All);
+        }
+
+        return old.Term > term ? old.ClockNs - startNs : 0;
+    }
+
     /// <summary>The waits may make each candidate time out. That is no fault of the system.</summary>
     /// <returns>Null if terms are current after a wait.</returns>
     private static string? MeasureWithWaits(Conductor c, string? wrongAtOnce)
@@ -47,7 +91,7 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         {
             return WrongTermsOf(MeasureSome(c, c.Habits.ElectionNs / 2));
         }
-        catch (FindingException stall) when (stall.Symptom is Symptoms.NoLeader or Symptoms.NoService)
+        catch (Exception stall) when (stall is NotBuiltException or FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService })
         {
             return wrongAtOnce ?? "the status lags: no node showed a new term before time had passed";
         }
@@ -82,6 +126,7 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         var write = new ProbeWrite(c, deadline);
         var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
         var seen = rest.ToDictionary(node => node, node => (node.Term, ClockNs: -1L));
+        var endsNs = rest.ToDictionary(node => node, node => node.ClockNs + (MaxElectionsWithWaits * c.Habits.ElectionNs));
         c.Awaited = $"{Names(rest)} to elect a leader";
         var newTermNs = c.Abilities.ReportsLeader ? null : AwaitHeartbeats(c, rest, deadline);
         while (!(c.Abilities.ReportsLeader ? c.Flow(rest, IsElected) : write.IsOkAt(rest)))
@@ -95,6 +140,8 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         {
             foreach (var node in rest)
             {
+                // The deadline counts only its own ticks. A wait can expire an RPC, whose retry then causes the next wait.
+                NotBuiltException.Require(!c.StatusLag.IsAwaited || node.ClockNs < endsNs[node], "the waits prevent an election");
                 node.IsReportOld |= node.ClockNs != seen[node].ClockNs;
                 isPrompt |= node.Term > seen[node].Term && node.ClockNs == seen[node].ClockNs;
                 seen[node] = (node.Term, node.ClockNs);

@@ -171,11 +171,11 @@ internal sealed class Conductor
             Release(burst, 1);
         PassTime(node, ns ?? Habits.TickNs, MoveKind.Tick);
         var sent = Step(() => Supervisor.Tick(node, ns ?? Habits.TickNs));
-        node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0 || Habits.StatusLagNs > 0;
+        node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0 || Habits.StatusLagNs > 0 || Habits.SlowStatusNs > 0;
         node.IsReportOld |= All.All(peer => peer == node || peer.WasReplaced); // The only voter elects itself without a message.
-        if (!node.LastReport.Leads && sent.Any(burst => burst.From == node.Name && burst.Bytes > 0))
+        if (!node.LastReport.Leads && sent.Any(burst => burst.From == node.Name && burst.HasMessage))
             StatusLag.NoteEvent(node);
-        return [.. sent.Where(burst => burst.From == node.Name && burst.Bytes > 0)];
+        return [.. sent.Where(burst => burst.From == node.Name && burst.HasMessage)];
     }
 
     /// <summary>Moves a node's clock as a pause would: its timers fire only after it has taken the next input.</summary>
@@ -232,14 +232,19 @@ internal sealed class Conductor
         Checks.Publish(new ClusterEvent.Delivered(burst));
         Step(() => hasArrived = Cluster.Nodes.Release(burst, bytes));
         var arrived = hasArrived ? before - (Held.Contains(burst) ? burst.Bytes : 0) : 0;
-        receiver.CountReceived(burst.From, arrived);
-        if (arrived > 0)
+        receiver.CountReceived(burst.From, burst.IsControl ? 0 : arrived);
+        if (arrived > 0 && !burst.IsControl)
             StatusLag.NoteEvent(receiver);
         return arrived;
     }
 
     /// <summary>Loses what waits on these links. TCP loses bytes only with their connection, so both nodes see that end.</summary>
-    public void Lose(Member[] senders, Member[] receivers) => Lose(Waiting(senders, receivers));
+    public void Lose(Member[] senders, Member[] receivers)
+    {
+        foreach (var opening in Waiting(senders, receivers).Where(burst => burst is { IsOpening: true, IsControl: true }))
+            CompleteHandshake(opening);
+        Lose(Waiting(senders, receivers));
+    }
 
     /// <summary>Loses bursts with their connections.</summary>
     public void Lose(Burst[] lost)
@@ -444,6 +449,18 @@ internal sealed class Conductor
     public void Record(MoveKind kind, Burst burst, int bytes) =>
         Cluster.Record(new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Amount = bytes });
 
+    /// <summary>
+    /// Delivers the HTTP/2 handshake of a connection that is about to be cut, and none of its messages. gRPC redials at once if it loses an
+    /// established connection. After a failed handshake it backs off for a second or more, which outlasts most scenarios.
+    /// </summary>
+    private void CompleteHandshake(Burst opening)
+    {
+        Release(opening, opening.Bytes);
+        var reply = Held.FirstOrDefault(burst => burst.Connection == opening.Connection && burst.From == opening.To);
+        if (reply is { IsControl: true } && IsFree(reply))
+            Release(reply, reply.Bytes);
+    }
+
     /// <summary>What a small buffer has kept in the sender follows at once. A small buffer is no slow link.</summary>
     private void ReleaseWithRest(Burst burst)
     {
@@ -472,7 +489,7 @@ internal sealed class Conductor
 
         Burst[] arrived = [];
         Step(() => arrived = Cluster.Nodes.ReleaseAll(bursts));
-        foreach (var burst in arrived)
+        foreach (var burst in arrived.Where(burst => !burst.IsControl))
             Named(burst.To).CountReceived(burst.From, bytes[burst]);
         foreach (var receiver in bursts.Where(burst => Habits.ReactionNs > 0 && bytes[burst] > 0).Select(burst => burst.To).Distinct())
             Tick(Named(receiver), Habits.ReactionNs);

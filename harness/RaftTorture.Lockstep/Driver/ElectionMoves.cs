@@ -128,6 +128,7 @@ internal static class ElectionMoves
             c.Lose([voter], [node]);
         }
 
+        var awaitWin = c.StatusLag.WatchElection(node, voters);
         if (c.Abilities.ReportsLeader)
         {
             var startNs = node.TickedNs;
@@ -154,7 +155,11 @@ internal static class ElectionMoves
             c.Presume(node);
         return node.Leads;
 
-        bool IsDecided() => HasWon() || node.IsClaimDoubtful;
+        bool IsDecided()
+        {
+            awaitWin();
+            return HasWon() || node.IsClaimDoubtful;
+        }
 
         bool HasWon() => node.Leads && voters.All(voter => voter.Term <= node.Term);
     }
@@ -216,7 +221,7 @@ internal static class ElectionMoves
         for (var tick = 0; tick < c.Habits.Ticks(0.3) && (tick < 2 || bursts.Length == 0); tick++)
         {
             c.Tick(leader);
-            bursts = [.. c.Waiting([leader], [node]).Where(burst => burst.Bytes > 0)];
+            bursts = [.. c.Waiting([leader], [node]).Where(burst => burst.HasMessage)];
         }
 
         int[] connections = [.. bursts.Reverse().Select(burst => burst.Connection).Distinct()];

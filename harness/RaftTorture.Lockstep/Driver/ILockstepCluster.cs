@@ -280,6 +280,12 @@ internal abstract class Burst(int connection, string from, string to)
 
     public bool IsDatagram { get; init; }
 
+    /// <summary>Whether it has only HTTP/2's own frames, such as settings, pings and the cancellation of a call.</summary>
+    public bool IsControl { get; set; }
+
+    /// <summary>Whether it may have a part of a request or a reply.</summary>
+    public bool HasMessage => Bytes > 0 && !IsControl;
+
     /// <summary>Whether it has filled a small buffer, so that its sender may still be writing.</summary>
     public bool FillsBuffer { get; set; }
 

@@ -3,10 +3,13 @@ namespace RaftTorture.Lockstep;
 /// <summary>Reads a status that a timer refreshes: a node whose role may have changed gets time until its status shows that.</summary>
 /// <remarks>
 /// That time brings the node's election timeout closer, and fires timers in the middle of other moves. So only the rules of votes use it,
-/// which cannot do without terms.
+/// which cannot do without terms. If the status is too slow for that, only a node that seems to have won an election gets time.
 /// </remarks>
 internal sealed class StatusLag(Conductor c)
 {
+    /// <summary>A pre-vote that is granted looks like a win, and the wait then spoils that election.</summary>
+    private const int MaxWaitsForWin = 3;
+
     /// <summary>The clock of each node when its role or term may last have changed unseen.</summary>
     private readonly Dictionary<Member, long> _changedAtNs = [];
 
@@ -19,6 +22,9 @@ internal sealed class StatusLag(Conductor c)
 
     /// <summary>The longest time after which a status has shown a change.</summary>
     public long LongestNs { get; private set; }
+
+    /// <summary>Whether the winner of the last election may have replicated entries before its status showed the win.</summary>
+    private bool MayHaveMissedWin { get; set; }
 
     public long StepNs => c.Habits.ElectionNs / 32;
 
@@ -43,6 +49,41 @@ internal sealed class StatusLag(Conductor c)
         if (IsAwaited)
             _changedAtNs[node] = node.ClockNs;
     }
+
+    /// <summary>
+    /// Lets an election end at the win although the status is slow. A candidate that sends a message as soon as it gets one has probably
+    /// won, and sent its first AppendEntries. That stays held while the candidate gets time to report its role.
+    /// </summary>
+    /// <returns>To be called after each step of the election.</returns>
+    public Action WatchElection(Member candidate, Member[] voters)
+    {
+        if (c.Habits.SlowStatusNs == 0)
+            return () => { };
+        MayHaveMissedWin = true;
+        var (before, waits) = (Look(), 0);
+        return () =>
+        {
+            var now = Look();
+            var hasReacted = now.ClockNs == before.ClockNs && now.Received > before.Received && now.Sent.Except(before.Sent).Any();
+            if (hasReacted && !candidate.Leads && waits++ < MaxWaitsForWin)
+            {
+                var limitNs = Math.Max(2 * c.Habits.SlowStatusNs, Habits.LongestTimeout * c.Habits.ElectionNs);
+                while (candidate.IsPresent && !candidate.Leads && candidate.ClockNs - now.ClockNs < limitNs)
+                    c.Tick(candidate);
+                MayHaveMissedWin = !candidate.Leads;
+            }
+
+            before = Look();
+        };
+
+        (long ClockNs, long Received, Burst[] Sent) Look() =>
+            (candidate.ClockNs, voters.Sum(candidate.ReceivedFrom), [.. c.Waiting([candidate], voters).Where(burst => burst.HasMessage)]);
+    }
+
+    /// <summary>For a scenario in which the voters must not have heard from the new leader yet.</summary>
+    /// <exception cref="NotBuiltException">They may have.</exception>
+    public void RequireFreshWin(Member leader) =>
+        NotBuiltException.Require(!MayHaveMissedWin, $"the status of {leader} showed its win only after its voters could have heard from it");
 
     /// <returns>Null if the node does not answer.</returns>
     public RoleReport? Ask(Member node)

@@ -18,7 +18,7 @@ internal static class WriteMoves
     public static Request[] Write(this Conductor c, Member node, int count = 1, int bytes = 0)
     {
         Request[] requests = [.. Enumerable.Range(0, count).Select(n => c.Clients.Write(node, c.Clients.NewKey(IsAudited(n)), bytes))];
-        if (requests[^1].IsOpen && !c.Waiting([node], c.All).Any(burst => burst.Bytes > 0))
+        if (requests[^1].IsOpen && !c.Waiting([node], c.All).Any(burst => burst.HasMessage))
             c.Tick(node); // A leader may collect entries until its next heartbeat.
         return requests;
 

@@ -16,6 +16,7 @@ internal static class ClientScenarios
         var committed = old.Applied;
         c.Lose([old], c.All);
         c.Elect(successor, voter);
+        c.StatusLag.RequireFreshWin(successor);
         if (c.Abilities.OwnsClocks)
             c.CatchUpClock(old, isPause: true); // A client program may ask it instead.
         trial.BeginTest();
@@ -45,7 +46,7 @@ internal static class ClientScenarios
             c.Drive(old, [], () => c.Waiting([old], [voter]).Length > 0 && c.Waiting([old], [successor]).Length > 0);
             c.Release(c.Waiting([old], [successor, voter]));
             firstReply = c.Park(successor, old);
-            Require(c.Park(voter, old).Any(burst => burst.Bytes > 0), $"{voter} did not answer a heartbeat");
+            Require(c.Park(voter, old).Any(burst => burst.HasMessage), $"{voter} did not answer a heartbeat");
             c.Say("Its followers answer a heartbeat, but their replies are delayed.");
         }
 

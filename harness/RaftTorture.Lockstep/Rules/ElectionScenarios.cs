@@ -92,6 +92,8 @@ internal static class ElectionScenarios
         var hasEntries = trial.Variant(false, true);
         if (hasEntries)
             c.Commit(successor, [voter]);
+        else
+            c.StatusLag.RequireFreshWin(successor);
         if (!returns)
         {
             c.CommitWithRepair(successor, old);

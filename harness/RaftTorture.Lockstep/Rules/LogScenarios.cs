@@ -161,7 +161,7 @@ internal static class LogScenarios
 
         for (var step = 0; step < 10; step++)
             c.Tick(late, Habits.MsNs); // A node that writes asynchronously seems to rest before it has answered.
-        var reply = c.Park(late, leader).LastOrDefault(burst => burst.Bytes > 0);
+        var reply = c.Park(late, leader).LastOrDefault(burst => burst.HasMessage);
         Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not answer {count} entries");
         c.Say($"{leader} gets {count} writes, which reach only {late}. Its reply is delayed.");
         c.Clients.Abandon(writes);
@@ -335,7 +335,7 @@ internal static class LogScenarios
             }
 
             var replies = c.Waiting([follower], [leader]);
-            var hasReply = replies.Any(burst => burst.Bytes > 0);
+            var hasReply = replies.Any(burst => burst.HasMessage);
             if (c.Release(replies, () => leader.Applied != applied) || !hasReply)
                 continue;
             if (received() - earlier >= c.Clients.WireBytes(1, LargeBytes))

@@ -310,7 +310,7 @@ internal static class VoteScenarios
         c.Release(c.Waiting([candidate], [voter]));
         c.Drive(candidate, [voter], () => voter.Term >= term, elections: 0.3);
         Require(voter.Term == term && candidate.Term == term && !candidate.Leads, $"{voter} did not hear the request for its vote");
-        var vote = c.Park(voter, candidate).LastOrDefault(burst => burst.Bytes > 0);
+        var vote = c.Park(voter, candidate).LastOrDefault(burst => burst.HasMessage);
         Require(vote is not null, $"{voter} did not answer the request for its vote");
         c.Say($"{voter} answers its request for a vote, but the answer is delayed.");
         return vote!;
@@ -328,7 +328,7 @@ internal static class VoteScenarios
             Redial(c, candidate, voter);
         if (race == Race.AskAfterRestart)
             c.Drive(candidate, [voter], () => candidate.Term >= term, 4 * LongestTimeout, peersAfter: 4 * LongestTimeout);
-        var isPreVoteHeld = c.Waiting(c.All, [candidate]).Intersect(preVotes ?? []).Any(burst => burst.Bytes > 0);
+        var isPreVoteHeld = c.Waiting(c.All, [candidate]).Intersect(preVotes ?? []).Any(burst => burst.HasMessage);
         c.Release(preVotes ?? [], () => candidate.Term >= term);
         c.Drive(candidate, [], () => candidate.Term >= term, elections: preVotes is null ? 12 : LongestTimeout);
         var despite = candidate.Term < term && isPreVoteHeld
@@ -366,7 +366,7 @@ internal static class VoteScenarios
     private static void Redial(Conductor c, Member candidate, Member voter)
     {
         c.Drive(candidate, [], () => false, elections: 2);
-        c.Drive(candidate, [], () => c.Waiting([candidate], [voter]).Any(burst => burst.Bytes > 0), ElectionMoves.RedialElections);
+        c.Drive(candidate, [], () => c.Waiting([candidate], [voter]).Any(burst => burst.HasMessage), ElectionMoves.RedialElections);
     }
 
     /// <summary>Lets candidate and voter connect again, and gives the voter the time that it is known to need before it votes.</summary>

@@ -76,7 +76,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             return;
         }
 
-        var relay = new Relay(client);
+        var relay = new Relay(client) { Http2 = ExpectsGrpc ? new() : null };
         relay.Node = new SocketEnd(loop, server, node.Name, data => FromNode(relay, data));
         relay.Client = new SocketEnd(loop, client, node: null, data => FromClient(relay, data));
     }
@@ -89,9 +89,9 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
             return;
         }
 
-        if (ExpectsGrpc && data.AsSpan().StartsWith(Http2Frames.Preface))
-            relay.Requests ??= new(isClient: true);
-        var (isRequest, lastByte) = relay.Requests?.Read(data) ?? (true, data.Length - 1);
+        var (isRequest, lastByte) = relay.Http2?.Read(data, isFromClient: true) is { } chunk
+            ? (chunk.EndsStream, chunk.LastDataByte)
+            : (true, data.Length - 1);
         if (isRequest && !relay.IsAsking)
             ClientWaitsOrEnds();
         relay.IsAsking |= isRequest;
@@ -115,9 +115,7 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
     /// <remarks>A client that has finished may also have left. Nobody must wait for it then, and only a write to it shows that.</remarks>
     private void FromNode(Relay relay, byte[] data)
     {
-        // A server may send its first frame before the client's preface has shown that this is HTTP/2.
-        var endsStream = ExpectsGrpc && relay.Responses.Read(data).EndsStream;
-        var isResponse = relay.Requests is null || endsStream || data.Length == 0;
+        var isResponse = data.Length == 0 || relay.Http2?.Read(data, isFromClient: false) is not { EndsStream: false };
         var isClientsTurn = isResponse && relay.IsAsking && (data.Length > 0 || !relay.HasClientFinished);
         relay.IsAsking &= !isResponse;
         if (isClientsTurn)
@@ -142,10 +140,8 @@ internal sealed class ClientRelays(SocketLoop loop, IPAddress address)
 
         public SocketEnd Client { get; set; } = null!;
 
-        /// <summary>Null unless the connection carries gRPC calls.</summary>
-        public Http2Frames? Requests { get; set; }
-
-        public Http2Frames Responses { get; } = new(isClient: false);
+        /// <summary>Null unless the connection may carry gRPC calls.</summary>
+        public Http2Connection? Http2 { get; init; }
 
         /// <summary>Whether the client waits for a response.</summary>
         public bool IsAsking { get; set; }

@@ -148,6 +148,8 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (isEnd || last?.Step != _step)
             _held.Add(last = new HeldBurst(connection.Id, from.Name, to.Name, _step, Deliver) { IsEnd = isEnd });
         last.Append(data);
+        var chunk = connection.Http2.Read(data, isFromClient: to.Address.Equals(connection.Address.Address));
+        last.IsControl = chunk is { HasMessage: false } && (last.IsControl || last.Bytes == data.Length);
         var heldBytes = _held.Sum(burst => burst.Connection == connection.Id && burst.From == from.Name ? (long)burst.Bytes : 0);
         last.FillsBuffer = heldBytes >= _bufferBytes;
         if (last.FillsBuffer || heldBytes > MaxHeldBytes)
@@ -228,6 +230,8 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
     /// <param name="Address">What the calling node has connected to.</param>
     private sealed record Connection(int Id, IPEndPoint Address)
     {
+        public Http2Connection Http2 { get; } = new();
+
         /// <summary>By node. That of the called node is missing until it is called, and null if the connection was cut before.</summary>
         public Dictionary<string, SocketEnd?> Ends { get; } = [];
     }

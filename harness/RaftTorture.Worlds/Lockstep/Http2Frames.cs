@@ -1,11 +1,11 @@
 namespace RaftTorture.Worlds.Lockstep;
 
-/// <summary>Follows the frames in one direction of an HTTP/2 connection (RFC 9113), to find where a unary call ends.</summary>
+/// <summary>Follows the frames in one direction of an HTTP/2 connection (RFC 9113), to tell calls from other traffic.</summary>
 /// <remarks>Settings, pings and window updates travel both ways at any time, so mere bytes do not show whose turn it is.</remarks>
 /// <param name="isClient">Whether the bytes begin with the client's preface.</param>
 internal sealed class Http2Frames(bool isClient)
 {
-    private const byte Data = 0, Headers = 1, ResetStream = 3, EndStreamFlag = 1;
+    private const byte Data = 0, Headers = 1, ResetStream = 3, Continuation = 9, EndStreamFlag = 1;
 
     private readonly byte[] _header = new byte[9];
     private int _prefaceLeft = isClient ? Preface.Length : 0;
@@ -14,12 +14,9 @@ internal sealed class Http2Frames(bool isClient)
     public static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
 
     /// <summary>Takes the next bytes of the connection.</summary>
-    /// <returns>
-    /// Whether they complete a request or a response, and the index of the last byte of the first DATA payload that ends in them.
-    /// </returns>
-    public (bool EndsStream, int? LastDataByte) Read(ReadOnlySpan<byte> bytes)
+    public Http2Chunk Read(ReadOnlySpan<byte> bytes)
     {
-        var (endsStream, lastDataByte) = (false, (int?)null);
+        var (hasMessage, endsStream, lastDataByte) = (false, false, (int?)null);
         var at = Math.Min(_prefaceLeft, bytes.Length);
         _prefaceLeft -= at;
         while (at < bytes.Length)
@@ -29,6 +26,7 @@ internal sealed class Http2Frames(bool isClient)
             var (length, type, flags) = ((_header[0] << 16) | (_header[1] << 8) | _header[2], _header[3], _header[4]);
             var count = Math.Min(length - _payloadRead, bytes.Length - at);
             (at, _payloadRead) = (at + count, _payloadRead + count);
+            hasMessage |= _headerRead == _header.Length && type is Data or Headers or Continuation;
             if (_headerRead < _header.Length || _payloadRead < length)
                 break;
 
@@ -38,6 +36,32 @@ internal sealed class Http2Frames(bool isClient)
             (_headerRead, _payloadRead) = (0, 0);
         }
 
-        return (endsStream, lastDataByte);
+        return new(hasMessage, endsStream, lastDataByte);
     }
 }
+
+/// <summary>Recognizes a connection as HTTP/2 without TLS, and then follows both its directions.</summary>
+internal sealed class Http2Connection
+{
+    private readonly Http2Frames _client = new(isClient: true), _server = new(isClient: false);
+
+    /// <summary>Null until the client has sent something. A server may send its settings before that.</summary>
+    private bool? _isHttp2;
+
+    /// <returns>Null unless the connection is known to be HTTP/2.</returns>
+    public Http2Chunk? Read(ReadOnlySpan<byte> bytes, bool isFromClient)
+    {
+        if (isFromClient && !bytes.IsEmpty)
+            _isHttp2 ??= bytes.StartsWith(Http2Frames.Preface);
+        if (_isHttp2 is false)
+            return null;
+        var chunk = (isFromClient ? _client : _server).Read(bytes);
+        return _isHttp2 is true ? chunk : null;
+    }
+}
+
+/// <summary>What some bytes of an HTTP/2 connection contain.</summary>
+/// <param name="HasMessage">Whether they have a part of a request or a response.</param>
+/// <param name="EndsStream">Whether they complete one.</param>
+/// <param name="LastDataByte">The index of the last byte of the first DATA payload that ends in them; null if none does.</param>
+internal readonly record struct Http2Chunk(bool HasMessage, bool EndsStream, int? LastDataByte);
