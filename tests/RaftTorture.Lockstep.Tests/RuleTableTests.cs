@@ -181,6 +181,7 @@ internal sealed class RuleTableTests
             new("last known leader, who steps down") { ReportsLastKnownLeader = true, HasPreVotes = true, StepsDown = true },
             new("a late term") { TermGaugeMs = 70 },
             new("a late status") { StatusGaugeMs = 100 },
+            new("a status that is too slow to wait for") { StatusGaugeMs = 500 },
         ];
 
         var outcomes = systems.SelectMany(system => Rule.All.Select(rule => (system, rule.Name, Test(rule.Name, system).State))).ToList();
@@ -303,6 +304,46 @@ internal sealed class RuleTableTests
         var outcomes = WithoutAssertions(() => (Sound: Test(rule, system), Broken: Test(rule, broken, system)));
 
         Assert.That(system.Measure().TermProblem, Does.StartWith("the status lags"));
+        Assert.That((outcomes.Sound.State, outcomes.Broken.State), Is.EqualTo((RuleState.Held, RuleState.Broken)), $"{outcomes}");
+    }
+
+    [Test]
+    public void An_HTTP2_handshake_is_delivered_before_its_connection_is_cut_and_is_not_counted_as_a_message()
+    {
+        var cluster = new MemoryCluster(Plain with { GreetingBytes = 33 }, 3, seed: 1);
+        var c = new Conductor(cluster, new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
+        var (candidate, voter) = (c.All[0], c.All[1]);
+        c.TimeOut(candidate);
+        var handshake = c.Waiting([candidate], [voter])[0];
+        handshake.IsControl = true;
+
+        c.Lose([candidate], [voter]);
+
+        Assert.That(handshake.Bytes, Is.Zero);
+        Assert.That(voter.ReceivedFrom(candidate), Is.Zero);
+        Assert.That(voter.Term, Is.LessThan(candidate.Term));
+    }
+
+    [Test]
+    public void A_status_that_is_too_slow_to_wait_for_is_measured_and_blocks_the_voting_rules()
+    {
+        var system = Plain with { StatusGaugeMs = 500 };
+
+        var habits = system.Measure();
+
+        Assert.That(habits.SlowStatusNs, Is.InRange(habits.ElectionNs / 2, 550 * Habits.MsNs));
+        Assert.That(Test("one-vote", system).State, Is.EqualTo(RuleState.Untestable));
+    }
+
+    [Test]
+    public void A_slow_status_hides_no_bug_just_after_a_change_of_leader(
+        [Values("first-read", "durable-term", "old-leader", "follower-commit", "deposed-append")] string rule)
+    {
+        var system = Plain with { StatusGaugeMs = 500 };
+        var broken = Bugs.First(each => each.Rule == rule).Plant(system);
+
+        var outcomes = WithoutAssertions(() => (Sound: Test(rule, system), Broken: Test(rule, broken, system)));
+
         Assert.That((outcomes.Sound.State, outcomes.Broken.State), Is.EqualTo((RuleState.Held, RuleState.Broken)), $"{outcomes}");
     }
 

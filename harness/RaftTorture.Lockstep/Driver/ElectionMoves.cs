@@ -214,7 +214,7 @@ internal static class ElectionMoves
 
     /// <summary>Lets a node hear a leader on one connection alone. Heartbeats often have their own, so which one is a guess.</summary>
     /// <param name="guess">Counts from the newest connection.</param>
-    /// <returns>Whether it follows that leader afterwards.</returns>
+    /// <returns>Whether it follows that leader afterwards; or has a message from it, if its status is too slow to show that.</returns>
     public static bool HearOneConnection(this Conductor c, Member node, Member leader, int guess)
     {
         Burst[] bursts = [];
@@ -224,10 +224,11 @@ internal static class ElectionMoves
             bursts = [.. c.Waiting([leader], [node]).Where(burst => burst.HasMessage)];
         }
 
+        var heard = node.CountFrom(leader);
         int[] connections = [.. bursts.Reverse().Select(burst => burst.Connection).Distinct()];
         if (connections.Length > 0)
             c.Release(c.Waiting([leader], [node]).Where(burst => burst.Connection == connections[guess % connections.Length]));
-        return c.Drive(leader, [node], () => !node.Leads && c.IsInTermOf(node, leader));
+        return c.Drive(leader, [node], () => c.Habits.SlowStatusNs > 0 ? heard() > 0 : !node.Leads && c.IsInTermOf(node, leader));
     }
 
     /// <summary>

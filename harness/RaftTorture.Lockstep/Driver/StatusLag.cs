@@ -15,6 +15,9 @@ internal sealed class StatusLag(Conductor c)
 
     private long _limitNs;
 
+    /// <summary>Whether the winner of the last election may have replicated entries before its status showed the win.</summary>
+    private bool _mayHaveMissedWin;
+
     public bool IsAwaited => _limitNs > 0;
 
     /// <summary>Whether that was so in a scenario.</summary>
@@ -22,9 +25,6 @@ internal sealed class StatusLag(Conductor c)
 
     /// <summary>The longest time after which a status has shown a change.</summary>
     public long LongestNs { get; private set; }
-
-    /// <summary>Whether the winner of the last election may have replicated entries before its status showed the win.</summary>
-    private bool MayHaveMissedWin { get; set; }
 
     public long StepNs => c.Habits.ElectionNs / 32;
 
@@ -59,7 +59,7 @@ internal sealed class StatusLag(Conductor c)
     {
         if (c.Habits.SlowStatusNs == 0)
             return () => { };
-        MayHaveMissedWin = true;
+        _mayHaveMissedWin = true;
         var (before, waits) = (Look(), 0);
         return () =>
         {
@@ -70,7 +70,7 @@ internal sealed class StatusLag(Conductor c)
                 var limitNs = Math.Max(2 * c.Habits.SlowStatusNs, Habits.LongestTimeout * c.Habits.ElectionNs);
                 while (candidate.IsPresent && !candidate.Leads && candidate.ClockNs - now.ClockNs < limitNs)
                     c.Tick(candidate);
-                MayHaveMissedWin = !candidate.Leads;
+                _mayHaveMissedWin = !candidate.Leads;
             }
 
             before = Look();
@@ -83,7 +83,7 @@ internal sealed class StatusLag(Conductor c)
     /// <summary>For a scenario in which the voters must not have heard from the new leader yet.</summary>
     /// <exception cref="NotBuiltException">They may have.</exception>
     public void RequireFreshWin(Member leader) =>
-        NotBuiltException.Require(!MayHaveMissedWin, $"the status of {leader} showed its win only after its voters could have heard from it");
+        NotBuiltException.Require(!_mayHaveMissedWin, $"the status of {leader} showed its win only after it had reached its voters");
 
     /// <returns>Null if the node does not answer.</returns>
     public RoleReport? Ask(Member node)

@@ -142,7 +142,8 @@ internal static partial class AnswerInference
         var fields = answer.IsGrpc ? AnswerField.AllIn(answer) : [];
         var mayRefuseWithOk = fields.Exists(field => ErrorWord().IsMatch(field.Location))
             || answers.Exists(each => each is { Meaning: not (Meaning.Ok or Meaning.Absent), Exchange.Answer.Status: GrpcStatus.Ok });
-        return fields.Where(field => field.Value is "true" || (field.Value is "false" or "[]" && meaning == Meaning.Absent && !mayRefuseWithOk));
+        var acceptsDefaults = meaning == Meaning.Absent && !mayRefuseWithOk;
+        return fields.Where(field => field.Value is "true" || (acceptsDefaults && field.Value is "false" or "[]"));
     }
 
     private static ProposedRule WithValue(ProposedRule rule, (string Location, bool IsBase64) value, bool isStatusShared) => rule with
@@ -238,7 +239,7 @@ internal static partial class AnswerInference
     [GeneratedRegex("err|message|reason", RegexOptions.IgnoreCase)]
     private static partial Regex ErrorWord();
 
-    [GeneratedRegex(@"^\s*(ok|true|done|success|committed|stored)\s*$", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"^\s*(\w+_)?(ok|true|done|success|committed|stored)\s*$", RegexOptions.IgnoreCase)]
     private static partial Regex SuccessWord();
 }
 

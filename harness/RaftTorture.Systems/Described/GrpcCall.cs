@@ -57,9 +57,11 @@ internal sealed class GrpcCall(string service, string method)
         }
 
         var (outcome, response) = await node.CallAsync(bound.Service.FullName, bound.Name, request, deadline);
+        if (response is null)
+            return outcome;
         try
         {
-            return response is null ? outcome : (HttpOutcome.Answered)outcome with { Body = ProtoDecoder.Decode(bound.OutputType, response) };
+            return (HttpOutcome.Answered)outcome with { Body = ProtoDecoder.Decode(bound.OutputType, response) };
         }
         catch (FormatException invalid)
         {

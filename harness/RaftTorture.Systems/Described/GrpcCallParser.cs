@@ -58,7 +58,7 @@ internal static class GrpcCallParser
         try
         {
             if (target.Proto is { } proto)
-                call.Bind(proto.Schema);
+                call.Bind(proto.Link());
             return call;
         }
         catch (FormatException wrong)

@@ -43,7 +43,7 @@ internal static class OperatorCommands
     public static ImmutableDictionary<string, OperationForm> ParseCalls(YamlFieldReader? fields, OperationFormParser forms) =>
         Names.Where(name => IsCall(fields, name)).ToImmutableDictionary(
             name => name,
-            name => forms.Request(fields!.Fields(name)!.Only("grpc", "port", "headers", "body"), name == Snapshot ? [] : MemberWords));
+            name => forms.Request(fields!.Fields(name)!, name == Snapshot ? [] : MemberWords));
 
     /// <summary>A file says only what a removed member does, and whether there is an <c>add</c>. The rest shows when it is tried.</summary>
     public static MembershipBehavior BehaviorOf(TargetFile target)
@@ -92,12 +92,14 @@ internal static class OperatorCommands
 
     private static ImmutableArray<Argument> Parse(YamlFieldReader fields, string name, TemplateParser words)
     {
+        var more = name is Snapshot or Join ? [] : MemberWords;
+        if (name == Join || fields.Find(name) is not YamlMappingNode)
+            return words.Arguments(fields, name, more);
+        var line = fields.Fields(name)!.Only(Client, "grpc", "port", "headers", "body");
+        if (line.Has(Client) && line.Names.FirstOrDefault(field => field != Client) is { } other)
+            throw line.Refusal(other, $"is for a gRPC call, and cannot be combined with '{Client}'");
         if (IsCall(fields, name))
             return [];
-        var more = name is Snapshot or Join ? [] : MemberWords;
-        if (!ForClient(fields).Contains(name))
-            return words.Arguments(fields, name, more);
-        var line = fields.Fields(name)!.Only(Client, "grpc");
         return [new Argument([words.Template(line, Client, line.Demand(Client), more)], IsForEachOther: false)];
     }
 }

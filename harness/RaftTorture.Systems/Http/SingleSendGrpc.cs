@@ -71,9 +71,10 @@ internal sealed class SingleSendGrpc(string authority, IReadOnlyDictionary<strin
     {
         var (headers, code) = (handler.ReadMetadata(), (int)failed.StatusCode);
         var isFromServer = headers?.TryGetValues("grpc-status", out var sent) == true && sent.Contains($"{code}");
+        var cause = failed.Status.DebugException?.GetBaseException().Message ?? failed.Status.Detail;
         return isFromServer && code != GrpcStatus.Ok && GrpcStatus.IsDefined(code)
             ? new HttpOutcome.Answered(code, failed.Status.Detail, null, null) { Headers = headers }
-            : new HttpOutcome.NoAnswer($"no gRPC response: {failed.Status.DebugException?.GetBaseException().Message ?? failed.Status.Detail}");
+            : new HttpOutcome.NoAnswer($"no gRPC response: {cause}");
     }
 
     /// <summary>Adds the metadata of a request as it is written, and keeps that of the response.</summary>

@@ -40,7 +40,8 @@ internal static class ProtoDecoder
     {
         if (steps is not [var name, .. var rest])
             return;
-        var field = type.Fields.InDeclarationOrder().FirstOrDefault(each => each.Name == name) ?? throw ProtoEncoder.UnknownField(type, name);
+        var field = type.Fields.InDeclarationOrder().FirstOrDefault(each => each.Name == name)
+            ?? throw ProtoEncoder.UnknownField(type, name);
         if (field.IsRepeated && rest is [var index, ..])
         {
             if (!field.IsMap && !index.All(char.IsAsciiDigit))

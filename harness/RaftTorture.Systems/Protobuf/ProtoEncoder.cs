@@ -51,8 +51,9 @@ internal static class ProtoEncoder
         var written = new HashSet<string>();
         foreach (var property in json.EnumerateObject())
         {
-            var field = type.Fields.InDeclarationOrder().FirstOrDefault(each => property.Name == each.Name || property.Name == each.JsonName)
-                ?? throw UnknownField(type, property.Name);
+            var name = property.Name;
+            var field = type.Fields.InDeclarationOrder().FirstOrDefault(each => name == each.Name || name == each.JsonName)
+                ?? throw UnknownField(type, name);
             if (property.Value.ValueKind == JsonValueKind.Null)
                 continue;
             var slot = field.RealContainingOneof?.FullName ?? field.FullName;

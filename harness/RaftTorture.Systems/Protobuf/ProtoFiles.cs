@@ -11,8 +11,11 @@ namespace RaftTorture.Systems.Protobuf;
 /// <param name="Paths">The files that were read. Google's well-known imports are built in, and have no path.</param>
 internal sealed record ProtoFiles(ImmutableArray<byte> DescriptorSet, ImmutableArray<string> Paths)
 {
+    private ProtoSchema? _schema;
+
+    /// <summary>Resolves the types, once.</summary>
     /// <exception cref="FormatException">The files are inconsistent.</exception>
-    public ProtoSchema Schema => field ??= new(FileDescriptorSet.Parser.ParseFrom(DescriptorSet.AsSpan()).File);
+    public ProtoSchema Link() => _schema ??= new(FileDescriptorSet.Parser.ParseFrom(DescriptorSet.AsSpan()).File);
 
     /// <param name="files">Full paths.</param>
     /// <param name="importPaths">Are searched for imports first, before the files' own directories and their parents.</param>
@@ -20,7 +23,7 @@ internal sealed record ProtoFiles(ImmutableArray<byte> DescriptorSet, ImmutableA
     public static ProtoFiles Parse(IReadOnlyList<string> files, IReadOnlyList<string> importPaths)
     {
         List<string> roots = [.. importPaths.Concat(files.SelectMany(Ancestors)).Distinct()];
-        var parsed = new ParsedFiles();
+        var parsed = new ParsedFiles { ImportValidator = name => !Path.IsPathRooted(name) && !name.Contains("..") }; // As in protoc.
         roots.ForEach(parsed.AddImportPath);
         try
         {

@@ -85,7 +85,7 @@ public sealed class TargetSchemaTests
 
     private static JsonObject Load(string example) => SchemaFile.FromYaml(File.ReadAllText(Path.Combine(Folder, example)));
 
-    private static TargetFile Read(JsonNode file) => TargetYaml.Parse(file.ToJsonString(), "my-raft.yaml");
+    private static TargetFile Read(JsonNode file) => TargetYaml.Parse(file.ToJsonString(), Path.Combine(Folder, "my-raft.yaml"));
 
     private static string? RefusalOf(JsonNode file) => Refusals.Catch(() => Read(file));
 

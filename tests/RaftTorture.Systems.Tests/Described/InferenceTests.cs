@@ -31,6 +31,26 @@ public sealed class InferenceTests
         Assert.That(Yaml([Served[0], Read(200, body), Absent(404, "")]), Does.Contain($"{{status: 200, then: ok, {place}}}"));
 
     [Test]
+    public void Proposed_gRPC_rules_do_not_take_a_refusal_for_an_absent_key([Values] bool refusesWithOk)
+    {
+        const string start = "command: raft\nports: {client: 80}\n";
+        var target = TargetYaml.Parse(start + "read: {grpc: KV/Get}\nwrite: {grpc: KV/Put}", "short.yaml", mayBeIncomplete: true);
+        var (status, refusal) = refusesWithOk ? (0, """{"found":false,"value":"","not_leader":true}""") : (9, "not the leader");
+        Exchange[] seen =
+        [
+            Write(0, 0, """{"ok":true}""", hadEffect: true), Write(1, status, refusal, hadEffect: false),
+            Read(0, """{"found":true,"value":"1001-amber","not_leader":false}"""),
+            Absent(0, """{"found":false,"value":"","not_leader":false}"""), Read(status, refusal) with { Node = All[1] },
+        ];
+
+        var yaml = string.Join('\n', DescriptionWriter.Propose(target, target, All, seen, [], wasDeposed: true).Yaml);
+
+        var forms = TargetYaml.Parse(start + yaml, "pasted.yaml").Operations;
+        var rules = seen.Select(each => forms[each.IsWrite ? "write" : "read"].Answers.FirstOrDefault(rule => rule.When.Fits(each.Answer)));
+        Assert.That(rules.Select(rule => rule?.Then), Is.EqualTo((Meaning?[])[Meaning.Ok, Meaning.Fail, Meaning.Ok, Meaning.Absent, null]));
+    }
+
+    [Test]
     public void An_absent_key_is_told_from_an_error_with_the_same_status()
     {
         var error = new Exchange(false, Moment.Leaderless, All[1], "probe-1", Stored, Answer(500, """{"error": "no leader"}"""));

@@ -6,6 +6,7 @@ using RaftTorture.Linux;
 using RaftTorture.TestKit;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Lockstep;
+using static RaftTorture.Worlds.Tests.Lockstep.Http2ConnectionTests;
 
 namespace RaftTorture.Worlds.Tests.Lockstep;
 
@@ -30,7 +31,7 @@ public sealed class ClientRelaysTests
         var port = FreePort();
         listener.Bind(new IPEndPoint(_node.Address, port));
         listener.Listen();
-        _relays = new ClientRelays(_loop, IPAddress.Loopback);
+        _relays = new ClientRelays(_loop, IPAddress.Loopback) { ExpectsGrpc = true };
         _relays.Open(_node, port);
         _client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         _client.Connect(_node.Address, port);
@@ -90,6 +91,39 @@ public sealed class ClientRelaysTests
         _server.Close();
         Assert.That(ReadToEnd(_client), Is.EqualTo("answer"));
         Assert.That(_relays.IsAnyBusy, Is.True);
+    }
+
+    [Test]
+    public void In_a_gRPC_call_the_turn_changes_only_at_the_end_of_a_stream()
+    {
+        _relays.ClientBegins();
+
+        Assert.That(IsBusyAfter(_client, _server, [.. Greeting, .. Data]), Is.True);
+        Assert.That(IsBusyAfter(_client, _server, End), Is.False);
+        Assert.That(IsBusyAfter(_server, _client, Settings), Is.False);
+        Assert.That(IsBusyAfter(_server, _client, [.. Data, .. End]), Is.True);
+        Assert.That(IsBusyAfter(_client, _server, PingAck), Is.True);
+
+        bool IsBusyAfter(Socket sender, Socket receiver, byte[] bytes)
+        {
+            var total = receiver.Available + sender.Send(bytes);
+            RelayUntil(() => receiver.Available == total);
+            return _relays.IsAnyBusy;
+        }
+    }
+
+    [Test]
+    public void A_slow_gRPC_call_lacks_the_last_byte_of_its_message()
+    {
+        byte[] call = [.. Greeting, .. Data, .. End, .. PingAck];
+        _relays.IsNextSlow = true;
+        _client.Send(call);
+        _client.Shutdown(SocketShutdown.Send);
+        RelayUntil(() => _server.Available > 0 && !_loop.Poll());
+
+        Assert.That(_server.Available, Is.EqualTo(Greeting.Length + Data.Length - 1));
+        _relays.FinishSlowRequest();
+        Assert.That(ReadToEnd(_server), Is.EqualTo(Encoding.ASCII.GetString(call)));
     }
 
     [Test]
