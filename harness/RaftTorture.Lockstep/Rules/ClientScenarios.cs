@@ -13,7 +13,7 @@ internal static class ClientScenarios
     {
         var (c, old, successor, voter) = trial;
         var key = c.Commit(old, [successor]).Operation.Key;
-        var committed = old.Applied;
+        var committed = c.Habits.SlowStatusNs > 0 ? null : old.Applied; // A slow status still has the index from before the write.
         c.Lose([old], c.All);
         c.Elect(successor, voter);
         c.StatusLag.RequireFreshWin(successor);
