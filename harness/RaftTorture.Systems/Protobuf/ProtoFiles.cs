@@ -38,10 +38,21 @@ internal sealed record ProtoFiles(ImmutableArray<byte> DescriptorSet, ImmutableA
 
         if (Array.Find(parsed.GetErrors(), error => error.IsError) is { } first)
             throw new FormatException($"{Locate(first.File, roots) ?? first.File}, line {first.LineNumber}: {first.Message}");
+        RejectImportCycles(parsed);
         parsed.ApplyFileDependencyOrder();
         using var bytes = new MemoryStream();
         parsed.Serialize(ParsedFiles.Serializer, bytes, includeImports: true);
         return new([.. bytes.ToArray()], [.. parsed.Files.Select(file => Locate(file.Name, roots)).OfType<string>().Distinct()]);
+    }
+
+    /// <summary>The parser accepts files that import each other, and then overflows its stack when it sorts them.</summary>
+    private static void RejectImportCycles(ParsedFiles parsed)
+    {
+        var open = parsed.Files.ToDictionary(file => file.Name, file => file.Dependencies, StringComparer.OrdinalIgnoreCase);
+        while (open.FirstOrDefault(file => !file.Value.Exists(open.ContainsKey)).Key is { } resolved)
+            open.Remove(resolved);
+        if (open.Count > 0)
+            throw new FormatException($"the imports of {string.Join(", ", open.Keys.Order(StringComparer.Ordinal))} form a cycle");
     }
 
     /// <summary>The first name under which an import would find this file, and not another one of the same name.</summary>

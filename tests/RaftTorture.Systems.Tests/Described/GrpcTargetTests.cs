@@ -216,6 +216,7 @@ public sealed class GrpcTargetTests
 
     [TestCase("api/types.proto", "api/gone.proto", "api/gone.proto")]
     [TestCase("api/types.proto", "../api/types.proto", "../api/types.proto")]
+    [TestCase("package kv;", "package kv; import \"kv.proto\";", "cycle")]
     [TestCase("Get(Pair)", "Get(Piar)", "Piar")]
     [TestCase("service KV", "servise KV", "kv.proto, line 5")]
     public void A_mistake_in_a_proto_file_is_named(string right, string wrong, string named)
