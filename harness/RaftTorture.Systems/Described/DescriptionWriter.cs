@@ -40,7 +40,8 @@ internal static partial class DescriptionWriter
             problems.AddRange(needed.Where(meaning => !rules.Exists(rule => rule.Then == meaning)).Select(meaning =>
                 $"no rule of '{f}' with 'then: {Word(meaning)}' was found. The answers were: "
                 + string.Join("; ", answers.Select(each => each.Exchange.Answer.Quote()).Distinct().Take(6))));
-            yaml.AddRange(OperationSection(written, f, form, rules, rule => CommentOn(rule, [.. own.Where(rule.Fits)], wasDeposed)));
+            var decided = own.ToLookup(each => rules.Find(rule => rule.Fits(each)));
+            yaml.AddRange(OperationSection(written, f, form, rules, rule => CommentOn(rule, [.. decided[rule]], wasDeposed)));
         }
 
         return new(yaml, problems);
@@ -119,7 +120,7 @@ internal static partial class DescriptionWriter
     private static string Choices(List<string> locations) => string.Join(" or ", locations.Select(Scalar));
 
     /// <summary>What the author must know about a rule for writes; null for nothing.</summary>
-    /// <param name="seen">The answers that meet its condition.</param>
+    /// <param name="seen">The answers for which it is the first rule that matches.</param>
     private static string? CommentOn(ProposedRule rule, Exchange[] seen, bool wasDeposed) => rule.Then switch
     {
         _ when !seen[0].IsWrite => null,
