@@ -43,7 +43,7 @@ internal sealed record Habits
     /// <summary>Within this time a status that lags shows a new role or term; 0 if it does not lag, or if waiting does not help.</summary>
     public long StatusLagNs { get; init; }
 
-    /// <summary>The longest lag that was seen, if a follower could time out while its status is awaited; otherwise 0.</summary>
+    /// <summary>A measured lag of the status that is so long that a follower could time out during it; 0 if there is none.</summary>
     public long SlowStatusNs { get; init; }
 
     /// <summary>Why the terms that nodes report are not current; null if they are, or if none is reported.</summary>
