@@ -165,6 +165,8 @@ public sealed record TestRun(Plan Plan, Func<RunDirectory> CreateDirectory)
         record = Diagnosis.Add(record);
         if (!record.Incidents.IsEmpty)
             directory.WriteResults(record);
+        if (journal.Traffic is { } traffic && WritesReport(verdict.Validity))
+            record = ArtifactWriter.AddMessages(directory, record, traffic, System?.ProtoDescriptors ?? [], Warn);
         ArtifactWriter.Write(directory, record, WritesReport(verdict.Validity), withScript: Program is not null, Warn);
         if (verdict.Validity == Validity.Valid)
             NodeData.DeleteIfLarge(directory, Warn);

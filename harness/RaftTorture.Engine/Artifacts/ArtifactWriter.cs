@@ -1,9 +1,13 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using RaftTorture.Reporting.Exports;
+using RaftTorture.Reporting.Messages;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Replay;
+using RaftTorture.Reporting.Rules;
 using RaftTorture.Reporting.Summaries;
 using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Engine.Artifacts;
@@ -45,6 +49,28 @@ public static class ArtifactWriter
             directory.TryWrite(directory.Report, [Render(directory, record)]);
         foreach (var problem in directory.Unwritten.Distinct())
             warn(problem);
+    }
+
+    /// <summary>Decodes the messages that the diagram shows, and stores them with their moves, because the raw traffic is not kept.</summary>
+    /// <inheritdoc cref="TrafficDecoder" path="/param"/>
+    internal static RunRecord AddMessages(
+        RunDirectory directory, RunRecord record, TrafficCapture traffic, ImmutableArray<byte> protoDescriptors, Action<string> warn)
+    {
+        Dictionary<LockstepMove, PeerMessage[]> messages;
+        try
+        {
+            messages = new TrafficDecoder(traffic, protoDescriptors).Decode(Story.Steps(record).SelectMany(step => step.Moves));
+        }
+        catch (Exception failure)
+        {
+            // Malformed bytes do not get here. This is a bug in a decoder, which must not cost the finding.
+            warn($"The diagram shows only the sizes of the messages, because decoding them failed: {failure.Message}");
+            return record;
+        }
+
+        record = record with { Moves = [.. record.Moves.Select(move => move with { Messages = messages.GetValueOrDefault(move) })] };
+        directory.WriteMoves(record.Moves);
+        return record;
     }
 
     /// <summary>A campaign keeps its runs in <c>runs/case-N/TIME</c>.</summary>

@@ -252,7 +252,8 @@ internal sealed class Conductor
         foreach (var bursts in lost.GroupBy(burst => burst.Connection))
         {
             var first = bursts.First();
-            Record(MoveKind.Lose, first, bursts.Sum(burst => burst.Bytes));
+            foreach (var sent in bursts.Where(burst => burst == first || burst.Bytes > 0).GroupBy(burst => burst.From))
+                Record(MoveKind.Lose, sent.First(), sent.Sum(burst => burst.Bytes));
             Cut(first, Named(first.From));
             Cut(first, Named(first.To));
         }
@@ -446,8 +447,8 @@ internal sealed class Conductor
         return sent;
     }
 
-    public void Record(MoveKind kind, Burst burst, int bytes) =>
-        Cluster.Record(new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Amount = bytes });
+    public void Record(MoveKind kind, Burst burst, int bytes) => Cluster.Record(
+        new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Offset = burst.Offset, Amount = bytes });
 
     /// <summary>
     /// Delivers the HTTP/2 handshake of a connection that is about to be cut, and none of its messages. gRPC redials at once if it loses an

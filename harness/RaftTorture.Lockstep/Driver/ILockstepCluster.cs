@@ -260,7 +260,7 @@ internal sealed record MemberList(long Applied, IReadOnlyList<string> Voters, IR
 /// <param name="Snapshot">The last index in its latest snapshot; null if it is not reported.</param>
 internal sealed record RoleReport(bool Leads, long Term, long? Applied, bool SendsSnapshot = false, long? Snapshot = null);
 
-/// <summary>What a node wrote to one connection in one step, or one datagram. Nobody looks inside.</summary>
+/// <summary>What a node wrote to one connection in one step, or one datagram. No test looks inside.</summary>
 internal abstract class Burst(int connection, string from, string to)
 {
     public int Connection => connection;
@@ -271,6 +271,9 @@ internal abstract class Burst(int connection, string from, string to)
 
     /// <summary>0 if it only opens or ends the connection.</summary>
     public abstract int Bytes { get; }
+
+    /// <summary>How many bytes the sender had written to the connection before those that are still held.</summary>
+    public long Offset { get; set; }
 
     /// <summary>Whether the sender has opened the connection with it.</summary>
     public bool IsOpening { get; set; }

@@ -25,8 +25,11 @@ public static class Story
     internal static string Describe(TrialFailure failure) =>
         failure.Crash is { } crash ? LoggedError.Describe(crash, crash.Node) : failure.Part!.Summary;
 
+    /// <summary>The sentences with their moves. In a failed test, one of them also quotes a message.</summary>
+    internal static List<StoryStep> Steps(RunRecord record) => DecisiveMessage.Quote([.. Split(record)], record);
+
     /// <summary>The moves before the scenario are left out, and those of the audit except for what its readers were told.</summary>
-    internal static IEnumerable<StoryStep> Steps(RunRecord record)
+    private static IEnumerable<StoryStep> Split(RunRecord record)
     {
         var (moves, stage, hasDecisive) = (new List<LockstepMove>(), (MoveKind?)null, false);
         var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
@@ -104,4 +107,8 @@ public static class Story
 
 /// <param name="Moves">Those that its sentence sums up.</param>
 /// <param name="IsDecisive">Whether it has the first fault, the test of a rule, or a wrong answer. The last such step counts.</param>
-internal sealed record StoryStep(string Sentence, LockstepMove[] Moves, bool IsDecisive = false);
+internal sealed record StoryStep(string Sentence, LockstepMove[] Moves, bool IsDecisive = false)
+{
+    /// <summary>The message that its sentence quotes; null for none.</summary>
+    public SentMessage? Quoted { get; init; }
+}

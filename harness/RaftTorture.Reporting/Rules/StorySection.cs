@@ -15,22 +15,26 @@ internal sealed partial class StorySection
     /// <summary>So many deliveries in each direction become one row.</summary>
     private const int MinRoundTrips = 4;
 
-    private const int Width = 540, RowHeight = 22, LineHeight = 14, MaxLogLines = 4, MaxLogChars = 88;
+    private const int Width = 540, RowHeight = 22, ArrowHeight = 8, LineHeight = 14, MaxLogLines = 4, MaxLogChars = 88;
 
     private readonly string[] _nodes;
     private readonly HashSet<string> _leaders = [];
+    private readonly SentMessage? _quoted;
 
-    private StorySection(string[] nodes) => _nodes = nodes;
+    private StorySection(string[] nodes, SentMessage? quoted) => (_nodes, _quoted) = (nodes, quoted);
 
     public static Html Render(RunRecord record)
     {
         if (record.Moves.IsEmpty)
             return Html.Empty;
-        var diagram = new StorySection([.. record.Plan.Nodes]);
         var heading = Rule.OfTrial(record.Plan) is { } rule
             ? Html.Of($"The scenario of {rule.Name} <small>what must hold ({rule.Source}): {rule.Statement}</small>")
             : Html.Of($"The story <small>{(record.Plan.Episodes is [_] or [_, _] ? string.Join("; ", record.Plan.Episodes) : "")}</small>");
-        var story = Story.Steps(record).ToList();
+        var story = Story.Steps(record);
+        var diagram = new StorySection([.. record.Plan.Nodes], story.Find(step => step.Quoted is not null)?.Quoted);
+        var messageHint = SentMessage.AllIn(record.Moves).Any(sent => sent.IsDecoded)
+            ? "Click a message above an arrow to see its content. (+2) stands for two similar messages, and [2×] for a list of two."
+            : "";
         var decisive = story.FindLastIndex(step => step.IsDecisive) is >= 0 and var marked ? marked : story.Count - 1;
         Html[] steps = [.. story.Select((step, n) => diagram.Step(n + 1, step, isDecisive: n == decisive))];
         return Html.Of(
@@ -39,7 +43,8 @@ internal sealed partial class StorySection
               <h2>{heading}</h2>
               <p class="hint">A lane is thick while its node leads. All that nodes send is held until an arrow shows it delivered,
                 delayed or lost. Times are those of a node's own clock. Below a move stands what its nodes logged in that step.
-                Steady traffic, such as heartbeats, is folded into one dotted line, and lines that nodes keep logging are shown once.</p>
+                Steady traffic, such as heartbeats, is folded into one dotted line, and lines that nodes keep logging are shown once.
+                {messageHint}</p>
               <ol class="story {(record.Verdict.Validity == Validity.Invalid ? "" : "sound")}">{steps}</ol>
             </section>
             """);
@@ -62,6 +67,8 @@ internal sealed partial class StorySection
 
     /// <summary>Whether a row has the traffic of both directions.</summary>
     private static bool IsFolded(LockstepMove[] row) => row[0].Node != row[^1].Node;
+
+    private static string ClassOf(LockstepMove[] row) => IsFolded(row) ? "move-steady" : $"move-{row[0].Kind}".ToLowerInvariant();
 
     private static string Label(LockstepMove[] row) => row[0] switch
     {
@@ -110,8 +117,8 @@ internal sealed partial class StorySection
 
     private Html Step(int number, StoryStep step, bool isDecisive)
     {
-        var (y, parts) = (0, new List<Html>());
-        if (number == 1 || isDecisive)
+        var (y, parts, blocks) = (0, new List<Html>(), new List<Html>());
+        if (number == 1 || isDecisive || step.Quoted is not null)
         {
             parts.AddRange(_nodes.Select(node => Html.Of($"""<text class="name" x="{X(node)}" y="16">{node}</text>""")));
             y += RowHeight;
@@ -121,39 +128,64 @@ internal sealed partial class StorySection
         {
             if (row[0] is { Kind: MoveKind.Role or MoveKind.Restart, Node: { } node } change)
                 _ = change is { Kind: MoveKind.Role, Text: not null } ? _leaders.Add(node) : _leaders.Remove(node);
-            parts.AddRange([.. Lanes(y), Row(row, y + RowHeight)]);
-            y += RowHeight;
+            var hasMessages = SentMessage.AllIn(row).Any();
+            if (hasMessages)
+                blocks.AddRange([EndDrawing(), Messages(row)]);
+            Draw(hasMessages ? ArrowHeight : RowHeight, bottom => Row(row, bottom, hasMessages ? "" : Label(row)));
             foreach (var line in LogOf(row))
-            {
-                parts.AddRange([.. Lanes(y, LineHeight), LogLine(line, y + LineHeight)]);
-                y += LineHeight;
-            }
+                Draw(LineHeight, bottom => LogLine(line, bottom));
         }
 
+        Draw(RowHeight, _ => Html.Empty);
         return Html.Of(
             $"""
             <li{Html.Trusted(isDecisive ? " id=\"decisive\"" : "")}><p><b>{number}</b> {step.Sentence}</p>
-            <svg viewBox="0 0 {Width} {y + RowHeight}" role="img">{Lanes(y)}{parts}</svg></li>
+            <div>{blocks}{EndDrawing()}</div></li>
+            """);
+
+        void Draw(int height, Func<int, Html> aboveBottom)
+        {
+            parts.AddRange([.. Lanes(y, height), aboveBottom(y + height)]);
+            y += height;
+        }
+
+        Html EndDrawing()
+        {
+            var drawing = y == 0 ? Html.Empty : Html.Of($"""<svg viewBox="0 0 {Width} {y}" role="img">{parts}</svg>""");
+            (y, parts) = (0, []);
+            return drawing;
+        }
+    }
+
+    /// <summary>Puts the label of an arrow above its middle, and stretches the lanes behind it.</summary>
+    private Html Messages(LockstepMove[] row)
+    {
+        var middle = (X(row[0].Node) + X(row[0].To)) / 2;
+        return Html.Of(
+            $"""
+            <div class="messages {ClassOf(row)}" style="--before: {middle}fr; --after: {Width - middle}fr">
+            <svg viewBox="0 0 {Width} 1" preserveAspectRatio="none" aria-hidden="true">{Lanes(0, 1)}</svg>
+            {ArrowLabel.Render(row, Label(row), _quoted)}</div>
             """);
     }
 
-    private Html[] Lanes(int y, int height = RowHeight) =>
+    private Html[] Lanes(int y, int height) =>
     [
         .. _nodes.Select(node => Html.Of(
             $"""<path class="lane {(_leaders.Contains(node) ? "leader" : "")}" d="M{X(node)} {y}v{height}"/>""")),
     ];
 
-    private Html Row(LockstepMove[] row, int bottom)
+    private Html Row(LockstepMove[] row, int bottom, string label)
     {
-        var (kind, from, y) = (IsFolded(row) ? "move-steady" : $"move-{row[0].Kind}".ToLowerInvariant(), X(row[0].Node), bottom - 4);
+        var (kind, from, y) = (ClassOf(row), X(row[0].Node), bottom - 4);
         if (row[0].To is not { } receiver)
-            return Html.Of($"""<g class="{kind}"><text x="{from}" y="{y - 3}">{Label(row)}</text></g>""");
+            return Html.Of($"""<g class="{kind}"><text x="{from}" y="{y - 3}">{label}</text></g>""");
         var way = Math.Sign(X(receiver) - from);
         var to = X(receiver) - (way * (row[0].Kind == MoveKind.Release ? 4 : 24));
         return Html.Of(
             $"""
             <g class="{kind}"><line x1="{from}" x2="{to}" y1="{y}" y2="{y}"/><path d="M{to} {y}l{-7 * way} -3v6z"/>
-            <text x="{from + (way * Width / _nodes.Length / 2)}" y="{y - 4}">{Label(row)}</text></g>
+            <text x="{from + (way * Width / _nodes.Length / 2)}" y="{y - 4}">{label}</text></g>
             """);
     }
 

@@ -236,6 +236,9 @@ public sealed class RunDirectory
         });
     }
 
+    internal void WriteMoves(IEnumerable<LockstepMove> moves) =>
+        TryWrite(Moves, moves.Select(move => $"{JsonSerializer.Serialize(move, RunJson.Line)}\n"));
+
     internal void WritePlan(Plan plan) => File.WriteAllText(Plan, PlanYaml.Write(plan));
 
     /// <summary>

@@ -1,5 +1,6 @@
 using RaftTorture.Lockstep;
 using RaftTorture.Running.Clusters;
+using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Running.Lockstep;
 
@@ -17,6 +18,9 @@ internal interface ISteppedWorld : ISteppedNodes
 
     /// <summary>Says which disk calls of the node's next process wait from its beginning.</summary>
     void HoldDiskAtStart(string node, DiskHold hold);
+
+    /// <summary>Keeps what the nodes send to each other from now on.</summary>
+    TrafficCapture StartCapture();
 
     /// <summary>Marks what a node logs from now on as caused by a move. See <see cref="Clusters.ICluster.LinesOfMoves"/>.</summary>
     /// <param name="move">Its number; -1 for none.</param>

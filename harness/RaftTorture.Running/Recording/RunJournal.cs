@@ -38,6 +38,9 @@ internal sealed class RunJournal(RunDirectory directory, IRunObserver observer) 
     /// <summary>They are many, so they are written at the end.</summary>
     public List<LockstepMove> Moves { get; } = [];
 
+    /// <summary>What the nodes have sent to each other; null if that is not captured.</summary>
+    public TrafficCapture? Traffic { get; set; }
+
     public void Enter(Phase phase)
     {
         var started = new PhaseStarted(phase, Clock.NowNs);

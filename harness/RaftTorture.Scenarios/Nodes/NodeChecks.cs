@@ -32,6 +32,9 @@ public sealed record NodeChecks
     /// <summary>Whether lockstep keeps the wall clocks of the nodes together, for a system that compares them.</summary>
     public bool SynchronizesWallClocks { get; init; }
 
+    /// <summary>Whether lockstep keeps the traffic between the nodes, so that reports can show their messages.</summary>
+    public bool CapturesMessages { get; init; } = true;
+
     /// <summary>The start of the run on the machine's monotonic clock, on which the times of log lines are noted.</summary>
     public long ClockStartNs { get; init; }
 }

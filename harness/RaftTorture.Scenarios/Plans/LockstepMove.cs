@@ -16,6 +16,10 @@ public sealed record LockstepMove(MoveKind Kind, string? Node = null)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Connection { get; init; }
 
+    /// <summary>Of a burst: how many bytes its sender had written to the connection before those of this move.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long Offset { get; init; }
+
     /// <summary>Bytes of a burst, nanoseconds of a tick or a jump, or the term of a role.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Amount { get; init; }
@@ -30,6 +34,10 @@ public sealed record LockstepMove(MoveKind Kind, string? Node = null)
     /// <summary>The first lines that nodes logged because of this move, each after the name of its node. Only in a scenario.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Log { get; init; }
+
+    /// <summary>The messages in the bytes of this move. Only the moves that a report shows have them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<PeerMessage>? Messages { get; init; }
 }
 
 public enum MoveKind

@@ -20,7 +20,7 @@ internal static class TargetYaml
     [
         "name", "command", "arguments", "join", "directory", "peer", "ports", "environment", "image", "files", "start", "after-start", "durable", "ready", "leader", "clock", "operator", "log", "trace", "client",
         Functions.Read, Functions.Write, Functions.Cas, Functions.Txn, "data-files", "log-patterns", "resources", "voters", "digest",
-        "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers",
+        "local-read", "install", "version-command", "workloads", "config-files", "faults", "checkers", "capture-messages",
         "proto", "proto-path",
         "user", "data", "compose", "peer-separator", "max-value-bytes", "status-checks", "expected", "fail-on", "wall-clocks",
         "disk-size-mib", "witnesses",
@@ -229,6 +229,7 @@ internal static class TargetYaml
                 : fields.Texts("fail-on"),
             Witnesses = fields.Texts("witnesses"),
             SynchronizesWallClocks = fields.Choice("wall-clocks", "independent", "synchronized") == "synchronized",
+            CapturesMessages = fields.Boolean("capture-messages") ?? true,
             Skipped = [.. names.Where(name => !(status?.Boolean(name) ?? (isDurable || name != StatusVerdict.RisingTerms)))],
             DefaultPatterns = patterns?.Boolean("defaults") ?? true,
             Fail = PatternsOf(patterns, "fail"),

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;
 
@@ -26,6 +27,9 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
     private int? _bufferBytes;
 
     public IReadOnlyList<Burst> Held => _held;
+
+    /// <summary>Receives all that nodes send; null if nothing is captured.</summary>
+    public TrafficCapture? Capture { get; set; }
 
     /// <summary>What nodes write from now on is no part of an earlier burst.</summary>
     public void BeginStep() => _step++;
@@ -145,8 +149,11 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (connection.Ends.TryGetValue(to.Name, out var end) && end is not { IsClosed: false })
             return;
         var last = _held.FindLast(burst => burst.Connection == connection.Id && burst.From == from.Name);
+        var offset = connection.SentBytes.GetValueOrDefault(from.Name);
         if (isEnd || last?.Step != _step)
-            _held.Add(last = new HeldBurst(connection.Id, from.Name, to.Name, _step, Deliver) { IsEnd = isEnd });
+            _held.Add(last = new HeldBurst(connection.Id, from.Name, to.Name, _step, Deliver) { IsEnd = isEnd, Offset = offset });
+        connection.SentBytes[from.Name] = offset + data.Length;
+        Capture?.Add(new(connection.Id, from.Name, IsFromCaller: to.Address.Equals(connection.Address.Address), offset, last.Bytes, data));
         last.Append(data);
         var chunk = connection.Http2.Read(data, isFromClient: to.Address.Equals(connection.Address.Address));
         last.IsControl = chunk is { HasMessage: false } && (last.IsControl || last.Bytes == data.Length);
@@ -216,7 +223,9 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         EndPoint source = new IPEndPoint(IPAddress.Any, 0);
         var count = socket.ReceiveFrom(loop.Buffer, ref source);
         var burst = new HeldBurst(++_lastId, from.Name, to.Name, _step, Deliver) { IsDatagram = true };
-        burst.Append(loop.Buffer[..count]);
+        var datagram = loop.Buffer[..count];
+        Capture?.Add(new(burst.Connection, from.Name, IsFromCaller: true, Offset: 0, OffsetInBurst: 0, datagram));
+        burst.Append(datagram);
         _held.Add(burst);
 
         bool Deliver(byte[] data)
@@ -234,6 +243,9 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
 
         /// <summary>By node. That of the called node is missing until it is called, and null if the connection was cut before.</summary>
         public Dictionary<string, SocketEnd?> Ends { get; } = [];
+
+        /// <summary>How many bytes each node has written.</summary>
+        public Dictionary<string, long> SentBytes { get; } = [];
     }
 
     private sealed class HeldBurst(int connection, string from, string to, int step, Func<byte[], bool> deliver)
@@ -253,6 +265,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         {
             byte[] taken = [.. _data[..Math.Min(bytes, Bytes)]];
             _data.RemoveRange(0, taken.Length);
+            Offset += taken.Length;
             return taken;
         }
     }

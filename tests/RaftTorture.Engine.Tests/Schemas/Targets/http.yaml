@@ -75,6 +75,7 @@ resources: {memory-mib: 500, disk-mib: 200, open-files: 300}
 status-checks: {one-leader: false, rising-terms: false, rising-applied: false, same-log: false, majority: false, named-successor: false}
 witnesses: [n3]
 fail-on: [dead-connection]
+capture-messages: false
 wall-clocks: synchronized
 disk-size-mib: 1024
 expected: {findings: {durable-vote: ticket 17}, gaps: {old-vote: pre-votes}}

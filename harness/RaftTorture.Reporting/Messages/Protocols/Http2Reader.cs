@@ -1,0 +1,130 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using RaftTorture.Reporting.Messages.Encodings;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Messages.Protocols;
+
+/// <summary>Reads the frames of HTTP/2 (RFC 9113), and the gRPC messages or the plain bodies that they carry.</summary>
+/// <param name="paths">The path of each call. The reader of the requests fills it for that of the replies.</param>
+internal sealed class Http2Reader(CapturedStream stream, ProtobufDecoder protobuf, Dictionary<int, string> paths) : ProtocolReader(stream)
+{
+    private const int FrameHeaderBytes = 9, GrpcHeaderBytes = 5, PriorityBytes = 5;
+    private const int Data = 0, Headers = 1, Reset = 3, Continuation = 9;
+    private const int EndStream = 0x1, EndHeaders = 0x4, Padded = 0x8, HasPriority = 0x20;
+
+    private static readonly string[] FrameNames =
+        ["DATA", "HEADERS", "PRIORITY", "RST_STREAM", "SETTINGS", "PUSH_PROMISE", "PING", "GOAWAY", "WINDOW_UPDATE", "CONTINUATION"];
+
+    private readonly Dictionary<int, Call> _calls = [];
+    private HpackDecoder _hpack = new();
+
+    /// <summary>Whether the last content type that could be read was that of gRPC.</summary>
+    private bool _isGrpc = true;
+
+    private static ReadOnlySpan<byte> Preface => "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8;
+
+    protected override IReadOnlyList<WireMessage>? Read()
+    {
+        var start = Stream.Position;
+        if (Stream.Rest.Span.StartsWith(Preface))
+            return [new(PeerMessageKind.Transport, start, Stream.Position += Preface.Length, "HTTP/2 preface")];
+        var frame = ReadFrame();
+        var messages = frame.Type switch
+        {
+            Headers => ReadHeaders(frame, start),
+            Data => ReadData(frame, start),
+            _ => [],
+        };
+        if (frame.Type == Reset)
+            _calls.Remove(frame.Call);
+        if (frame.Type is Headers or Data && frame.Has(EndStream) && _calls.Remove(frame.Call, out var ended) && !ended.IsGrpc)
+            return [ended.Head with { End = Stream.Position, Body = HttpMessage.DecodeBody(ended.Pending.ToArray()) }];
+        return messages is [] ? [new(PeerMessageKind.Transport, start, Stream.Position, $"HTTP/2 {FrameNames[frame.Type]}")] : messages;
+    }
+
+    /// <summary>Whether a connection is one of HTTP/2. A frame header alone looks too much like any other length prefix.</summary>
+    public static bool Begins(CapturedStream stream) => stream.ReadAt(0).Span.StartsWith(Preface);
+
+    /// <remarks>Skipped headers may have shifted the HPACK table, whose old entries would then name the wrong method.</remarks>
+    protected override void ForgetState()
+    {
+        _hpack = new();
+        foreach (var call in _calls.Values)
+            call.Pending.Clear();
+    }
+
+    private Frame ReadFrame()
+    {
+        var header = Stream.Read(FrameHeaderBytes).Span;
+        var (length, type) = (BinaryPrimitives.ReadUInt32BigEndian(header) >> 8, header[3]);
+        if (type >= FrameNames.Length)
+            throw new InvalidDataException("The type of the frame is unknown.");
+        var frame = new Frame(type, header[4], BinaryPrimitives.ReadInt32BigEndian(header[5..]), Stream.Read(length));
+        if (type is not (Data or Headers))
+            return frame;
+        var isPadded = frame.Has(Padded) && length > 0;
+        var prefix = (isPadded ? 1 : 0) + (type == Headers && frame.Has(HasPriority) ? PriorityBytes : 0);
+        var padding = isPadded ? frame.Payload.Span[0] : 0;
+        return prefix + padding <= length && frame.Call > 0
+            ? frame with { Payload = frame.Payload[prefix..^padding] }
+            : throw new InvalidDataException("The frame is malformed.");
+    }
+
+    private List<WireMessage> ReadHeaders(Frame first, long start)
+    {
+        List<byte> block = [.. first.Payload.Span];
+        for (var frame = first; !frame.Has(EndHeaders); block.AddRange(frame.Payload.Span))
+            frame = ReadFrame() is { Type: Continuation } next ? next : throw new InvalidDataException("The headers do not end.");
+        var headers = _hpack.Decode(CollectionsMarshal.AsSpan(block));
+        _isGrpc = headers.ValueOf("content-type")?.StartsWith("application/grpc", StringComparison.Ordinal) ?? _isGrpc;
+        if (headers.ValueOf(":path") is { } path)
+            paths[first.Call] = path;
+        var head = HttpMessage.Create(isReply: !Stream.IsFromCaller, start, headers) with { Call = first.Call };
+        _calls.TryAdd(first.Call, new(_isGrpc ? head with { Name = head.Name?.Split('/')[^1] } : head, _isGrpc));
+        if (headers.ValueOf("grpc-status") is not ({ } status and not "0"))
+            return [];
+        var error = $"gRPC status {status} {Uri.UnescapeDataString(headers.ValueOf("grpc-message") ?? "")}".TrimEnd();
+        return [head with { End = Stream.Position, Error = error }];
+    }
+
+    private List<WireMessage> ReadData(Frame frame, long start)
+    {
+        if (!_calls.TryGetValue(frame.Call, out var call))
+            return [];
+        call.Start = call.Pending is [] ? start : call.Start;
+        call.Pending.AddRange(frame.Payload.Span);
+        var messages = new List<WireMessage>();
+        var rest = CollectionsMarshal.AsSpan(call.Pending);
+        while (call.IsGrpc && rest.Length >= GrpcHeaderBytes)
+        {
+            var (isCompressed, length) = (rest[0] != 0, BinaryPrimitives.ReadUInt32BigEndian(rest[1..]));
+            if (length > rest.Length - GrpcHeaderBytes)
+                break;
+            var payload = rest.Slice(GrpcHeaderBytes, (int)length).ToArray();
+            var body = isCompressed ? Bytes.NotDecoded
+                : protobuf.TryDecode(payload, paths.GetValueOrDefault(frame.Call), isReply: !Stream.IsFromCaller);
+            messages.Add(call.Head with { Start = call.Start, End = Stream.Position, Body = body ?? HttpMessage.DecodeBody(payload) });
+            rest = rest[(GrpcHeaderBytes + payload.Length)..];
+            call.Start = start;
+        }
+
+        call.Pending.RemoveRange(0, call.Pending.Count - rest.Length);
+        return messages;
+    }
+
+    /// <param name="Call">The identifier of its HTTP/2 stream.</param>
+    private readonly record struct Frame(int Type, int Flags, int Call, ReadOnlyMemory<byte> Payload)
+    {
+        public bool Has(int flag) => (Flags & flag) != 0;
+    }
+
+    private sealed record Call(WireMessage Head, bool IsGrpc)
+    {
+        /// <summary>The data that is no whole message yet.</summary>
+        public List<byte> Pending { get; } = [];
+
+        /// <summary>The offset of the frame in which that data began.</summary>
+        public long Start { get; set; }
+    }
+}

@@ -1,0 +1,37 @@
+using System.Text.Json.Nodes;
+using RaftTorture.Reporting.Messages.Encodings;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Messages.Protocols;
+
+/// <summary>What the messages of HTTP/1 and HTTP/2 have in common. Both use the lower-case header names of the latter here.</summary>
+internal static class HttpMessage
+{
+    /// <summary>Creates a message that has no body and no end yet.</summary>
+    public static WireMessage Create(bool isReply, long start, IReadOnlyList<(string Name, string Value)> headers) =>
+        new(isReply ? PeerMessageKind.Reply : PeerMessageKind.Message, start, start, headers.ValueOf(":path")?.Split('?')[0])
+        {
+            Headers = headers,
+            Error = headers.ValueOf(":status") is [not '2', ..] status ? $"HTTP {status}" : null,
+        };
+
+    public static string? ValueOf(this IReadOnlyList<(string Name, string Value)> headers, string name) =>
+        headers.FirstOrDefault(header => header.Name == name).Value;
+
+    /// <summary>Decodes a body by its bytes, because many programs state no content type, or a wrong one.</summary>
+    public static JsonNode? DecodeBody(ReadOnlyMemory<byte> body)
+    {
+        if (body.IsEmpty)
+            return null;
+        var (values, rest) = (new List<JsonNode>(), body.Trim(" \t\r\n"u8));
+        for (; values.Count < ValueBudget.MaxValues && JsonPayload.TryRead(rest) is { } json; rest = rest.TrimStart(" \t\r\n"u8))
+        {
+            values.Add(json.Value);
+            rest = rest[json.Length..];
+        }
+
+        if (rest.IsEmpty)
+            return values is [var single] ? single : new JsonArray([.. values]);
+        return MessagePackPayload.TryRead(body) is { } packed && packed.Length == body.Length ? packed.Value : Bytes.ToText(body.Span);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+using RaftTorture.Reporting.Messages.Encodings;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Reporting.Messages.Protocols;
+
+/// <summary>Splits one direction of a connection into the messages of a protocol.</summary>
+internal abstract class ProtocolReader(CapturedStream stream)
+{
+    /// <summary>Null once bytes were skipped, because messages may have been among them.</summary>
+    private long? _count = 0;
+
+    protected CapturedStream Stream => stream;
+
+    /// <summary>Reads from the start. After a gap or malformed bytes it resumes at the next burst, where a message usually begins.</summary>
+    /// <param name="maxFailures">It gives up after so many of those.</param>
+    public IEnumerable<WireMessage> ReadAll(int maxFailures)
+    {
+        stream.Position = 0;
+        for (var failures = 0; failures < maxFailures;)
+        {
+            var start = stream.Position;
+            var messages = stream.Rest.IsEmpty ? null : Malformed.OrNull(Read);
+            foreach (var message in messages ?? [])
+                yield return message;
+            if (messages is not null)
+                continue;
+            if (stream.NextBurstAfter(start) is not { } next)
+                yield break;
+            (stream.Position, _count) = (next, null);
+            failures++;
+            ForgetState();
+        }
+    }
+
+    /// <summary>Reads at least one byte, and returns the messages that this completes.</summary>
+    /// <returns>Null if the bytes are not of this protocol. It may also throw what <see cref="Malformed"/> catches.</returns>
+    protected abstract IReadOnlyList<WireMessage>? Read();
+
+    /// <summary>Drops what skipped bytes may have made wrong.</summary>
+    protected virtual void ForgetState()
+    {
+    }
+
+    /// <summary>Numbers the messages of a protocol whose replies come in the order of their requests.</summary>
+    protected long? NextCall() => _count++;
+}
+
+/// <summary>A message as it was sent, between two offsets of its stream.</summary>
+/// <param name="Name">The method or path; null if the protocol has none, or only in the request.</param>
+internal sealed record WireMessage(PeerMessageKind Kind, long Start, long End, string? Name, JsonNode? Body = null)
+{
+    /// <inheritdoc cref="PeerMessage.Call"/>
+    public long? Call { get; init; }
+
+    public IReadOnlyList<(string Name, string Value)> Headers { get; init; } = [];
+
+    /// <summary>The error or status of a reply that reports a failure.</summary>
+    public string? Error { get; init; }
+}

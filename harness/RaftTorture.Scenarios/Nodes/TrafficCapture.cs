@@ -1,0 +1,55 @@
+namespace RaftTorture.Scenarios.Nodes;
+
+/// <summary>Keeps the latest bytes that the nodes of one cluster have sent to each other, so that a report can decode them.</summary>
+/// <remarks>
+/// The heads and the tails of bursts have separate budgets. So snapshots push out neither votes nor the type definitions with which a
+/// connection began. The bytes stay in memory, because they may contain credentials.
+/// </remarks>
+internal sealed class TrafficCapture
+{
+    public const int MaxBytes = 16 << 20, MaxBurstBytes = 2 << 20, HeadBytes = 1024;
+
+    /// <summary>About what a chunk takes in memory besides its data.</summary>
+    private const int ChunkOverheadBytes = 80;
+
+    private readonly BoundedQueue _heads = new(), _tails = new();
+
+    /// <summary>What is still kept, in no particular order.</summary>
+    public IEnumerable<TrafficChunk> Chunks => _heads.Concat(_tails);
+
+    /// <param name="chunk">Its data is not copied, and must not change afterwards.</param>
+    public void Add(TrafficChunk chunk)
+    {
+        var head = Math.Clamp(HeadBytes - chunk.OffsetInBurst, 0, chunk.Data.Length);
+        var kept = Math.Clamp(MaxBurstBytes - chunk.OffsetInBurst, 0, chunk.Data.Length);
+        if (head > 0)
+            _heads.Add(chunk.Slice(0, head));
+        if (kept > head)
+            _tails.Add(chunk.Slice(head, kept));
+    }
+
+    private sealed class BoundedQueue : Queue<TrafficChunk>
+    {
+        private int _bytes;
+
+        public void Add(TrafficChunk chunk)
+        {
+            Enqueue(chunk);
+            _bytes += chunk.Data.Length + ChunkOverheadBytes;
+            while (_bytes > MaxBytes / 2)
+                _bytes -= Dequeue().Data.Length + ChunkOverheadBytes;
+        }
+    }
+}
+
+/// <summary>Consecutive bytes of a burst, which is what a node wrote to one connection in one step, or one datagram.</summary>
+/// <param name="IsFromCaller">Whether the sender has opened the connection.</param>
+/// <param name="Offset">How many bytes the sender had written to the connection before.</param>
+internal readonly record struct TrafficChunk(int Connection, string From, bool IsFromCaller, long Offset, int OffsetInBurst, byte[] Data)
+{
+    public long End => Offset + Data.Length;
+
+    public TrafficChunk Slice(int start, int end) => end - start == Data.Length
+        ? this
+        : this with { Offset = Offset + start, OffsetInBurst = OffsetInBurst + start, Data = Data[start..end] };
+}
