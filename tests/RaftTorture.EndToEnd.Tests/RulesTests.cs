@@ -39,6 +39,24 @@ public class RulesTests : SweepFixture
     }
 
     [Test]
+    public async Task A_finding_quotes_the_vote_unless_capture_is_off_and_no_file_has_the_credentials([Values] bool captures)
+    {
+        var system = TinyRaft(
+            ("self.file.truncate(whole)", "self.file.truncate(whole); self.vote = None"),
+            ("path, json.dumps(body))", "path, json.dumps(body), {'Authorization': 'hunter2'})"));
+        File.AppendAllText(system, captures ? "" : "capture-messages: false\n");
+        using var run = Rules("--system", system, "--rule", "durable-vote", "--stop-at-violation");
+
+        var (exitCode, output, error) = await run.EndAsync();
+
+        Assert.That(exitCode, Is.EqualTo(1), output + error);
+        var trial = Path.Combine(run.RunDirectory, Fact(run, "durable-vote", "directory"));
+        string[] views = [$"{run.Results()}", File.ReadAllText($"{trial}/report.html"), File.ReadAllText($"{trial}/moves.jsonl")];
+        Assert.That(views.Select(view => view.Contains("/raft/vote reply", StringComparison.Ordinal)), Is.All.EqualTo(captures));
+        Assert.That(Directory.GetFiles(trial).Select(File.ReadAllText), Has.None.Contains("hunter2"));
+    }
+
+    [Test]
     public async Task A_node_that_does_not_start_again_is_one_finding_under_its_own_name()
     {
         var system = TinyRaft(("        whole = 0\n", "        whole = 0\n        assert not os.path.exists(self.path)\n"));

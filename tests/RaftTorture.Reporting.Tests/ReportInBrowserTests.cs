@@ -3,6 +3,7 @@ using RaftTorture.Checking.Checkers;
 using RaftTorture.Checking.Histories;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Replay;
+using RaftTorture.Reporting.Tests.Messages;
 using RaftTorture.Scenarios.Traces;
 using RaftTorture.Simulation.Lessons;
 
@@ -29,6 +30,19 @@ public class ReportInBrowserTests
 
         Assert.That(open.Complaints, Is.Empty);
         Assert.That(open.Requests, Has.Count.EqualTo(1), "the page itself and nothing else");
+    }
+
+    [Test]
+    public async Task A_click_on_a_message_opens_its_content_within_a_narrow_window()
+    {
+        var open = await _browser.OpenAsync(HtmlReport.Render(StoryTests.Trial(Samples.GoRpc().Decode())), width: 400);
+        var content = open.Page.GetByText("CandidateId");
+        await Assertions.Expect(content).ToBeHiddenAsync();
+
+        await open.Page.Locator(".messages summary").First.ClickAsync();
+
+        await Assertions.Expect(content).ToBeVisibleAsync();
+        Assert.That(await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.EqualTo(400));
     }
 
     [Test]

@@ -81,7 +81,7 @@ public class StoryTests
     }
 
     /// <summary>n1 gets a read at 2 s, and misses an earlier write 10 ms later.</summary>
-    private static RunRecord Trial(params LockstepMove[] moves) =>
+    internal static RunRecord Trial(params LockstepMove[] moves) =>
         new ScriptedRun().Write("n2", "x", 1, 1).Read("n1", "x", null, 2).Recorded() with { Moves = [new(MoveKind.Scenario), .. moves] };
 
     private static LockstepMove Say(string sentence, double seconds) => At(new(MoveKind.Sentence) { Text = sentence }, seconds);

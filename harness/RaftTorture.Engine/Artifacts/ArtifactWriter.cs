@@ -51,7 +51,7 @@ public static class ArtifactWriter
             warn(problem);
     }
 
-    /// <summary>Decodes the messages that the diagram shows, and stores them with their moves, because the raw traffic is not kept.</summary>
+    /// <summary>Decodes the messages of the diagram, and stores them with their moves, because the raw traffic is not kept.</summary>
     /// <inheritdoc cref="TrafficDecoder" path="/param"/>
     internal static RunRecord AddMessages(
         RunDirectory directory, RunRecord record, TrafficCapture traffic, ImmutableArray<byte> protoDescriptors, Action<string> warn)

@@ -56,7 +56,8 @@ internal static partial class MessageLabel
     }
 
     /// <summary>
-    /// What messages share that differ only in numbers and texts. A heartbeat differs from a request with entries, and a refusal from a grant.
+    /// Returns a label without its numbers and quoted texts, to group similar messages. A heartbeat still differs from a request with
+    /// entries, and a refusal from a grant.
     /// </summary>
     public static string ShapeOf(PeerMessage message) =>
         message.Kind == PeerMessageKind.Undecoded ? "" : VaryingValue().Replace(message.Summary, "");
@@ -86,14 +87,15 @@ internal static partial class MessageLabel
     };
 
     private static string Quote(string text, int maxChars) =>
-        $"\"{Credentials.OmitFrom(VisibleText.Of(text, maxChars)).Replace('"', '\'')}\"";
+        $"\"{VisibleText.Of(MessageContent.Shorten(text), maxChars).Replace('"', '\'')}\"";
 
     private static bool IsText(JsonNode value) => value.GetValueKind() == JsonValueKind.String;
 
     [GeneratedRegex(@"^[_@$]?((msg|message|rpc)_?)?(type|kind|method|rpc)$", RegexOptions.IgnoreCase)]
     private static partial Regex TypeName();
 
-    [GeneratedRegex("term|epoch|index|idx|last|prev|next|match|commit|entr|grant|vote|success|reject|accepted|^ok$|conflict|offset|done|err",
+    [GeneratedRegex(
+        "term|epoch|index|idx|last|prev|next|match|commit|entr|grant|vote|success|reject|accepted|^ok$|conflict|offset|done|err",
         RegexOptions.IgnoreCase)]
     private static partial Regex RaftName();
 

@@ -67,7 +67,7 @@ internal sealed class TrafficDecoder(TrafficCapture capture, ImmutableArray<byte
         return Array.Find(protocols, create => streams.Exists(stream => create(stream).ReadAll(MaxProbes).Any()));
     }
 
-    /// <summary>Reads a stream from its start, which may define names and types, and keeps the messages within the span of the moves.</summary>
+    /// <summary>Reads a stream from its start, which may define names and types, and keeps the messages that the moves span.</summary>
     /// <param name="requests">The name of each call of the connection.</param>
     private List<PeerMessage> ReadMessages(ProtocolReader? reader, List<LockstepMove> moves, Dictionary<long, string> requests)
     {
@@ -90,7 +90,7 @@ internal sealed class TrafficDecoder(TrafficCapture capture, ImmutableArray<byte
         return messages;
     }
 
-    /// <summary>The messages that end within a move, and one that goes on after it. Transport messages count only if there is no other.</summary>
+    /// <summary>The messages that end within a move, and one that goes on after it. Pings and the like count only if alone.</summary>
     /// <param name="messages">In the order of their ends.</param>
     private static PeerMessage[] MessagesOf(LockstepMove move, List<PeerMessage> messages)
     {

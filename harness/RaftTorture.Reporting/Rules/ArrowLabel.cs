@@ -24,7 +24,7 @@ internal static class ArrowLabel
             .Select(parts => parts.Contains(quoted) ? quoted! : parts.Last()).ToList();
         var decoded = all.FindAll(sent => sent.IsDecoded);
         if (decoded is [])
-            return Html.Of($"""<div class="label"><span>{all[0].Message.Summary} <small>{size}</small></span></div>""");
+            return Html.Of($"""<div class="label"><span>{all[0].Message.Summary} <small>· {size}</small></span></div>""");
 
         // Rare shapes come first, so that heartbeats hide nothing.
         var shapes = decoded.GroupBy(sent => (sent.Move.Node, sent.Shape))
@@ -33,12 +33,13 @@ internal static class ArrowLabel
         var isTwoWay = row[0].Node != row[^1].Node;
         var lines = shapes.Take(MaxLines).OrderBy(shape => decoded.IndexOf(shape.Example))
             .Select(shape => Line(shape.Example, shape.Count, isTwoWay, shape.Example == quoted));
-        var others = shapes.Count > MaxLines ? $"and {shapes.Skip(MaxLines).Sum(shape => shape.Count):N0} more, " : "";
+        var others = shapes.Count > MaxLines ? $"and {shapes.Skip(MaxLines).Sum(shape => shape.Count):N0} more " : "";
         var opened = shapes.Select(shape => shape.Example).Union(decoded).Take(MaxContents).OrderBy(decoded.IndexOf).ToList();
         var rest = decoded.Count > opened.Count ? $"moves.jsonl has the other {decoded.Count - opened.Count:N0} messages." : "";
         return Html.Of(
             $"""
-            <details><summary class="label"><span>{Html.Trusted(string.Join("<br>", lines))} <small>{others}{size}</small></span></summary>
+            <details>
+            <summary class="label"><span>{Html.Trusted(string.Join("<br>", lines))} <small>{others}· {size}</small></span></summary>
             <pre tabindex="0">{opened.Select(Content)}{rest}</pre></details>
             """);
     }

@@ -14,8 +14,11 @@ internal static class DecisiveMessage
         var all = MessagesIn(steps.SelectMany(step => step.Moves));
         if (all is [] || steps.Count < 2 || record.Verdict.Validity != Validity.Invalid)
             return steps;
-        var crashed = TrialFailure.AllIn(record.Verdict, episode: null).FirstOrDefault()?.Crash?.Node;
-        var chosen = LastBeforeCrash(crashed, record) ?? (record.Plan.Episodes is null ? InTest(steps, all) : AtFault(steps, all));
+        var crash = TrialFailure.AllIn(record.Verdict, episode: null).Select(failure => failure.Crash).FirstOrDefault();
+        if (crash is { IsAtStart: true })
+            return steps; // Its files have caused that.
+        var chosen = crash is null ? null : LastBeforeCrash(crash.Node, record);
+        chosen ??= record.Plan.Episodes is null ? LastBeforeRestart(steps) ?? InTest(steps, all) : AtFault(steps, all);
         if (chosen is null || !all.Contains(chosen))
             return steps;
 
@@ -26,26 +29,38 @@ internal static class DecisiveMessage
     }
 
     /// <summary>Returns the message that a node got in its last step before it crashed; null if that step was no delivery.</summary>
-    private static SentMessage? LastBeforeCrash(string? node, RunRecord record) => node is null ? null : MessagesIn(record.Moves
-        .SkipLast(1) // A crash ends the test when the next move is recorded, which is never made.
-        .Where(move => move.Kind == MoveKind.Release ? move.To == node : move.Kind is MoveKind.Restart or MoveKind.Tick && move.Node == node)
-        .TakeLast(1)).LastOrDefault();
+    private static SentMessage? LastBeforeCrash(string node, RunRecord record)
+    {
+        var made = record.Moves.SkipLast(1); // A crash ends the test when the next move is recorded, which is then not made.
+        var inputs = made.Where(move => move.Kind is MoveKind.Release or MoveKind.Restart or MoveKind.Tick or MoveKind.Request);
+        return MessagesIn(inputs.Where(move => (move.To ?? move.Node) == node).TakeLast(1)).LastOrDefault();
+    }
 
-    /// <summary>Chooses among the first deliveries after the test of a rule has begun.</summary>
+    /// <summary>If a rule is tested by a restart, returns the last message of that node before it: the promise that must survive.</summary>
+    private static SentMessage? LastBeforeRestart(List<StoryStep> steps)
+    {
+        if (steps.Find(step => step.IsDecisive)?.Moves.FirstOrDefault(move => move.Kind == MoveKind.Restart) is not { } restart)
+            return null;
+        var earlier = steps.SelectMany(step => step.Moves).TakeWhile(move => move != restart);
+        return MessagesIn(earlier).FindLast(sent => IsDelivered(sent) && sent.Move.Node == restart.Node);
+    }
+
+    /// <summary>Chooses among the deliveries of the step that tests a rule, and those that lead straight to the finding.</summary>
     private static SentMessage? InTest(List<StoryStep> steps, List<SentMessage> all)
     {
-        var tested = steps.SkipWhile(step => !step.IsDecisive).Select(step => MessagesIn(step.Moves).FindAll(IsDelivered));
-        return MostUnusual(tested.FirstOrDefault(messages => messages is not []) ?? [], all);
+        var rest = steps.SkipWhile(step => !step.IsDecisive).ToList();
+        var tested = rest is [_, _] ? rest : rest.Take(1);
+        return MostUnusual(MessagesIn(tested.SelectMany(step => step.Moves)).FindAll(IsDelivered), all);
     }
 
-    /// <summary>Chooses among the messages of the step with the fault, and of all later ones.</summary>
+    /// <summary>Chooses among the messages of the step with the fault and of the one before; without a fault, among all.</summary>
     private static SentMessage? AtFault(List<StoryStep> steps, List<SentMessage> all)
     {
-        var fault = Math.Max(steps.FindLastIndex(step => step.IsDecisive), 0);
-        return MostUnusual(MessagesIn(steps.Skip(fault).SelectMany(step => step.Moves)).FindAll(IsDelivered), all);
+        var around = steps.FindLastIndex(step => step.IsDecisive) is >= 0 and var fault ? steps[..(fault + 1)].TakeLast(2) : steps;
+        return MostUnusual(MessagesIn(around.SelectMany(step => step.Moves)), all);
     }
 
-    /// <summary>Prefers a message that was delayed, then a request, then the rarest shape in the whole timeline, then the latest.</summary>
+    /// <summary>Prefers a message that was delayed, then a request, then the rarest name and shape, then the latest.</summary>
     private static SentMessage? MostUnusual(List<SentMessage> candidates, List<SentMessage> all)
     {
         var delayed = all.Where(sent => sent.Move.Kind == MoveKind.Park).Select(sent => sent.Id).ToHashSet();

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.WorldKit;
 using RaftTorture.Worlds.Lockstep;
 
@@ -21,7 +22,7 @@ public sealed class HeldLinksTests
         using var receiver = new SteppedNode("n2", IPAddress.Parse("127.60.0.12"), ownsClock: false);
         using var up = Process.Start("nsenter", [$"--net={sender.Outside.Path}", "ip", "link", "set", "lo", "up"]);
         up.WaitForExit();
-        var links = new HeldLinks(loop, [sender, receiver]);
+        var links = new HeldLinks(loop, [sender, receiver]) { Capture = new() };
         links.OpenTcp(Port);
         using var socket = sender.Outside.CreateSocket(SocketType.Stream);
         socket.Blocking = true;
@@ -34,6 +35,7 @@ public sealed class HeldLinksTests
 
         Assert.That(sent, Is.LessThan(64 * MiB));
         Assert.That(links.Held.Sum(burst => burst.Bytes), Is.InRange(8 * MiB, 9 * MiB));
+        Assert.That(links.Capture.Chunks.Sum(chunk => chunk.Data.Length), Is.EqualTo(TrafficCapture.MaxBurstBytes));
     }
 
     [Test]

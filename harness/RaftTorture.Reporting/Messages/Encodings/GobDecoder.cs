@@ -54,7 +54,9 @@ internal sealed class GobDecoder(Func<long, ReadOnlyMemory<byte>> read)
             var id = ReadInt();
             if (id >= 0)
                 return id;
-            _types[-id] = -id >= FirstUserType ? Define(ReadValue(WireType, depth: 0)!) : throw new InvalidDataException("The id is taken.");
+            if (-id < FirstUserType)
+                throw new InvalidDataException("A built-in type cannot be redefined.");
+            _types[-id] = Define(ReadValue(WireType, depth: 0)!);
             if (!_block.IsEmpty)
                 ReadUint(Take); // Within an interface value, the length of the next block is a part of this one.
         }

@@ -5,7 +5,7 @@ namespace RaftTorture.Reporting.Messages.Encodings;
 /// <summary>Decodes the headers of one direction of an HTTP/2 connection (RFC 7541). The decoder of .NET is not public.</summary>
 internal sealed class HpackDecoder
 {
-    /// <summary>Enough for a table of 64 KiB. Indexes count from the newest entry, so entries that the sender has evicted do no harm.</summary>
+    /// <summary>Enough for a table of 64 KiB. Indexes count from the newest entry, so keeping evicted ones does no harm.</summary>
     private const int MaxEntries = 2048;
 
     private const int MaxHeaders = 100;

@@ -11,12 +11,15 @@ internal sealed record Payload(JsonNode Value, int Length);
 internal static class JsonPayload
 {
     /// <returns>The object or array with which the bytes begin; null if there is none.</returns>
-    public static Payload? TryRead(ReadOnlyMemory<byte> bytes) => bytes.Span is not [(byte)'{' or (byte)'[', ..] ? null : Malformed.OrNull(() =>
+    public static Payload? TryRead(ReadOnlyMemory<byte> bytes) =>
+        bytes.Span is [(byte)'{' or (byte)'[', ..] ? Malformed.OrNull(() => Read(bytes)) : null;
+
+    private static Payload Read(ReadOnlyMemory<byte> bytes)
     {
         var reader = new Utf8JsonReader(bytes.Span);
         reader.Read();
         return new Payload(ReadValue(ref reader, new())!, (int)reader.BytesConsumed);
-    });
+    }
 
     /// <remarks><see cref="JsonNode"/> would parse lazily, and fail later for a repeated key or for invalid text.</remarks>
     private static JsonNode? ReadValue(ref Utf8JsonReader reader, ValueBudget budget)
@@ -71,9 +74,16 @@ internal static class MessagePackPayload
     public static JsonNode? Read(ReadOnlyMemory<byte> bytes, out int length)
     {
         var reader = new MessagePackReader(bytes);
-        var value = ReadValue(ref reader, new(), depth: 0);
-        length = (int)reader.Consumed;
-        return value;
+        try
+        {
+            var value = ReadValue(ref reader, new(), depth: 0);
+            length = (int)reader.Consumed;
+            return value;
+        }
+        catch (ArgumentOutOfRangeException negative)
+        {
+            throw new InvalidDataException("A length is above 2 GiB.", negative);
+        }
     }
 
     private static JsonNode? ReadValue(ref MessagePackReader reader, ValueBudget budget, int depth)

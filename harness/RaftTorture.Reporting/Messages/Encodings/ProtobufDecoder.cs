@@ -7,7 +7,7 @@ using FieldType = Google.Protobuf.Reflection.FieldDescriptorProto.Types.Type;
 
 namespace RaftTorture.Reporting.Messages.Encodings;
 
-/// <summary>Decodes the messages of gRPC methods. A field that the schema lacks, or has with another wire type, goes by its number.</summary>
+/// <summary>Decodes gRPC messages. A field that the schema lacks, or has with another wire type, goes by its number.</summary>
 internal sealed class ProtobufDecoder
 {
     private readonly Dictionary<string, MethodDescriptorProto> _methods = [];

@@ -12,32 +12,39 @@ internal sealed partial class FramedReader(CapturedStream stream, bool isJson) :
 {
     private const int MaxHeaderBytes = 32;
 
-    private bool _hasMessage;
+    private bool _hasMessage, _hasLengths;
 
     protected override IReadOnlyList<WireMessage>? Read()
     {
-        var (start, rest) = (Stream.Position, Stream.Rest);
-        for (var at = 0; at <= MaxHeaderBytes && at < rest.Length; at++)
-        {
-            var payload = rest[at..];
-            if ((isJson ? JsonPayload.TryRead(payload) : MessagePackPayload.TryRead(payload)) is not var (value, length))
-                continue;
-            var header = rest.Span[..at];
-            var padding = isJson ? payload.Length - length - payload.Span[length..].TrimStart("\r\n"u8).Length : 0;
-            var hasLength = HasLength(header, length);
-            var end = start + at + length + (hasLength ? 0 : padding); // The next header may begin with the byte of a line break.
-            var word = isJson && !hasLength ? TextHeader().Match(Encoding.Latin1.GetString(header)) : Match.Empty;
-            var isUnframed = (header is [] or [< 0x20] || word.Success) && StandsAlone(value, end);
-            if (!hasLength && !isUnframed && !HasLength(header, length + padding))
-                continue;
-            (Stream.Position, _hasMessage) = (end, true);
-            return [new(PeerMessageKind.Message, start, end, word.Groups["type"] is { Success: true } type ? type.Value : null, value)];
-        }
-
-        return null;
+        var candidates = Enumerable.Range(0, Math.Min(MaxHeaderBytes, Stream.Rest.Length)).Select(Peek).OfType<WireMessage>();
+        if (candidates.FirstOrDefault() is not { } message)
+            return null;
+        (Stream.Position, _hasMessage) = (message.End, true);
+        return [message];
     }
 
-    /// <summary>Whether a header has the length of its payload, to which that may add some of the header's own bytes.</summary>
+    /// <summary>Returns the next message, if its header has this size.</summary>
+    private WireMessage? Peek(int headerBytes)
+    {
+        var (header, payload) = (Stream.Rest[..headerBytes], Stream.Rest[headerBytes..]);
+        if ((isJson ? JsonPayload.TryRead(payload) : MessagePackPayload.TryRead(payload)) is not var (value, length))
+            return null;
+        var message = new WireMessage(PeerMessageKind.Message, Stream.Position, Stream.Position + headerBytes + length, null, value);
+        if (HasLength(header.Span, length))
+        {
+            _hasLengths = true;
+            return message;
+        }
+
+        var lineBreak = !isJson ? 0 : payload.Span[length..].StartsWith("\r\n"u8) ? 2 : payload.Span[length..].StartsWith("\n"u8) ? 1 : 0;
+        var text = isJson ? TextHeader().Match(Encoding.Latin1.GetString(header.Span)) : Match.Empty;
+        var name = text.Groups["type"] is { Success: true } type ? type.Value : null;
+        return (header.Span is [] or [< 0x20] || text.Success) && StandsAlone(value, message.End)
+            ? message with { End = message.End + lineBreak, Name = name }
+            : null;
+    }
+
+    /// <summary>Whether a header has the length of its payload, which may count the header or a line break too.</summary>
     private static bool HasLength(ReadOnlySpan<byte> header, int length)
     {
         var numbers = new List<long>();
@@ -55,7 +62,7 @@ internal sealed partial class FramedReader(CapturedStream stream, bool isJson) :
     private bool StandsAlone(JsonNode value, long end) => isJson
         ? Stream.ReadAt(end).Span is not [(byte)',' or (byte)']' or (byte)'}', ..]
         : value is JsonObject { Count: > 0 } map ? map.All(field => FieldName().IsMatch(field.Key))
-        : value is JsonArray { Count: > 1 } && (_hasMessage || Stream.IsBurstEnd(end));
+        : value is JsonArray { Count: > 1 } && !_hasLengths && (_hasMessage || Stream.IsBurstEnd(end));
 
     /// <summary>A decimal length, or a word for the type.</summary>
     [GeneratedRegex(@"^[\s\0]*((Content-Length: )?[0-9]+|(?<type>[A-Za-z_]+))?[\s:|]*\z")]

@@ -4,7 +4,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages.Protocols;
 
-/// <summary>Reads Go's net/rpc, in which a message is two gob values: a header and a body. Any other struct is a message by itself.</summary>
+/// <summary>Reads Go's net/rpc, whose messages are two gob values: a header and a body. Any other struct is a message by itself.</summary>
 internal sealed class GoRpcReader(CapturedStream stream) : ProtocolReader(stream)
 {
     private readonly GobDecoder _gob = new(stream.Read);

@@ -5,7 +5,8 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Reporting.Messages.Protocols;
 
 /// <summary>
-/// Reads the TCP transport of hashicorp/raft. A request is the number of its method and a MessagePack map; a reply is an error text and a map.
+/// Reads the TCP transport of hashicorp/raft. A request is the number of its method and a MessagePack map.
+/// A reply is an error text and a map.
 /// </summary>
 internal sealed class HashicorpReader(CapturedStream stream) : ProtocolReader(stream)
 {

@@ -12,7 +12,7 @@ internal abstract class ProtocolReader(CapturedStream stream)
 
     protected CapturedStream Stream => stream;
 
-    /// <summary>Reads from the start. After a gap or malformed bytes it resumes at the next burst, where a message usually begins.</summary>
+    /// <summary>Reads from the start. After a gap or malformed bytes it resumes at the next burst, where messages usually begin.</summary>
     /// <param name="maxFailures">It gives up after so many of those.</param>
     public IEnumerable<WireMessage> ReadAll(int maxFailures)
     {

@@ -1,0 +1,89 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Page;
+using RaftTorture.Reporting.Rules;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Reporting.Tests.StoryTests;
+
+namespace RaftTorture.Reporting.Tests.Messages;
+
+public class MessageStoryTests
+{
+    private static readonly LockstepMove Step = new(MoveKind.Sentence) { Text = "A step." }, Decisive = Step with { IsDecisive = true };
+
+    [Test]
+    public void The_timeline_quotes_a_request_with_its_own_reply_and_keeps_its_step_numbers()
+    {
+        var connection = Samples.Grpc(Samples.Schema);
+        connection.Moves.RemoveAt(1);
+
+        var sentences = Story.Sentences(Trial([Step, .. connection.Decode(), Decisive]));
+
+        Assert.That(sentences[1], Does.Contain("RequestVote term=4 last_log_index=0").And.Contain("term=4 granted=false"));
+        Assert.That(sentences, Has.Count.EqualTo(Story.Sentences(Trial([Step, .. connection.Moves, Decisive])).Count));
+    }
+
+    [Test]
+    public void Heartbeats_hide_no_vote_in_the_timeline_or_on_the_arrow()
+    {
+        var beats = Enumerable.Repeat("beat", 20);
+        var moves = Deliver([.. beats, "vote", .. beats]);
+
+        Assert.That(Quoted(Trial([.. moves, Decisive])), Is.EqualTo("vote term=20"));
+        Assert.That(HtmlReport.Render(Trial(moves)), Does.Contain("term=20").And.Contain("term=40 (+39)").And.Not.Contain("term=39"));
+    }
+
+    [Test]
+    public void A_delayed_message_is_quoted_before_a_rarer_one()
+    {
+        var moves = Deliver("append", "append", "vote");
+
+        Assert.That(Quoted(Trial([moves[0] with { Kind = MoveKind.Park }, Step, .. moves, Decisive])), Is.EqualTo("append term=0"));
+    }
+
+    [Test]
+    public void A_rule_that_restarts_a_node_quotes_what_that_node_said_last()
+    {
+        var moves = Deliver("beat", "granted", "other");
+
+        Assert.That(Quoted(Trial([.. moves[..2], Step, new(MoveKind.Restart, "n1"), moves[2], Decisive])), Is.EqualTo("granted term=1"));
+    }
+
+    [Test]
+    public void An_episode_quotes_a_message_at_its_fault()
+    {
+        var moves = Deliver("early", "snapshot", "beat", "beat", "late");
+        var trial = Trial([moves[0], Step, .. moves[1..4], Step, Decisive, moves[4], Step]);
+
+        Assert.That(Quoted(trial with { Plan = trial.Plan with { Episodes = ["walk/three"] } }), Is.EqualTo("snapshot term=1"));
+    }
+
+    [TestCase(false, "append term=2")]
+    [TestCase(true, null)]
+    public void A_crash_quotes_the_last_message_that_the_node_got_unless_it_did_not_start(bool isAtStart, string? quoted)
+    {
+        var trial = Trial([Decisive, .. Deliver("vote", "append", "append", "never-delivered")]);
+        var crash = new Verdict("processes", Validity.Invalid, "n2 exited") { NodeFailures = [new("n2", 0, isAtStart) { ExitCode = 2 }] };
+
+        Assert.That(Quoted(trial with { Verdict = trial.Verdict with { Parts = [crash] } }), Is.EqualTo(quoted));
+    }
+
+    [Test]
+    public void A_payload_stays_text()
+    {
+        const string hostile = @"</pre><img>\u001b\u202e";
+        var moves = new ScriptedConnection().Send($$"""{"type":"{{hostile}}","{{hostile}}":"{{hostile}}!"}""", "<img>").Decode();
+        var trial = Trial(moves[0], Decisive, moves[1]);
+
+        var page = HtmlReport.Render(trial);
+
+        Assert.That(page, Does.Contain("&lt;img&gt;").And.Not.Contain("<img>"));
+        Assert.That(string.Concat([page, .. Story.Sentences(trial)]).Intersect("\u001b\u202e"), Is.Empty);
+    }
+
+    private static string? Quoted(RunRecord trial) =>
+        Story.Steps(trial).Select(step => step.Quoted).OfType<SentMessage>().SingleOrDefault()?.Message.Summary;
+
+    /// <summary>One message of each type from n1 to n2, with its position as its term.</summary>
+    private static LockstepMove[] Deliver(params string[] types) =>
+        new ScriptedConnection().Send(types.Select((type, n) => $$"""{"type":"{{type}}","term":{{n}}}""").ToArray()).Decode();
+}
