@@ -39,7 +39,7 @@ public class ReportInBrowserTests
         var content = open.Page.GetByText("CandidateId");
         await Assertions.Expect(content).ToBeHiddenAsync();
 
-        await open.Page.Locator(".messages summary").First.ClickAsync();
+        await open.Page.GetByText("LastLogIndex=701").ClickAsync();
 
         await Assertions.Expect(content).ToBeVisibleAsync();
         Assert.That(await open.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.EqualTo(400));

@@ -9,7 +9,7 @@ namespace RaftTorture.Reporting.Rules;
 /// <remarks>It is HTML and no part of the SVG, so that it wraps on a narrow screen and opens without a script.</remarks>
 internal static class ArrowLabel
 {
-    private const int MaxLines = 3, MaxContents = 8;
+    private const int MaxLines = 3, MaxContents = 5;
 
     /// <summary><see cref="Html"/> escapes the result.</summary>
     private static readonly JsonSerializerOptions Indented =
@@ -26,21 +26,26 @@ internal static class ArrowLabel
         if (decoded is [])
             return Html.Of($"""<div class="label"><span>{all[0].Message.Summary} <small>· {size}</small></span></div>""");
 
-        // Rare shapes come first, so that heartbeats hide nothing.
-        var shapes = decoded.GroupBy(sent => (sent.Move.Node, sent.Shape))
-            .Select(same => (Example: same.Contains(quoted) ? quoted! : same.Last(), Count: same.Count()))
-            .OrderBy(shape => (shape.Example != quoted, shape.Count, shape.Example.Message.Kind)).ToList();
+        // Each shape is represented by its latest message. Rare shapes get the lines, so that heartbeats hide nothing.
+        var shapes = Enumerable.Reverse(decoded).OrderBy(sent => sent != quoted)
+            .GroupBy(sent => (sent.Move.Node, sent.Shape), (_, same) => same.ToList())
+            .OrderBy(same => (same[0] != quoted, same.Count, same[0].Message.Kind)).ToList();
         var isTwoWay = row[0].Node != row[^1].Node;
-        var lines = shapes.Take(MaxLines).OrderBy(shape => decoded.IndexOf(shape.Example))
-            .Select(shape => Line(shape.Example, shape.Count, isTwoWay, shape.Example == quoted));
-        var others = shapes.Count > MaxLines ? $"and {shapes.Skip(MaxLines).Sum(shape => shape.Count):N0} more " : "";
-        var opened = shapes.Select(shape => shape.Example).Union(decoded).Take(MaxContents).OrderBy(decoded.IndexOf).ToList();
-        var rest = decoded.Count > opened.Count ? $"moves.jsonl has the other {decoded.Count - opened.Count:N0} messages." : "";
+        var lines = shapes.Take(MaxLines).OrderBy(same => decoded.IndexOf(same[0]))
+            .Select(same => (Text: Line(same[0], same.Count, isTwoWay, same[0] == quoted), Messages: same)).ToList();
+        if (shapes.Skip(MaxLines).SelectMany(same => same).ToList() is [_, ..] others)
+            lines.Add((Html.Of($"and {others.Count:N0} more"), others));
+        lines[^1] = lines[^1] with { Text = Html.Of($"{lines[^1].Text} <small>· {size}</small>") };
+        return Html.Concat(lines.Select(line => Expandable(line.Text, line.Messages)));
+    }
+
+    private static Html Expandable(Html line, List<SentMessage> messages)
+    {
+        var rest = messages.Count > MaxContents ? $"moves.jsonl has {messages.Count - MaxContents:N0} more." : "";
         return Html.Of(
             $"""
-            <details>
-            <summary class="label"><span>{Html.Trusted(string.Join("<br>", lines))} <small>{others}· {size}</small></span></summary>
-            <pre tabindex="0">{opened.Select(Content)}{rest}</pre></details>
+            <details><summary class="label"><span>{line}</span></summary>
+            <pre tabindex="0">{messages.Take(MaxContents).Select(Content)}{rest}</pre></details>
             """);
     }
 
