@@ -131,6 +131,7 @@ public class ProtocolTests
     }
 
     [TestCase("\u0016\u0003\u0001\u0002\0abcdefghijklmnop", "TLS 16 03 01 02 00 61 62 63 64 65 66 67…")]
+    [TestCase("\0\0\0\u0003\u0090\0\0", "00 00 00 03 90 00 00")]
     [TestCase("VOTE 3 7", "\"VOTE 3 7\"")]
     public void Any_other_protocol_has_a_preview(string bytes, string label) => Assert.That(
         new ScriptedConnection().Send(bytes).Messages.Select(each => (each.Kind, each.Summary)),

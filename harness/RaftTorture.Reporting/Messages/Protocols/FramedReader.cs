@@ -30,6 +30,8 @@ internal sealed partial class FramedReader(CapturedStream stream, bool isJson) :
         if ((isJson ? JsonPayload.TryRead(payload) : MessagePackPayload.TryRead(payload)) is not var (value, length))
             return null;
         var message = new WireMessage(PeerMessageKind.Message, Stream.Position, Stream.Position + headerBytes + length, null, value);
+        if (!isJson && !IsPlausible(value, message.End))
+            return null;
         if (HasLength(header.Span, length))
         {
             _hasLengths = true;
@@ -39,7 +41,7 @@ internal sealed partial class FramedReader(CapturedStream stream, bool isJson) :
         var lineBreak = !isJson ? 0 : payload.Span[length..].StartsWith("\r\n"u8) ? 2 : payload.Span[length..].StartsWith("\n"u8) ? 1 : 0;
         var text = isJson ? TextHeader().Match(Encoding.Latin1.GetString(header.Span)) : Match.Empty;
         var name = text.Groups["type"] is { Success: true } type ? type.Value : null;
-        return (header.Span is [] or [< 0x20] || text.Success) && StandsAlone(value, message.End)
+        return (header.Span is [] or [< 0x20] || text.Success) && StandsAlone(message.End)
             ? message with { End = message.End + lineBreak, Name = name }
             : null;
     }
@@ -58,11 +60,13 @@ internal sealed partial class FramedReader(CapturedStream stream, bool isJson) :
         return numbers.Exists(number => length <= number && number <= longest);
     }
 
-    /// <summary>Whether a value without a length is a message, and neither a part of a larger one nor an accident of other bytes.</summary>
-    private bool StandsAlone(JsonNode value, long end) => isJson
-        ? Stream.ReadAt(end).Span is not [(byte)',' or (byte)']' or (byte)'}', ..]
-        : value is JsonObject { Count: > 0 } map ? map.All(field => FieldName().IsMatch(field.Key))
-        : value is JsonArray { Count: > 1 } && !_hasLengths && (_hasMessage || Stream.IsBurstEnd(end));
+    /// <summary>Whether a MessagePack value is more than an accident, which a few bytes of any binary protocol may be.</summary>
+    private bool IsPlausible(JsonNode value, long end) =>
+        (value is JsonObject { Count: > 0 } map && map.All(field => FieldName().IsMatch(field.Key)))
+        || (value is JsonArray { Count: > 1 } && (_hasMessage || Stream.IsBurstEnd(end)));
+
+    /// <summary>Whether a value without a length is a message, and neither an item of a larger one nor the bytes of a length.</summary>
+    private bool StandsAlone(long end) => isJson ? Stream.ReadAt(end).Span is not [(byte)',' or (byte)']' or (byte)'}', ..] : !_hasLengths;
 
     /// <summary>A decimal length, or a word for the type.</summary>
     [GeneratedRegex(@"^[\s\0]*((Content-Length: )?[0-9]+|(?<type>[A-Za-z_]+))?[\s:|]*\z")]
