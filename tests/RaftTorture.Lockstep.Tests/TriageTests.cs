@@ -229,6 +229,20 @@ internal sealed class TriageTests
         Assert.That((first.Trigger.Classes, second.Attempts, triage.Findings.Single()), Is.EqualTo((Restart, 0, first)));
     }
 
+    [Test]
+    public void A_second_crash_does_not_stop_a_search_before_the_first_is_explained()
+    {
+        var crash = TrialFailure.AllIn(Verdict.Compose("run", [ProcessesVerdict.Of([new("n1", 139, "")])]), episode: null).Single();
+        var (triage, failure) = (new Triage([]), Failure(Guilty) with { Observed = crash });
+        triage.Add(failure);
+        triage.Add(failure);
+        var wasSettled = triage.HasSettledFinding;
+
+        Explain(triage, Needs(Restart), failure);
+
+        Assert.That((wasSettled, triage.HasSettledFinding), Is.EqualTo((false, true)));
+    }
+
     private static Predicate<string[]> Needs(TriggerClass bug) => texts =>
         EpisodeTriggers.Of(texts.Select(Episode.Parse)).WithImplied().HasFlag(bug);
 
