@@ -13,9 +13,10 @@ public static partial class CommandLine
 {
     private static readonly Example[] Examples =
     [
-        new("raft-torture target new my-raft.yaml", "Starts the description of your own Raft, in any language."),
-        new("raft-torture target check my-raft.yaml", "Tries the description on a cluster, and prints what to add or correct."),
-        new("raft-torture validate my-raft.yaml", "Tests your Raft for ten minutes, and writes a page with the answer."),
+        new("raft-torture target new my-raft.yaml", "Creates a target file, which describes how to start and query your Raft."),
+        new("raft-torture target check my-raft.yaml",
+            "Checks the target file against a running cluster, and prints what to add or correct."),
+        new("raft-torture validate my-raft.yaml", "Tests your Raft for ten minutes, and writes an HTML report."),
     ];
 
     private static readonly (string Heading, NamedCommand[] Commands)[] Groups =
@@ -24,7 +25,7 @@ public static partial class CommandLine
         [
             new("target", TargetCommand.Create), new("validate", ValidateCommand.Create), new("retest", RetestCommand.Create),
         ]),
-        ("Use one method",
+        ("Run one kind of test",
         [
             new("rules", SweepCommands.CreateRules), new("fuzz", SweepCommands.CreateFuzz), new("run", RunCommand.Create),
             new("points", PointsCommand.Create), new("campaign", CampaignCommand.Create), new("merge", MergeCommand.Create),
@@ -35,7 +36,7 @@ public static partial class CommandLine
             new("report", ReportCommand.Create), new("list", ListCommand.Create), new("compare", CompareCommand.Create),
             new("serve", ServeCommand.Create),
         ]),
-        ("Check recordings",
+        ("Check recorded histories and traces",
         [
             new("check", CheckCommand.Create), new("trace", TraceCommand.Create),
         ]),
@@ -44,7 +45,7 @@ public static partial class CommandLine
             new("doctor", DoctorCommand.Create), new("images", ImagesCommand.Create), new("clean", CleanCommand.Create),
             new("schema", SchemaCommand.Create), new("completion", CompletionCommand.Create),
         ]),
-        ("Simulate the included node",
+        ("Simulate the reference node",
         [
             new("sim", SimCommand.Create), new("replay", ReplayCommand.Create), new("cause", CauseCommand.Create),
             new("explore", ExploreCommand.Create), new("mutants", MutantsCommand.Create),

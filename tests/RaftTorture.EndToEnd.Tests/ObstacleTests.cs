@@ -49,7 +49,7 @@ public class ObstacleTests : SweepFixture
                         {append}
             """));
 
-        Assert.That(await CheckAsync(system), Does.Contain("The description is right"));
+        Assert.That(await CheckAsync(system), Does.Contain("The target file works. "));
     }
 
     [Test]

@@ -50,7 +50,7 @@ public sealed class TargetCommandTests
         var (exitCode, output) = await CheckAsync(system.EndsWith(".yaml", StringComparison.Ordinal) ? Path.Combine(Targets, system) : system);
 
         Assert.That(exitCode, Is.Zero, output);
-        Assert.That(output, Does.Contain("read of the last write").And.Contain("The description is right"));
+        Assert.That(output, Does.Contain("read of the last write").And.Contain("The target file works. "));
     }
 
     [Test]
@@ -89,7 +89,7 @@ public sealed class TargetCommandTests
         Assert.That(output, Does.Contain("no leader could be deposed"), "this world has no partitions");
         var proposal = output.Split('\n').SkipWhile(line => !line.StartsWith('#')).TakeWhile(line => line.Length > 0);
         File.WriteAllLines(file, [.. start, .. proposal]);
-        Assert.That((await CheckAsync(file)).Output, Does.Contain("The description is right"));
+        Assert.That((await CheckAsync(file)).Output, Does.Contain("The target file works. "));
     }
 
     [TestCase("{member.id}", true)]

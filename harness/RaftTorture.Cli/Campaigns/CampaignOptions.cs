@@ -39,20 +39,20 @@ internal sealed class CampaignOptions
     public Option<string?> Out { get; } = new("--out")
     {
         HelpName = "DIR",
-        Description = "The campaign's directory. Default: the last one in the store if it is not finished, else a new one.",
+        Description = "The campaign's directory. Default: the latest campaign in the store if it is unfinished, otherwise a new one.",
     };
 
     public Option<string?> Part { get; } = new("--shard")
     {
         HelpName = "K/N",
-        Description = $"Run only a part: 2/4 is the second of four. `raft-torture merge` joins the results. "
+        Description = "Run only one shard: 2/4 is the second of four. `raft-torture merge` combines the results. "
             + $"Default: ${ShardVariable}, or everything.",
     };
 
     public Option<bool> DefersVerdict { get; } = new("--defer-verdict")
     {
         Description = "Exit with 0 when the campaign is complete, whatever it found, and leave the verdict to `merge`. "
-            + "For schedulers, which start a failed task again.",
+            + "Use this with schedulers that retry failed tasks.",
     };
 
     /// <summary>The same sources, built in the same place, have the same name.</summary>

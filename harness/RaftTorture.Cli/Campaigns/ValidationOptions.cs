@@ -20,7 +20,7 @@ namespace RaftTorture.Cli.Campaigns;
 /// </summary>
 internal sealed class ValidationOptions
 {
-    private const string SystemHeading = "The system", RunHeading = "Runs in real time";
+    private const string SystemHeading = "The system", RunHeading = "Real-time tests";
 
     /// <summary>More ids would push the running methods off the progress line.</summary>
     private const int MaxIdsInProgress = 2;
@@ -31,9 +31,9 @@ internal sealed class ValidationOptions
         (SystemHeading, "--system-option", null), (SystemHeading, "--node-arg", null), (SystemHeading, "--snapshot-threshold", null),
         (SystemHeading, "--liveness-limit", null), (SystemHeading, "--mutant", null),
         (RunHeading, "--node-count", "The number of nodes. Default: 5, 3 and 4 in turn."),
-        (RunHeading, "--workload", "What the clients do."),
+        (RunHeading, "--workload", "The client workload."),
         (RunHeading, "--rate", null), (RunHeading, "--timeout", null), (RunHeading, "--min-ok", null),
-        (RunHeading, "--world", "Where they run: netns, docker or local. Default: as for run."),
+        (RunHeading, "--world", "Where the nodes run: netns, docker or local. Default: the same as for `run`."),
     ];
 
     private readonly List<Option> _passedOn = [];
@@ -41,7 +41,7 @@ internal sealed class ValidationOptions
     public Argument<string> System { get; } = new("system")
     {
         HelpName = "SYSTEM",
-        Description = $"A target file, or a shipped system: {string.Join(", ", SystemCatalog.Names)}.",
+        Description = $"A target file, or a built-in system: {string.Join(", ", SystemCatalog.Names)}.",
     };
 
     public CampaignOptions Campaign { get; } = new();
@@ -72,7 +72,7 @@ internal sealed class ValidationOptions
         PlanValidation.Demand(run.Plan);
         if (run.World is { IsStepped: true } or { HasRemoteHosts: true } or { SpeaksMaelstrom: true })
             throw new PlanException(
-                $"--world {run.World.Name} is not for {parsed.CommandResult.Command.Name}: choose netns, docker or local");
+                $"--world {run.World.Name} is not supported by {parsed.CommandResult.Command.Name}: choose netns, docker or local");
         var subject = new ValidationSubject(
             written, run.System, each => ResolvedPlan.Resolve(each, PlanOrigin.CommandLine, run.System).Plan);
         return new(run, subject, subject.CreateCampaign(system, minutes) with { RunFlags = [.. flags] });
@@ -109,9 +109,9 @@ internal sealed class ValidationOptions
 
     private static string Describe(CampaignCase each) => each switch
     {
-        { Replays.Count: > 0 and var count } => $"replays of {ValidationAnswer.Count(count, "known finding")}",
-        { Known: { } known } => $"a replay of {known.Signature}",
-        { Method: Method.Run } => $"run of seed {each.Seed}",
+        { Replays.Count: > 0 and var count } => $"retesting {ValidationAnswer.Count(count, "known finding")}",
+        { Known: { } known } => $"retesting {known.Signature}",
+        { Method: Method.Run } => $"real-time test (seed {each.Seed})",
         _ => each.Method!.Value.Word(),
     };
 

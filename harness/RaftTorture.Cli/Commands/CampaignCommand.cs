@@ -15,7 +15,7 @@ public sealed class CampaignCommand
     private readonly Argument<string> _plan = new("plan")
     {
         HelpName = "PLAN-FILE",
-        Description = "A YAML file that names systems, seeds and a time limit, or a shipped campaign: "
+        Description = "A YAML file that names systems, seeds and a time limit, or a built-in campaign: "
             + $"{string.Join(", ", ShippedFiles.NamesIn(ShippedFiles.Campaigns))}.",
     };
 
@@ -23,7 +23,8 @@ public sealed class CampaignCommand
 
     private readonly Option<bool> _bisect = new("--bisect")
     {
-        Description = "Find the first of the plan's systems that fails. They are versions in their order: the first one works, the last one fails.",
+        Description = "Find the first version that fails. The plan lists the versions as its systems, in order: the first must pass, "
+            + "and the last must fail.",
     };
 
     public static Command Create()
@@ -34,7 +35,8 @@ public sealed class CampaignCommand
             "campaign", "Run many seeds on one or more systems within a time limit, and report each bug once. After an interruption, run the same command again to resume.")
         {
             flags._plan,
-            new Example("raft-torture campaign quick", "Simulates 200 seeds of the included node, and of known bugs that must be found."),
+            new Example("raft-torture campaign quick",
+                "Simulates 200 seeds on the reference node, and on mutants whose bugs must be found."),
             new Example("raft-torture campaign plan.yaml --shard 1/2 --out part-1", "Runs the first half, on one of two machines."),
             { "Options", common.Store, common.Out, common.Jobs, common.Part, common.DefersVerdict, flags._bisect, common.Trend },
         };

@@ -27,10 +27,11 @@ public static class CauseCommand
             Description = "The HTML page that plays the run from this event. Default: cause-SEED.html, or cause-SEED-MUTANT.html.",
         };
         var command = new DocumentedCommand(
-            "cause", "Find the last event without which a simulated run has no finding: a message, an election or a fault. The run of a seed is shrunk first, a plan file is taken as it is.")
+            "cause", "Find the event that made a simulated run fail: a message, an election or a fault. "
+                + "A run given by its seed is shrunk first; a plan file is used as it is.")
         {
             new Example("raft-torture cause 1 --mutant C01", "Names the event that made the finding of seed 1 inevitable."),
-            new Example("raft-torture cause shrunk-1-C01.yaml", "The same for a run that `shrink` or a campaign has written."),
+            new Example("raft-torture cause shrunk-1-C01.yaml", "Does the same for a run that `shrink` or a campaign has written."),
         };
         run.AddTo(command);
         command.Add("Options", page);

@@ -31,13 +31,15 @@ public sealed class CheckCommand
     private readonly Option<string?> _workload = new("--workload", "-w")
     {
         HelpName = "NAME",
-        Description = $"Instead of a model, the workload that made the history: {string.Join(", ", WorkloadCatalog.AllNames)}.",
+        Description =
+            $"The workload that produced the history, as an alternative to --model: {string.Join(", ", WorkloadCatalog.AllNames)}.",
     };
 
     private readonly Option<string?> _consistency = new("--consistency", "--consistency-models", "-c")
     {
         HelpName = "LEVEL",
-        Description = $"What is promised for transactions: {string.Join(", ", ConsistencyLevel.Names)}. Default: the first.",
+        Description =
+            $"The consistency model to check transactions against: {string.Join(", ", ConsistencyLevel.Names)}. Default: the first.",
     };
 
     private readonly Option<bool> _overdrafts = new("--allow-negative-balances", "-n")
@@ -48,21 +50,21 @@ public sealed class CheckCommand
     private readonly Option<long?> _total = new("--total-amount", "-o")
     {
         HelpName = "N",
-        Description = "The total of a bank whose first balances are not known. Default: that of the first read.",
+        Description = "The total balance of a bank whose initial balances are unknown. Default: the total of the first read.",
     };
 
     private readonly Option<double?> _minOk = new("--min-ok")
     {
         HelpName = "PERCENT",
-        Description = "The share of operations that must have succeeded, or the verdict is unknown. "
-            + $"Default: {StatsChecker.DefaultMinOkPercent}; for a run, as its plan says.",
+        Description = "The percentage of operations that must have succeeded, or the verdict is unknown. "
+            + $"Default: {StatsChecker.DefaultMinOkPercent}; for a run, the value in its plan.",
     };
 
     /// <summary>The options of elle-cli that cannot change our verdict. They are accepted, so that its command lines work.</summary>
     private readonly Option[] _ignored =
     [
-        new Option<bool>("--verbose", "-v") { Description = "The verdict always has its explanation." },
-        new Option<string>("--format", "-f") { HelpName = "NAME", Description = "The content decides the format." },
+        new Option<bool>("--verbose", "-v") { Description = "The verdict is always explained." },
+        new Option<string>("--format", "-f") { HelpName = "NAME", Description = "The format is detected from the content." },
         new Option<string>("--cycle-search-timeout", "-s") { HelpName = "MS", Description = "Use --deadline." },
         new Option<string>("--max-transfer") { HelpName = "N", Description = "Transfers may have any amount." },
         new Option<string>("--directory", "-d") { HelpName = "DIR", Description = "Use --report." },
@@ -74,7 +76,8 @@ public sealed class CheckCommand
     private readonly Option<string?> _initial = new("--initial")
     {
         HelpName = "VALUE",
-        Description = "The initial value of every object: null, a number, a text, or a list such as \"[10,0]\". Default: as the model says.",
+        Description =
+            "The initial value of every object: null, a number, a string, or a list such as \"[10,0]\". Default: the model's own.",
     };
 
     private readonly Option<string?> _nullRead = Choice(
@@ -90,39 +93,47 @@ public sealed class CheckCommand
     private readonly Option<double?> _deadline = new("--deadline", "--check-time-limit")
     {
         HelpName = "S",
-        Description = $"Seconds to read and check each file. Default: {CheckOptions.UsualDeadlineSeconds}; for a run, as its plan says.",
+        Description = $"The time limit in seconds for reading and checking each file. Default: {CheckOptions.UsualDeadlineSeconds}; "
+            + "for a run, the value in its plan.",
     };
 
     private readonly Option<long?> _memory = new("--memory", "--check-memory")
     {
         HelpName = "BYTES",
-        Description = "Memory that one search may use, and the reading of a file if you give it. "
-            + $"Default: {CheckOptions.UsualMemoryBytes}; for a run, as its plan says.",
+        Description = "The memory limit for one search. If given, it also applies to reading a file. "
+            + $"Default: {CheckOptions.UsualMemoryBytes}; for a run, the value in its plan.",
     };
 
     private readonly Option<string?> _expect = new("--expect")
     {
         HelpName = "[INDEX]",
-        Description = "Compare the verdicts with an index.json of expected ones, and exit with 0 only if all are right. Without INDEX, each folder needs an index.json that names all its files.",
+        Description = "Compare the verdicts with the expected ones in an index.json, and exit with 0 only if all match. Without INDEX, "
+            + "each folder needs an index.json that lists all its files.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    private readonly Option<string?> _report = new("--report") { HelpName = "FILE", Description = "Write a page that explains the verdict on a single history. For a run, `check` also replaces its own page." };
+    private readonly Option<string?> _report = new("--report")
+    {
+        HelpName = "FILE",
+        Description =
+            "Write an HTML report that explains the verdict on a single history. For a run, `check` also rewrites the run's own report.",
+    };
 
     private readonly Option<bool> _json = new("--json") { Description = "Print the results as JSON." };
 
     public static Command Create()
     {
         var flags = new CheckCommand();
-        var command = new DocumentedCommand("check", "Check recorded runs again, or histories of other tools.")
+        var command = new DocumentedCommand("check", "Check a recorded run again, or check a history from another tool.")
         {
             flags._paths,
             new Example("raft-torture check store/latest", "Checks the last run again, and rewrites its report."),
             new Example(
                 "raft-torture check history.edn --model cas-register --report report.html",
-                "Checks a history that Jepsen recorded, and explains the verdict in a page."),
-            { "Meaning of the history", flags._model, flags._workload, flags._consistency, flags._initial, flags._nullRead, flags._casFail },
-            { "Meaning of the history", flags._total, flags._overdrafts, flags._minOk },
+                "Checks a history that Jepsen recorded, and explains the verdict in an HTML report."),
+            { "How to interpret the history",
+                flags._model, flags._workload, flags._consistency, flags._initial, flags._nullRead, flags._casFail },
+            { "How to interpret the history", flags._total, flags._overdrafts, flags._minOk },
             { "Limits", flags._deadline, flags._memory },
             { "Output", flags._report, flags._expect, flags._json },
             { "Options of elle-cli that have no effect", flags._ignored },

@@ -13,10 +13,11 @@ public static class CleanCommand
     {
         var images = new Option<bool>("--images")
         {
-            Description = "Also remove images that raft-torture built and replaced by newer ones. "
-                + "Images that a container uses stay, and all images while a run has containers.",
+            Description = "Also remove outdated images that raft-torture built. Images in use are kept, "
+                + "and none is removed while a run has containers.",
         };
-        var command = new DocumentedCommand("clean", "Remove what killed runs left: processes, containers, networks, volumes, firewall rules, disks. Active runs are not touched.")
+        var command = new DocumentedCommand("clean", "Remove what killed runs left behind: processes, containers, networks, volumes, "
+            + "firewall rules, disks. Active runs are not touched.")
         {
             new Example("raft-torture clean --images", "Removes the leftovers of killed runs, and old images."),
             new Example("raft-torture clean --nodes-file hosts.txt", "Removes them from ssh hosts instead of this machine."),

@@ -13,7 +13,7 @@ internal static class CommonOptions
     public static Option<string> Store() => new("--store")
     {
         HelpName = "DIR",
-        Description = $"The folder that keeps runs and campaigns. Default: ${StoreVariable}, or ./store.",
+        Description = $"The folder in which runs and campaigns are stored. Default: ${StoreVariable}, or ./store.",
         DefaultValueFactory = _ => Environment.GetEnvironmentVariable(StoreVariable) is { Length: > 0 } folder ? folder : "./store",
     };
 
@@ -28,8 +28,8 @@ internal static class CommonOptions
     public static Option<string?> Trend(string usual) => new("--trend")
     {
         HelpName = "FILE",
-        Description = "Add a line for this campaign to a file, compare it with the lines before, and draw a chart next to it. "
-            + $"Default: {usual}.",
+        Description =
+            $"Append the results to this trend file, compare them with earlier ones, and write a chart next to the file. Default: {usual}.",
     };
 
     /// <summary>How many runs are side by side; null for as many as the machine carries.</summary>
@@ -38,7 +38,7 @@ internal static class CommonOptions
         var option = new Option<int?>("--jobs", "-j")
         {
             HelpName = "N",
-            Description = "At most so many runs at once. Default: as many as the machine carries, judged by the first run.",
+            Description = "The maximum number of parallel runs. Default: as many as the machine can handle, estimated from the first run.",
         };
         option.Validators.Add(result =>
         {
@@ -63,7 +63,7 @@ internal static class CommonOptions
     /// <summary>Whether a guided search chooses half of the simulated runs.</summary>
     public static Option<bool> Guided() => new("--explore-new")
     {
-        Description = "Guide every second run towards protocol states that no run has reached. The first seed decides all plans.",
+        Description = "Guide every second run towards protocol states that no run has reached. The first seed determines all plans.",
     };
 
     /// <param name="name">Of the option.</param>

@@ -28,7 +28,7 @@ public static class CompletionCommand
         shell.AcceptOnlyFromAmong("bash", "zsh");
         var command = new DocumentedCommand("completion", "Print a script that lets bash or zsh complete commands and options.")
         {
-            new Example("raft-torture completion bash", "Loaded by `source <(raft-torture completion bash)`, in ~/.bashrc for all shells."),
+            new Example("raft-torture completion bash", "To load it, add `source <(raft-torture completion bash)` to ~/.bashrc."),
             shell,
         };
         command.SetAction(parsed => parsed.InvocationConfiguration.Output.WriteLine((parsed.GetValue(shell) == "zsh" ? Zsh : Bash).ReplaceLineEndings("\n")));

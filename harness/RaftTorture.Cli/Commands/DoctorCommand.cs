@@ -19,14 +19,17 @@ public static class DoctorCommand
         var require = new Option<string?>("--require")
         {
             HelpName = "NAMES",
-            Description = "Exit with 1 unless these work: worlds, or fault families in a world, with commas. Without it the exit code is 0.",
+            Description = "Exit with 1 unless all of these work. Give a comma-separated list of WORLD or WORLD/FAULT. "
+                + "Without this option the exit code is 0.",
         };
         var json = new Option<bool>("--json") { Description = "Print the results as JSON." };
         var command = new DocumentedCommand(
-            "doctor", "Try each fault in each world on this machine, and print how to install what is missing. Only images in the container engine remain.")
+            "doctor", "Check which faults work in each world (an environment in which nodes run), "
+                + "and print how to install what is missing. It leaves only container images behind.")
         {
             new Example("raft-torture doctor", "Shows what works here."),
-            new Example("raft-torture doctor --require docker,netns/clock", "Fails unless the docker world works, and clock faults in the netns world."),
+            new Example("raft-torture doctor --require docker,netns/clock",
+                "Fails unless the docker world works and the netns world supports clock faults."),
             new Example("raft-torture doctor --nodes-file hosts.txt", "Shows what works on ssh hosts instead of this machine."),
             { "Options", require, json },
         };

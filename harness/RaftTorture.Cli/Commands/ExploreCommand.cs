@@ -18,7 +18,12 @@ public static class ExploreCommand
             HelpName = "NAME",
             Description = $"The model to search: {string.Join(", ", ModelBoundsCatalog.All.Select(world => world.Name))}. Default: all, one after the other.",
         };
-        var seconds = new Option<int>("--time-limit") { HelpName = "S", Description = "Seconds for each model. Default: 60.", DefaultValueFactory = _ => 60 };
+        var seconds = new Option<int>("--time-limit")
+        {
+            HelpName = "S",
+            Description = "The time limit for each model, in seconds. Default: 60.",
+            DefaultValueFactory = _ => 60,
+        };
         var depth = new Option<int>("--depth") { HelpName = "N", Description = "The maximum number of steps from the start. Default: no limit.", DefaultValueFactory = _ => int.MaxValue };
         name.AcceptOnlyFromAmong([.. ModelBoundsCatalog.All.Select(world => world.Name)]);
         var bounds = ModelBound.All();
@@ -28,7 +33,7 @@ public static class ExploreCommand
             new Example("raft-torture explore --world votes", "Searches all elections of four nodes in one term."),
             new Example("raft-torture explore --world figure8 --mutant C01", "Finds Figure 8 of the Raft paper in nodes that commit entries of earlier terms."),
             { "Options", name, mutant, seconds, depth },
-            { "Size of the model (default: as the model says)", bounds.Select(bound => bound.Option) },
+            { "Size of the model (each model has its own defaults)", bounds.Select(bound => bound.Option) },
         };
         command.SetAction((parsed, _) =>
         {
@@ -102,9 +107,10 @@ internal sealed record ModelBound(Option<int?> Option, Func<ModelBounds, int, Mo
     public static IReadOnlyList<ModelBound> All() =>
     [
         Of("--nodes", "Voters", 1, 6, (model, nodes) => model with { Nodes = nodes }),
-        Of("--terms", "Terms in which nodes campaign", 1, 100, (model, terms) => model with { Terms = terms }),
+        Of("--terms", "Terms in which nodes start elections", 1, 100, (model, terms) => model with { Terms = terms }),
         Of("--entries", "Entries that leaders are asked to append", 0, 100, (model, entries) => model with { Entries = entries }),
-        Of("--entries-per-append", "Entries in one message", 1, 100, (model, entries) => model with { EntriesPerAppend = entries }),
+        Of("--entries-per-append",
+            "Entries in one AppendEntries request", 1, 100, (model, entries) => model with { EntriesPerAppend = entries }),
         Of("--late-messages", "Messages that may be delayed at the same time", 0, 10, (model, messages) => model with { LateMessages = messages }),
     ];
 

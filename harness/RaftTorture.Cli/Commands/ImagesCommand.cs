@@ -12,9 +12,10 @@ public static class ImagesCommand
     {
         var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the node: an executable or a .NET assembly." };
         var command = new DocumentedCommand(
-            "images", "Make the images for `run --world docker` in advance. If no registry can be reached, they are made from programs of this machine.")
+            "images", "Build the images for `run --world docker` in advance. If no registry is reachable, "
+                + "they are built from programs installed on this machine.")
         {
-            new Example("raft-torture images", "Makes the images, and prints their names."),
+            new Example("raft-torture images", "Builds the images, and prints their names."),
             { "Options", nodeBinary },
         };
         command.Working = "making the images";

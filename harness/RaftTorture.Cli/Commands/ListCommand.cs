@@ -14,7 +14,11 @@ public static class ListCommand
     public static Command Create()
     {
         var store = CommonOptions.Store();
-        var verdict = new Option<string?>("--verdict") { HelpName = "NAME", Description = "Only runs with this verdict: valid, invalid, unknown, none. Default: all." };
+        var verdict = new Option<string?>("--verdict")
+        {
+            HelpName = "NAME",
+            Description = "List only runs with this verdict: valid, invalid, unknown, none. Default: all.",
+        };
         verdict.AcceptOnlyFromAmong("valid", "invalid", "unknown", "none");
         var command = new DocumentedCommand("list", "List runs and campaigns, newest first.")
         {

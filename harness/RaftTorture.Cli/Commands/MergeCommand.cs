@@ -18,10 +18,10 @@ public static class MergeCommand
             DefaultValueFactory = _ => "merged",
         };
         var trend = CommonOptions.Trend("none");
-        var command = new DocumentedCommand("merge", "Join the results of a campaign's shards. They equal those of a campaign on one machine.")
+        var command = new DocumentedCommand("merge", "Merge the results of a campaign's shards, as if it had run on one machine.")
         {
             parts,
-            new Example("raft-torture merge part-1 part-2 --out merged", "Joins the results of two machines."),
+            new Example("raft-torture merge part-1 part-2 --out merged", "Merges the results of two machines."),
             { "Options", target, trend },
         };
         command.Working = "joining the results";

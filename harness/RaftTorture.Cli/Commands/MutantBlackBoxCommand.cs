@@ -25,20 +25,24 @@ internal sealed class MutantBlackBoxCommand
     private readonly Option<string[]> _mutants = MutantOptions.Several();
     private readonly Option<long> _seed =
         new("--seed") { HelpName = "N", Description = "The first seed. Default: 1.", DefaultValueFactory = _ => 1 };
-    private readonly Option<int> _runs = CommonOptions.AtLeastOne("--test-count", "The most runs of each mutant.", 1, "runs nothing");
-    private readonly Option<int> _jobs = CommonOptions.AtLeastOne("--jobs", "Runs at the same time.", 2, "runs nothing");
+    private readonly Option<int> _runs = CommonOptions.AtLeastOne("--test-count",
+        "The maximum number of runs for each mutant.", 1, "runs nothing");
+    private readonly Option<int> _jobs = CommonOptions.AtLeastOne("--jobs", "The number of parallel runs.", 2, "runs nothing");
     private readonly Option<bool> _simulate = new("--simulate") { Description = "Run the same plans in the simulator." };
     private readonly Option<bool> _rules =
-        new("--rules") { Description = "Begin with a test of the rules, which has the seed before the first." };
+        new("--rules") { Description = "Run `rules` first, with the first seed minus one." };
     private readonly Option<bool> _fuzz = new("--fuzz") { Description = "Fuzz for the default time before the first run." };
-    private readonly Option<bool> _all = new("--all-runs") { Description = "Go on with mutants that were found, to measure how often." };
+    private readonly Option<bool> _all = new("--all-runs")
+    {
+        Description = "Keep running mutants that were already found, to measure their detection rate.",
+    };
     private readonly Option<string> _store = CommonOptions.Store();
 
     public static Command Create()
     {
         var flags = new MutantBlackBoxCommand();
         var command = new DocumentedCommand(
-            "black-box", "Run mutants as somebody else's system, known only through a target file, and show which are found from outside.")
+            "black-box", "Test mutants as black boxes, using only a target file, and show which bugs are found.")
         {
             new Example("raft-torture mutants black-box --mutant Q02 D01", "Gives two mutants one default run each."),
             new Example("raft-torture mutants black-box --simulate --test-count 10", "Gives all of them up to ten simulated runs."),

@@ -21,7 +21,7 @@ internal static class MutantOptions
 
     public static Option<string[]> Several()
     {
-        var option = Create<string[]>("Only these mutants. Default: all.");
+        var option = Create<string[]>("Use only these mutants. Default: all.");
         option.AllowMultipleArgumentsPerToken = true;
         return option;
     }

@@ -11,11 +11,13 @@ public static class MutantPointsCommand
     public static Command Create()
     {
         var seed = CommonOptions.FirstSeed();
-        var count = CommonOptions.AtLeastOne("--test-count", "The maximum number of strikes, and of random runs, for each mutant.", 2_000, "runs nothing");
+        var count = CommonOptions.AtLeastOne("--test-count",
+            "The maximum number of injected faults, and of random runs, for each mutant.", 2_000, "runs nothing");
         var enough = CommonOptions.AtLeastOne(
-            "--enough", "Find each mutant this many times, with other seeds, and print the mean.", 5, "finds nothing");
+            "--enough", "Find each mutant this many times, with different seeds, and print the mean.", 5, "finds nothing");
         var chosen = MutantOptions.Several();
-        var command = new DocumentedCommand("points", "Compare strikes at points (`sim --points`) with random runs: how many crashes find each mutant.")
+        var command = new DocumentedCommand("points",
+            "Compare systematic crash points (`sim --points`) with random runs, by the number of crashes needed to find each mutant.")
         {
             new Example("raft-torture mutants points --mutant D02 D07", "Compares them for two mutants."),
             { "Options", seed, count, enough, chosen },

@@ -12,14 +12,17 @@ public static class MutantsCommand
     public static Command Create()
     {
         var seed = CommonOptions.FirstSeed();
-        var runs = CommonOptions.AtLeastOne("--test-count", "The maximum number of seeds, each with a random run and a guided one of every mutant.", 100_000, "runs nothing");
-        var enough = CommonOptions.AtLeastOne("--enough", "Stop running a mutant after so many findings of random runs, or of guided ones.", 5, "finds nothing");
+        var runs = CommonOptions.AtLeastOne("--test-count",
+            "The maximum number of seeds. For each seed, every mutant gets one random run and one guided run.", 100_000, "runs nothing");
+        var enough = CommonOptions.AtLeastOne("--enough",
+            "Stop running a mutant once this many random runs, or this many guided runs, have found it.", 5, "finds nothing");
         var seconds = CommonOptions.AtLeastOne("--time-limit", "Seconds after which no new round of 10 seeds starts.", 600, "leaves no time");
-        var randomOnly = new Option<bool>("--random-only") { Description = "Do no guided runs." };
+        var randomOnly = new Option<bool>("--random-only") { Description = "Skip the guided runs." };
         var exploresNew = CommonOptions.Guided();
         exploresNew.Hidden = true; // Earlier versions played guided runs only with it.
         var chosen = MutantOptions.Several();
-        var command = new DocumentedCommand("mutants", "Mutation testing: simulate nodes with known bugs, and correct nodes beside them, and show which bugs are found.")
+        var command = new DocumentedCommand("mutants",
+            "Mutation testing: simulate nodes with known bugs, with correct nodes as a control, and show which bugs are found.")
         {
             new Example("raft-torture mutants --time-limit 60", "Runs all mutants for a minute."),
             new Example("raft-torture mutants --mutant C01 E01", "Runs two of them until each is found 5 times."),

@@ -23,7 +23,7 @@ internal sealed class PlanArgumentParser
     private readonly Option<long> _seed = new("--seed")
     {
         HelpName = "N",
-        Description = "Decides the whole schedule of operations and faults. Default: drawn at random, and printed.",
+        Description = "The seed for the schedule of operations and faults. Default: a random seed, which is printed.",
     };
 
     private readonly Option<string> _name = new("--name") { HelpName = "NAME", Description = "The folder of the run in the store. Default: SYSTEM-WORKLOAD." };
@@ -31,14 +31,14 @@ internal sealed class PlanArgumentParser
     private readonly Option<string?> _file = new("--plan")
     {
         HelpName = "FILE",
-        Description = "Start from a plan file, such as the plan.yaml of an earlier run, or from a shipped plan: "
+        Description = "Start from a plan file, such as the plan.yaml of an earlier run, or from a built-in plan: "
             + $"{string.Join(", ", ShippedFiles.NamesIn(ShippedFiles.Plans))}. Other options override it.",
     };
 
     private readonly Argument<string[]> _arguments = new("arguments")
     {
         HelpName = "-- ARGS",
-        Description = "Arguments for the program of --bin, after --.",
+        Description = "Arguments for the --bin program. Put them after --.",
         Arity = ArgumentArity.ZeroOrMore,
     };
 

@@ -24,7 +24,7 @@ public sealed record PlanOption(string Heading, Option Option, Func<ParseResult,
 /// <summary>All options that set fields of a plan. Names and defaults are Jepsen's where Jepsen has the same option.</summary>
 internal static class PlanOptions
 {
-    private const string SshHeading = "Hosts of --world ssh";
+    private const string SshHeading = "Hosts for --world ssh";
 
     private static readonly Plan Usual = new() { Seed = 0 };
 
@@ -41,7 +41,7 @@ internal static class PlanOptions
         yield return Of<string>(
             heading, ["--system"], "NAME",
             $"The system under test: {string.Join(", ", SystemCatalog.Names)}, or a target file (.yaml). "
-            + $"NAME@VERSION or NAME@/path/to/program chooses its program. Default: {Usual.System}.",
+            + $"NAME@VERSION or NAME@/path/to/program selects the binary. Default: {Usual.System}.",
             (plan, system) => plan with { System = system });
         yield return Of<string[]>(
             heading, ["--system-option"], "NAME=VALUE",
@@ -56,16 +56,19 @@ internal static class PlanOptions
             heading, ["--bin"], "PATH",
             "Test a program that speaks Maelstrom's protocol, in the maelstrom world. Its arguments follow after --.",
             (plan, program) => plan with { System = program, World = WorldCatalog.Maelstrom });
-        yield return Of<int>(heading, ["--node-count"], "N", "The number of nodes, named n1 to nN; with --bin from n0, as in Maelstrom. Default: 5.", (plan, count) => plan with { Nodes = Numbered(count, plan.World) });
+        yield return Of<int>(heading, ["--node-count"], "N",
+            "The number of nodes, named n1 to nN; with --bin the names start at n0, as in Maelstrom. Default: 5.",
+            (plan, count) => plan with { Nodes = Numbered(count, plan.World) });
         foreach (var option in NodeNames(heading))
             yield return option;
         yield return Of<double>(
             heading, ["--latency"], "MS",
-            "Milliseconds that a message between two nodes takes; with --bin on average. Not in the local world. Default: 0.",
+            "The latency between nodes in milliseconds; with --bin, the mean latency. The local world does not support it. Default: 0.",
             (plan, latencyMs) => plan with { LatencyMs = latencyMs });
         yield return Of<string>(
             heading, ["--latency-dist"], "NAME",
-            $"The distribution of the latency: {string.Join(", ", Latency.Distributions)}; the last only with --bin. Default: {Usual.LatencyDist}.",
+            $"The distribution of the latency: {string.Join(", ", Latency.Distributions)}; the last one requires --bin. "
+            + $"Default: {Usual.LatencyDist}.",
             (plan, distribution) => plan with { LatencyDist = distribution });
         yield return Of<string[]>(
             heading, ["--node-arg"], "ARG",
@@ -77,18 +80,19 @@ internal static class PlanOptions
             WithMutant);
         yield return Of<bool>(
             heading, ["--trace"], null,
-            "Let every node write a trace, which the report can replay.",
+            "Make every node write a trace, which the report can replay.",
             (plan, traces) => traces ? WithTrace(plan) : plan);
         yield return Of<int>(
             heading, ["--snapshot-threshold"], "N",
-            $"Entries after which a node takes a snapshot and compacts its log; 0 for never. Default: {Usual.SnapshotThreshold}.",
+            "The number of entries after which a node takes a snapshot and compacts its log; 0 disables snapshots. "
+            + $"Default: {Usual.SnapshotThreshold}.",
             (plan, entries) => plan with { SnapshotThreshold = entries });
     }
 
     private static IEnumerable<PlanOption> NodeNames(string heading)
     {
         yield return Of<string>(
-            heading, ["--nodes"], "NAMES", "The names of the nodes, with commas.", (plan, names) => plan with { Nodes = Listed(names) });
+            heading, ["--nodes"], "NAMES", "The node names, separated by commas.", (plan, names) => plan with { Nodes = Listed(names) });
         yield return Of<string>(
             heading, ["--nodes-file"], "FILE",
             "A file with the name of a node on each line.",
@@ -101,11 +105,11 @@ internal static class PlanOptions
     {
         yield return Of<string>(
             SshHeading, ["--username"], "NAME",
-            "The user on the hosts: root, or one with sudo without a password. Default: as ssh is configured.",
+            "The ssh user: root, or a user with passwordless sudo. Default: from your ssh configuration.",
             (plan, name) => plan with { Username = name });
         yield return Of<string>(
             SshHeading, ["--ssh-private-key"], "FILE",
-            "A private key for the hosts. Default: as ssh is configured.",
+            "A private key for the hosts. Default: from your ssh configuration.",
             (plan, path) => plan with { SshPrivateKey = FullPath("--ssh-private-key", path) });
         yield return Of<string>(
             SshHeading, ["--ssh-config"], "FILE",
@@ -121,34 +125,36 @@ internal static class PlanOptions
         const string heading = "Clients";
         yield return Of<string>(
             heading, ["--workload", "-w"], "NAME",
-            $"What the clients do: {string.Join(", ", WorkloadCatalog.Names)}. Default: {Usual.Workload}. "
-            + $"With --bin: {string.Join(", ", WorkloadCatalog.AllNames.Except(WorkloadCatalog.Names))}.",
+            $"The client workload: {string.Join(", ", WorkloadCatalog.Names)}. Default: {Usual.Workload}. With --bin: "
+            + $"{string.Join(", ", WorkloadCatalog.AllNames.Except(WorkloadCatalog.Names))}.",
             (plan, workload) => plan with { Workload = WorkloadCatalog.Aliases.GetValueOrDefault(workload, workload) });
         yield return Of<string>(
             heading, ["--consistency", "--consistency-models"], "LEVEL",
-            $"What the system promises for transactions: {string.Join(", ", ConsistencyLevel.Names)}. Default: {Usual.Consistency}.",
+            $"The consistency model to check transactions against: {string.Join(", ", ConsistencyLevel.Names)}. "
+            + $"Default: {Usual.Consistency}.",
             (plan, level) => plan with { Consistency = level });
         yield return Of<string>(
             heading, ["--queue-guarantees"], "NAMES",
-            $"What a queue promises besides delivery at least once, with commas: {string.Join(", ", QueueWorkload.Guarantees)}.",
+            $"The queue's guarantees beyond at-least-once delivery, separated by commas: {string.Join(", ", QueueWorkload.Guarantees)}.",
             (plan, names) => plan with { QueueGuarantees = Named("--queue-guarantees", names) });
         yield return Of<string>(
             heading, ["--concurrency"], "N",
-            "The number of client processes. 2n means two for each node. Default: 8n with the nemesis paced or a scenario, otherwise 1n.",
+            "The number of client processes. 2n means two for each node. Default: 8n with the paced nemesis or a scenario, otherwise 1n.",
             WithConcurrency);
-        yield return Of<double>(heading, ["--rate", "-r"], "HZ", $"Operations per second, of all clients together. Default: {Usual.RateHz}.", (plan, rate) => plan with { RateHz = rate });
+        yield return Of<double>(heading, ["--rate", "-r"], "HZ",
+            $"Operations per second across all clients. Default: {Usual.RateHz}.", (plan, rate) => plan with { RateHz = rate });
         yield return Of<int>(
             heading, ["--timeout"], "MS",
-            $"Milliseconds after which the result of an operation is unknown. Default: {Usual.OperationTimeoutMs}.",
+            $"The client timeout in milliseconds. An operation that times out has an unknown outcome. Default: {Usual.OperationTimeoutMs}.",
             (plan, timeoutMs) => plan with { OperationTimeoutMs = timeoutMs });
         yield return Of<int>(heading, ["--key-count"], "N", $"The number of keys in use at the same time. Default: {Usual.KeyCount}.", (plan, count) => plan with { KeyCount = count });
         yield return Of<int>(
             heading, ["--ops-per-key", "--max-writes-per-key"], "N",
-            $"Operations on a key before a new key replaces it. Default: {Usual.OperationsPerKey}.",
+            $"The number of operations on a key before a new key replaces it. Default: {Usual.OperationsPerKey}.",
             (plan, count) => plan with { OperationsPerKey = count });
         yield return Of<int>(
             heading, ["--max-txn-length"], "N",
-            $"The most reads and writes in one transaction. Default: {Usual.MaxTransactionLength}.",
+            $"The maximum number of reads and writes in one transaction. Default: {Usual.MaxTransactionLength}.",
             (plan, length) => plan with { MaxTransactionLength = length });
     }
 
@@ -157,23 +163,26 @@ internal static class PlanOptions
         const string heading = "Faults";
         yield return Of<string>(
             heading, ["--nemesis"], "NAMES",
-            "The faults, with commas. Default: paced, which takes the cluster through the situations in which Raft breaks, with the "
-            + "families named with it, or else with all that a Raft must survive. Without paced they strike at random. `all` is every "
-            + $"family of the world, `custom` every fault that the system defines. Names: {string.Join(", ", NemesisCatalog.Names)}.",
+            "The faults to inject, separated by commas. Default: paced, which steers the cluster through situations that often expose Raft "
+            + "bugs. It uses the fault families listed with it, or else all that Raft must tolerate. Without paced, "
+            + "faults are injected at random. `all` means every family that the world supports, "
+            + $"and `custom` every fault that the system defines. Names: {string.Join(", ", NemesisCatalog.Names)}.",
             (plan, names) => plan with { Nemesis = names == "none" ? [] : Named("--nemesis", names), CustomFaults = null });
         yield return Of<int>(
             heading, ["--revision"], "N",
-            $"The revision of the paced schedule and of the workload mixed. Default: {PlanDefaults.LatestRevision}; but 1 with both "
-            + "--workload and families in --nemesis, as in the commands that earlier versions recorded.",
+            $"The revision of the paced schedule and of the mixed workload. Default: {PlanDefaults.LatestRevision}. "
+            + "If you give both --workload and fault families in --nemesis, the default is 1, "
+            + "so that commands recorded by earlier versions keep their schedule.",
             (plan, revision) => plan with { Revision = revision });
         yield return Of<double>(
             heading, ["--nemesis-interval"], "S",
-            $"Seconds between two actions of a random fault family, on average. Default: {Usual.NemesisIntervalSeconds}. Another value, "
-            + "a stable period, targets or triggers make partition,kill,pause the default nemesis.",
+            $"The mean number of seconds between two actions of a random fault family. Default: {Usual.NemesisIntervalSeconds}. "
+            + "If you change it, or set a stable period, targets or triggers, the default nemesis becomes partition,kill,pause.",
             (plan, seconds) => plan with { NemesisIntervalSeconds = seconds });
         yield return Of<double>(
             heading, ["--nemesis-stable-period"], "S",
-            $"Let the fault families take turns in groups, and change the group after so many seconds. Default: 0, which groups them only if there are more than {FamilyGroups.MostAtOnce}.",
+            "Let the fault families take turns in groups, and change the group after this many seconds. Default: 0, "
+            + $"which groups them only if there are more than {FamilyGroups.MostAtOnce}.",
             (plan, seconds) => plan with { NemesisStablePeriodSeconds = seconds });
         yield return Of<string[]>(
             heading, ["--trigger"], "TEXT",
@@ -181,20 +190,20 @@ internal static class PlanOptions
             (plan, triggers) => plan with { Triggers = [.. triggers] });
         yield return Of<string[]>(
             heading, ["--step"], "TEXT",
-            "A step of a scenario, which takes the place of the nemesis: 'kill leader', 'wait 2s', 'heal'. Repeatable.",
+            "A step of a scripted scenario, which replaces the nemesis: 'kill leader', 'wait 2s', 'heal'. Repeatable.",
             (plan, steps) => plan with { Scenario = [.. steps] });
         yield return Of<string>(
             heading, ["--rule"], "NAMES",
-            $"In the lockstep world, the rules to test, with commas: "
-            + $"{string.Join(", ", Rule.All.Select(rule => rule.Name))}. Default: all.",
+            $"In the lockstep world, the rules to test, separated by commas: {string.Join(", ", Rule.All.Select(rule => rule.Name))}. "
+            + "Default: all.",
             (plan, names) => plan with { Rules = Named("--rule", names) });
         yield return Of<int>(
             heading, ["--trial"], "N",
-            "In the lockstep world, run only this trial of one rule, and keep its files. Its number decides what the scenario guesses.",
+            "Run only this test of one rule in the lockstep world, and keep its files. The number selects the variant of the scenario.",
             (plan, trial) => plan with { Trial = trial });
         yield return Of<string>(
             heading, ["--activity"], "NAMES",
-            $"In the lockstep world, the activities to fuzz, with commas: {Activity.Any}, {string.Join(", ", Activity.Names)}.",
+            $"In the lockstep world, the activities to fuzz, separated by commas: {Activity.Any}, {string.Join(", ", Activity.Names)}.",
             (plan, names) => plan with { Activities = Named("--activity", names) });
         yield return Of<string[]>(
             heading, ["--episode"], "TEXT",
@@ -204,14 +213,14 @@ internal static class PlanOptions
 
     private static IEnumerable<PlanOption> FaultDetails()
     {
-        const string heading = "Details of faults (lists with commas; default: all values)";
+        const string heading = "Fault details (comma-separated lists; default: all values)";
         yield return Of<string>(
             heading, ["--partition-targets"], "NAMES",
             $"Shapes of partitions: {string.Join(", ", PartitionFaultGenerator.Shapes)}.",
             (plan, names) => plan with { PartitionTargets = Named("--partition-targets", names) });
         yield return Of<string>(
             heading, ["--db-node-targets"], "NAMES",
-            $"The nodes for faults of nodes, such as kill and pause: {string.Join(", ", NodeTargets.Choices)}.",
+            $"The targets of node faults, such as kill and pause: {string.Join(", ", NodeTargets.Choices)}.",
             (plan, names) => plan with { NodeTargets = Named("--db-node-targets", names) });
         yield return Of<string>(
             heading, ["--packet-behaviors"], "NAMES",
@@ -223,11 +232,12 @@ internal static class PlanOptions
             (plan, names) => plan with { ClockFaults = Named("--clock-faults", names) });
         yield return Of<string>(
             heading, ["--clock-method"], "NAME",
-            $"How a node gets a wrong clock: {string.Join(", ", ClockMethods.Names)}. faketime has no effect on Go programs and static ones. Default: {Usual.ClockMethod}.",
+            $"How clock faults are injected: {string.Join(", ", ClockMethods.Names)}. "
+            + $"faketime has no effect on Go programs or statically linked ones. Default: {Usual.ClockMethod}.",
             (plan, method) => plan with { ClockMethod = method });
         yield return Of<string>(
             heading, ["--power-tails"], "NAMES",
-            $"What a power cut does to unflushed writes: {string.Join(", ", PowerFaultGenerator.Tails)}.",
+            $"What a power cut does to writes that were not fsynced: {string.Join(", ", PowerFaultGenerator.Tails)}.",
             (plan, names) => plan with { PowerTails = Named("--power-tails", names) });
         yield return Of<string>(
             heading, ["--disk-faults"], "NAMES",
@@ -239,7 +249,7 @@ internal static class PlanOptions
             (plan, names) => plan with { Corruptions = Named("--corruptions", names) });
         yield return Of<string>(
             heading, ["--point-effects"], "NAMES",
-            $"What happens at the points that the nemesis `point` strikes: {string.Join(", ", PointFaultGenerator.Effects)}.",
+            $"The faults that the `point` nemesis injects: {string.Join(", ", PointFaultGenerator.Effects)}.",
             (plan, names) => plan with { PointEffects = Named("--point-effects", names) });
     }
 
@@ -248,7 +258,7 @@ internal static class PlanOptions
         const string heading = "Duration";
         yield return Of<double>(
             heading, ["--time-limit"], "S",
-            $"Seconds of the fault phase, without set-up and tear-down. Default: {Usual.TimeLimitSeconds}.",
+            $"The length of the fault phase in seconds, excluding setup and teardown. Default: {Usual.TimeLimitSeconds}.",
             (plan, seconds) => plan with { TimeLimitSeconds = seconds });
         yield return Of<double>(
             heading, ["--initial-quiet-period"], "S",
@@ -256,7 +266,8 @@ internal static class PlanOptions
             (plan, seconds) => plan with { QuietSeconds = seconds });
         yield return Of<double>(
             heading, ["--liveness-limit"], "S",
-            $"Seconds in which the cluster must serve again after the faults. Default: {Usual.LivenessSeconds}.",
+            "The cluster must accept requests again within this many seconds after the faults are healed. "
+            + $"Default: {Usual.LivenessSeconds}.",
             (plan, seconds) => plan with { LivenessSeconds = seconds });
     }
 
@@ -265,23 +276,24 @@ internal static class PlanOptions
         const string heading = "Checks";
         yield return Of<string>(
             heading, ["--availability"], "PART",
-            "The part of all operations that must succeed: a number from 0 to 1, or total. Default: 0.",
+            "The fraction of operations that must succeed: a number from 0 to 1, or total. Default: 0.",
             (plan, text) => plan with { Availability = Availability(text) });
         yield return Of<double>(
             heading, ["--min-ok"], "PERCENT",
-            "The share of operations that must succeed, or the run is unknown. Lower it if followers refuse by design. Default: 10.",
+            "The percentage of operations that must succeed, or the verdict is unknown. Lower it if followers reject requests by design. "
+            + "Default: 10.",
             (plan, percent) => plan with { MinOk = percent });
         yield return Of<bool>(
             heading, ["--stop-at-violation"], null,
-            "Check during the run, and end it at the first violation: heal, check and report.",
+            "Check the history during the run. At the first violation, heal the faults, run the final checks and write the report.",
             (plan, stops) => plan with { StopAtViolation = stops });
         yield return Of<double>(
             heading, ["--check-time-limit", "--deadline"], "S",
-            $"Seconds that the checkers may take. Default: {Usual.CheckSeconds}.",
+            $"The time limit for the checkers, in seconds. Default: {Usual.CheckSeconds}.",
             (plan, seconds) => plan with { CheckSeconds = seconds });
         yield return Of<long>(
             heading, ["--check-memory", "--memory"], "BYTES",
-            $"Memory that one search of a checker may use. Default: {Usual.CheckBytes}.",
+            $"The memory limit for one search of a checker. Default: {Usual.CheckBytes}.",
             (plan, bytes) => plan with { CheckBytes = bytes });
     }
 

@@ -15,28 +15,35 @@ public sealed class PointsCommand
     private readonly ImmutableArray<PlanOption> _options = [.. PlanOptions.Create().Where(option => option.Heading is "Cluster" or "Clients" && option.Option.Name != "--bin")];
     private readonly Option<string> _store = CommonOptions.Store();
     private readonly Option<int?> _jobs = CommonOptions.Jobs();
-    private readonly Option<double> _budget = CommonOptions.Budget("Minutes for all strikes. The most promising come first.", 60);
+    private readonly Option<double> _budget = CommonOptions.Budget(
+        "The total time limit in minutes. The most promising crash points are tested first.", 60);
 
     private readonly Option<int> _minCoverage = new("--min-coverage")
     {
         HelpName = "PERCENT",
-        Description = "The share of the strikes that must have run within the budget, or the verdict is unknown. Default: 100.",
+        Description = "The percentage of the crash tests that must have run within the budget, or the verdict is unknown. Default: 100.",
         DefaultValueFactory = _ => 100,
     };
 
-    private readonly Option<long> _seed = new("--seed") { HelpName = "N", Description = "Decides what the clients do. Default: 1.", DefaultValueFactory = _ => 1 };
+    private readonly Option<long> _seed = new("--seed")
+    {
+        HelpName = "N",
+        Description = "The seed for the client workload. Default: 1.",
+        DefaultValueFactory = _ => 1,
+    };
     private readonly Option<string?> _nodeBinary = new("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
-    private readonly Option<bool> _stops = new("--stop-at-violation") { Description = "End at the first strike that shows a violation." };
-    private readonly Option<bool> _list = new("--list") { Description = "Only list the points, and strike none." };
+    private readonly Option<bool> _stops = new("--stop-at-violation") { Description = "Stop at the first violation." };
+    private readonly Option<bool> _list = new("--list") { Description = "List the crash points without testing them." };
 
     public static Command Create()
     {
         var flags = new PointsCommand();
         var command = new DocumentedCommand(
-            "points", "Find out at which points a node flushes, renames, creates and deletes files, and crash it at each of them. After an interruption, run the same command again to resume.")
+            "points", "Find the points at which a node fsyncs, renames, creates or deletes a file, and crash it at each of them. "
+                + "After an interruption, run the same command again to resume.")
         {
-            new Example("raft-torture points", "Strikes every point of the included node."),
-            new Example("raft-torture points --system etcd --budget 10", "Strikes the most promising points of etcd, for ten minutes."),
+            new Example("raft-torture points", "Tests every crash point of the reference node."),
+            new Example("raft-torture points --system etcd --budget 10", "Tests the most promising crash points of etcd for ten minutes."),
             { "Options", flags._budget, flags._minCoverage, flags._jobs, flags._stops, flags._list },
             { "Options", flags._seed, flags._store, flags._nodeBinary },
         };
@@ -62,7 +69,8 @@ public sealed class PointsCommand
                 : throw new PlanException($"--min-coverage {parsed.GetValue(_minCoverage)} is not a percentage: give 0 to 100"),
         };
         WorldSelector.Enter(ResolvedPlan.Resolve(plan, PlanOrigin.CommandLine));
-        using var interrupt = new Interrupt("Stopping after this strike. Run the same command again to resume. Press Ctrl-C again to quit at once.");
+        using var interrupt = new Interrupt(
+            "Stopping after this test. Run the same command again to resume. Press Ctrl-C again to quit at once.");
         var store = parsed.GetRequiredValue(_store);
         var problems = new RunProblems(error);
         var sweep = PointSweep.InStore(store, problems.TestRunOf(plan, store) with { Programs = programs }, output);

@@ -22,14 +22,24 @@ public static class ReplayCommand
             HelpName = "FILE",
             Description = "Write the events of all nodes to a file, in the format of docs/histories/trace-format.md.",
         };
-        var page = new Option<string?>("--out") { HelpName = "FILE", Description = "Make a page that plays the run. Default: replay.html for recordings and lessons, else none." };
-        var scenario = new Option<string?>("--scenario") { HelpName = "NAME", Description = $"Instead of a run: {Lessons} makes a page of lessons on Raft." };
+        var page = new Option<string?>("--out")
+        {
+            HelpName = "FILE",
+            Description = "Write an HTML page that animates the run. Default: replay.html for recordings and lessons, otherwise none.",
+        };
+        var scenario = new Option<string?>("--scenario")
+        {
+            HelpName = "NAME",
+            Description = $"Give {Lessons} instead of a run to write a page of lessons on Raft.",
+        };
         scenario.AcceptOnlyFromAmong(Lessons);
-        var command = new DocumentedCommand("replay", "Repeat a simulated run exactly and print its events, or make a page that plays a recorded run.")
+        var command = new DocumentedCommand("replay",
+            "Repeat a simulated run exactly and print its events, or write an HTML page that animates a recorded run.")
         {
             new Example("raft-torture replay 42", "Repeats the simulated run of seed 42."),
-            new Example("raft-torture replay store/latest --out replay.html", "Makes a page that plays the last run, if its nodes wrote traces (`run --trace`)."),
-            new Example($"raft-torture replay --scenario {Lessons} --out lessons.html", "Makes a page of lessons on Raft."),
+            new Example("raft-torture replay store/latest --out replay.html",
+                "Writes a page that animates the last run, if its nodes wrote traces (`run --trace`)."),
+            new Example($"raft-torture replay --scenario {Lessons} --out lessons.html", "Writes a page of lessons on Raft."),
         };
         run.AddTo(command);
         command.Add("Options", trace, page, scenario);

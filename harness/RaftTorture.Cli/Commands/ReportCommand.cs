@@ -15,7 +15,7 @@ public static class ReportCommand
     {
         var path = new Argument<string>("directory") { HelpName = "DIR", Description = "The directory of a run, or of a campaign." };
         var command = new DocumentedCommand(
-            "report", "Write report.html and the other result files of a recorded run again, or the page of a campaign.")
+            "report", "Regenerate report.html and the other result files of a recorded run, or the report of a campaign.")
         {
             path,
             new Example("raft-torture report store/latest", "Writes the report of the last run."),

@@ -19,19 +19,20 @@ public sealed class RetestCommand
     {
         HelpName = "ID",
         Arity = ArgumentArity.ZeroOrMore,
-        Description = "The findings to replay, also fixed or expected ones. Default: the open ones, and all saved reproducers.",
+        Description =
+            "The ids of the findings to replay, which may be fixed or expected ones. Default: all open findings and saved reproducers.",
     };
 
     private readonly Option<bool> _saves = new("--save")
     {
         Description = "First write a reproducer for each finding, open or fixed, into SYSTEM.reproducers beside the target file. "
-            + "Findings of real-time runs take minutes to replay, so they are saved only if you name them.",
+            + "Findings from real-time tests take minutes to replay, so they are saved only if you name them.",
     };
 
     private readonly Option<int> _budget = new("--budget")
     {
         HelpName = "MIN",
-        Description = $"The most minutes that it may take. Default: {Retest.DefaultMinutes}.",
+        Description = $"The time limit in minutes. Default: {Retest.DefaultMinutes}.",
         DefaultValueFactory = _ => Retest.DefaultMinutes,
     };
 
@@ -39,14 +40,14 @@ public sealed class RetestCommand
     {
         var flags = new RetestCommand();
         var common = flags._options.Campaign;
-        common.Jobs.Description = "At most so many clusters at once. Default: two more than the processors, if memory allows.";
-        common.Trend.Description = "The trend file of the validations. Default: the one in the store.";
-        var command = new DocumentedCommand("retest", "Replay the findings of earlier validations, and say of each whether it is fixed.")
+        common.Jobs.Description = "The maximum number of parallel clusters. Default: the number of CPUs plus two, if memory allows.";
+        common.Trend.Description = "The trend file in which `validate` recorded the findings. Default: the one in the store.";
+        var command = new DocumentedCommand("retest", "Replay the findings of earlier validations, and report whether each one is fixed.")
         {
             flags._options.System,
             flags._ids,
             new Example("raft-torture retest my-raft.yaml", "Replays all open findings and saved reproducers."),
-            new Example("raft-torture retest my-raft.yaml durable-vote --save", "Saves one reproducer for committing, and replays it."),
+            new Example("raft-torture retest my-raft.yaml durable-vote --save", "Saves a reproducer that you can commit, and replays it."),
             { "Options", flags._saves, flags._budget, common.Jobs, common.Store, common.Trend },
         };
         flags._options.AddFlagsOfRun(command);
@@ -71,7 +72,7 @@ public sealed class RetestCommand
 
     private static KnownFinding Find(string id, List<KnownFinding> all) => all.Find(each => each.Signature == id)
         ?? throw new PlanException($"there is no finding '{id}'" + (
-            all.Count == 0 ? ": no validation in this store has had one, and no reproducer is saved"
+            all.Count == 0 ? ": no validation in this store has reported a finding, and no reproducer is saved"
             : NearestName.Of(id, all.ConvertAll(each => each.Signature)) is { } near ? $": did you mean {near}?"
             : $": choose from {string.Join(", ", all.Select(each => each.Signature))}"));
 
@@ -80,7 +81,7 @@ public sealed class RetestCommand
         foreach (var finding in findings.Where(each => !each.IsSaved))
         {
             var line = finding.Method == Method.Run && !areNamed
-                ? $"{finding.Signature} is not saved, because it takes real-time runs. Name it to save it."
+                ? $"{finding.Signature} is not saved, because it needs slow real-time tests. To save it, give its id."
                 : ReproducerFiles.Save(folder, finding) is { } path ? $"Saved {path}"
                 : $"{finding.Signature} is not saved, because {Path.Combine(folder, ReproducerFiles.NameOf(finding))} exists.";
             output.WriteLine(VisibleText.Of(line));
@@ -102,7 +103,8 @@ public sealed class RetestCommand
 
         // A finding of another world belongs to another line of the trend, which a retest in this one cannot close.
         if (history.Where(each => each.IsOpen).Select(each => each.Finding.World).Except(plan.Worlds).FirstOrDefault() is { } world)
-            Failure.Say($"Some findings are of --world {world}. Give that flag to retest them.", parsed.InvocationConfiguration.Error);
+            Failure.Say(
+                $"Some findings were found with --world {world}. Give that flag to retest them.", parsed.InvocationConfiguration.Error);
         history.RemoveAll(each => each.Finding.World != plan.Worlds[0]);
         List<KnownFinding> all = [.. saved.UnionBy(history.Select(each => each.Finding), finding => finding.Signature)];
         if (saves)

@@ -48,23 +48,25 @@ public static class RunCommand
         var nodeImage = new Option<string?>("--node-image")
         {
             HelpName = "NAME",
-            Description = "Only with --world docker: an image of the node, whose entry point takes the node's arguments. Default: made from the node's program.",
+            Description = "Only with --world docker: an image of the node, whose entry point takes the node's arguments. "
+                + "Default: built from the node's binary.",
         };
         var otherNodeImage = new Option<string?>("--other-node-image") { HelpName = "NAME", Description = "Only with --world docker: an image of a second version of the node." };
         var command = new DocumentedCommand("run", "Start a cluster, inject faults on a seeded schedule, and check whether the clients' history is linearizable.")
         {
             new Example("raft-torture run --system my-raft.yaml", "Tests your own system for a minute."),
-            new Example("raft-torture run --mutant Q02 --time-limit 10", "Finds a known bug in the included node."),
-            new Example("raft-torture run --seed 42 --nemesis kill,partition --time-limit 20", "Only kills and partitions, for 20 seconds, on a repeatable schedule."),
+            new Example("raft-torture run --mutant Q02 --time-limit 10", "Finds a known bug in the reference node."),
+            new Example("raft-torture run --seed 42 --nemesis kill,partition --time-limit 20",
+                "Injects only kills and partitions, for 20 seconds, on a repeatable schedule."),
             new Example("raft-torture run --plan store/latest/plan.yaml", "Repeats the last run."),
             new Example(
                 "raft-torture test -w echo --bin ./my-node.py --time-limit 10",
-                "As `test`, and with --bin, it has Maelstrom's defaults, such as no faults and 5 operations per second."),
+                "Uses Maelstrom's defaults, such as no faults and 5 operations per second. They apply to `test` with --bin."),
         };
         command.Aliases.Add(PlanArgumentParser.MaelstromCommand);
         command.Add("Run", testCount, jobs, store, target, noReport);
         flags.AddTo(command);
-        command.Add("Programs of the reference node", nodeBinary, otherNodeBinary, nodeImage, otherNodeImage);
+        command.Add("Binaries of the reference node", nodeBinary, otherNodeBinary, nodeImage, otherNodeImage);
         command.ShowFirst(
             "Common options", "--system", "--world", "--node-count", "--workload", "--nemesis", "--time-limit", "--rate", "--seed",
             "--test-count", "--stop-at-violation", "--plan", "--store");

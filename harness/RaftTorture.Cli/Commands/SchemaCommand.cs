@@ -9,7 +9,7 @@ internal static class SchemaCommand
 {
     public static Command Create()
     {
-        var kind = new Argument<string>("kind") { HelpName = "KIND", Description = "target, plan, campaign, or results." };
+        var kind = new Argument<string>("kind") { HelpName = "KIND", Description = "The kind of file: target, plan, campaign or results." };
         kind.AcceptOnlyFromAmong("target", "plan", "campaign", "results");
         var command = new DocumentedCommand("schema", "Print the JSON Schema of a kind of file, for completion in editors.")
         {

@@ -22,16 +22,17 @@ public static class ShrinkCommand
     {
         var run = new SimulatedRunArgument();
         run.Name.HelpName = "SEED|PLAN-FILE|RUN-DIRECTORY";
-        run.Name.Description += " Or the directory of a real run.";
+        run.Name.Description += " You can also give the directory of a real run.";
         var target = new Option<string?>("--out")
         {
             HelpName = "FILE",
             Description = "The plan file to write. Default: shrunk-SEED.yaml, shrunk-SEED-MUTANT.yaml, or shrunk.yaml in a run directory.",
         };
-        var budget = CommonOptions.Budget("Minutes for all runs. The same command again resumes.", RunShrinker.DefaultBudget.TotalMinutes);
+        var budget = CommonOptions.Budget(
+            "The total time limit in minutes. Run the same command again to resume.", RunShrinker.DefaultBudget.TotalMinutes);
         var jobs = CommonOptions.Jobs();
         var command = new DocumentedCommand(
-            "shrink", "Remove everything from a run that its finding does not need, and write a plan that repeats the rest.")
+            "shrink", "Shrink a failing run to what its finding needs, and write a plan that reproduces it.")
         {
             new Example("raft-torture shrink store/latest", "Replays fewer and fewer faults of the last run, for up to 15 minutes."),
             new Example("raft-torture shrink 1 --mutant C01", "Shrinks the simulated run of seed 1 with a mutant that commits too early."),
@@ -67,7 +68,7 @@ public static class ShrinkCommand
         }
 
         if (failed.Plan.Traits().IsStepped)
-            throw new PlanException("`rules` and `fuzz` leave nothing to remove: their report has the shortest story of each finding");
+            throw new PlanException("`rules` and `fuzz` leave nothing to remove: their report has the shortest timeline of each finding");
         var trials = new ShrinkTrials(failed, folder, OwnProgram.Command(), JobPool.For(failed.Plan.World, jobs, error.WriteLine));
         var shrinker = new RunShrinker(failed, trials, error.WriteLine);
         output.WriteLine(VisibleText.Of(failed.Verdict.Summary));

@@ -13,9 +13,13 @@ public static class SimCommand
     public static Command Create()
     {
         var seed = CommonOptions.FirstSeed();
-        var count = CommonOptions.AtLeastOne("--test-count", "The number of seeds, on all cores.", 1, "runs nothing");
+        var count = CommonOptions.AtLeastOne("--test-count", "The number of seeds to run. All CPUs are used.", 1, "runs nothing");
         var exploresNew = CommonOptions.Guided();
-        var points = new Option<bool>("--points") { Description = "Strike nodes at every write, flush, rename and message of three short runs. --test-count then limits the strikes. Default: all." };
+        var points = new Option<bool>("--points")
+        {
+            Description = "Inject a fault at every write, fsync, rename and message of three short runs. "
+                + "--test-count then limits the number of faults. Default: all.",
+        };
         var mutant = MutantOptions.One("correct nodes");
         var coverage = new Option<bool>("--coverage") { Description = "Also print which limits and rare branches were reached." };
         var verbose = new Option<bool>("--verbose", "-v") { Description = "For one seed, also print its settings, its faults, and the steps before the finding." };
@@ -24,7 +28,7 @@ public static class SimCommand
             new Example("raft-torture sim --seed 42", "Simulates one cluster, and prints its finding."),
             new Example("raft-torture sim --test-count 1000", "Simulates 1000 clusters, and prints the findings."),
             new Example("raft-torture sim --test-count 1000 --explore-new", "Does the same with a coverage-guided search."),
-            new Example("raft-torture sim --points", "Strikes the nodes of a cluster at every point of their work."),
+            new Example("raft-torture sim --points", "Injects a fault at every disk call and message of a cluster."),
             { "Options", seed, count, exploresNew, points, mutant, coverage, verbose },
         };
         command.Validators.Add(result =>

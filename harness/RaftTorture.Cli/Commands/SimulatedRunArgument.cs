@@ -18,7 +18,7 @@ internal sealed class SimulatedRunArgument
     private readonly Option<string?> _strike = new("--strike")
     {
         HelpName = "TEXT",
-        Description = "A strike that `sim --points` printed for this seed.",
+        Description = "A fault that `sim --points` printed for this seed.",
     };
     private readonly Option<string?> _mutant = MutantOptions.One("the one in the plan, or correct nodes");
 

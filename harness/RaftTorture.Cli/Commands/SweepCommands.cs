@@ -16,31 +16,34 @@ public static class SweepCommands
     public static Command CreateRules()
     {
         var command = new DocumentedCommand(
-            "rules", "Test each rule of the Raft paper on an unchanged binary, by moving its cluster one step at a time.")
+            "rules", "Test an unmodified binary against the rules of the Raft paper. Each rule has a scenario that runs in lockstep: "
+                + "the harness controls every message and clock.")
         {
             new Example("raft-torture rules my-raft.yaml", "Tests all rules, within five minutes."),
-            new Example("raft-torture rules --mutant E01 --rule durable-vote", "Shows a vote that the included node forgets."),
+            new Example("raft-torture rules --mutant E01 --rule durable-vote", "Finds the bug in a mutant that does not persist its vote."),
         };
         return Complete(
-            command, "Decides the values that clients write.", plan => plan,
-            ("--rule", null), ("--trial", null), ("--time-limit", "Seconds for all trials. Default: 290."),
-            ("--node-count", "The most nodes that a scenario may have. Most need 3. Default: 5."));
+            command, "The seed for the values that clients write.", plan => plan,
+            ("--rule", null), ("--trial", null), ("--time-limit", "The total time limit in seconds. Default: 290."),
+            ("--node-count", "The maximum cluster size. Most scenarios need 3 nodes. Default: 5."));
     }
 
     public static Command CreateFuzz()
     {
         var command = new DocumentedCommand(
-            "fuzz", "Inject faults at the steps of snapshots, restarts and changes of members, as many as the time allows.")
+            "fuzz", "Inject faults at each step of activities such as snapshots, restarts and membership changes, "
+                + "for as long as the time limit allows.")
         {
             new Example("raft-torture fuzz my-raft.yaml", "Searches for three minutes."),
-            new Example("raft-torture fuzz --mutant S03 --activity install-snapshot", "Shows a bug of the included node."),
+            new Example("raft-torture fuzz --mutant S03 --activity install-snapshot",
+                "Finds the snapshot bug in a mutant of the reference node."),
         };
         return Complete(
-            command, "Decides the order of steps, and the episodes that are drawn.",
+            command, "The seed for the order of the tests and for the random fault sequences.",
             plan => plan.IsFuzz ? plan : plan with { Activities = [Activity.Any] },
-            ("--activity", $"The activities to fuzz, with commas: {string.Join(", ", Activity.Names)}. Default: all."),
-            ("--episode", $"Run only this episode, and keep its files: '{Episode.Example}'. Repeatable."),
-            ("--time-limit", "Seconds for all trials. Default: 175."));
+            ("--activity", $"The activities to fuzz, separated by commas: {string.Join(", ", Activity.Names)}. Default: all."),
+            ("--episode", $"Run only this episode (one activity with its faults), and keep its files: '{Episode.Example}'. Repeatable."),
+            ("--time-limit", "The total time limit in seconds. Default: 175."));
     }
 
     /// <summary>Adds the options that both commands have, and the action.</summary>
@@ -53,12 +56,12 @@ public static class SweepCommands
         [
             .. own, ("--system", "The same as SYSTEM."), ("--system-option", null), ("--nodes", null), ("--node-arg", null),
             ("--mutant", null), ("--snapshot-threshold", null), ("--liveness-limit", null),
-            ("--stop-at-violation", "End at the first finding."),
+            ("--stop-at-violation", "Stop at the first finding."),
         ];
         PlanOption[] options = [.. PlanOptions.Create().Where(option => flags.Any(each => each.Flag == option.Option.Name))];
         var seed = new Option<long?>("--seed") { HelpName = "N", Description = $"{seedDescription} Default: 1." };
         var (store, jobs) = (CommonOptions.Store(), CommonOptions.Jobs());
-        jobs.Description = "At most so many trials at once. Default: two more than the processors, if memory allows.";
+        jobs.Description = "The maximum number of parallel clusters. Default: the number of CPUs plus two, if memory allows.";
         var nodeBinary = new Option<string?>("--node-binary") { HelpName = "PATH", Description = "Another build of the reference node." };
         var system = AddSystemArgument(command);
         command.Add("Options", flags.Select(each => Find(each.Flag)));
@@ -96,8 +99,8 @@ public static class SweepCommands
         {
             HelpName = "SYSTEM",
             Arity = ArgumentArity.ZeroOrOne,
-            Description = $"A target file, or a shipped system: {string.Join(", ", SystemCatalog.Names)}. "
-                + $"NAME@VERSION or NAME@/path/to/program chooses its program. Default: {Plan.ReferenceSystem}.",
+            Description = $"A target file, or a built-in system: {string.Join(", ", SystemCatalog.Names)}. "
+                + $"NAME@VERSION or NAME@/path/to/program selects the binary. Default: {Plan.ReferenceSystem}.",
         };
         command.Add(system);
         command.Validators.Add(result =>

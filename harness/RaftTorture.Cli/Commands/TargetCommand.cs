@@ -18,7 +18,8 @@ namespace RaftTorture.Cli.Commands;
 public static class TargetCommand
 {
     public static Command Create() =>
-        new DocumentedCommand("target", "Describe your own Raft in a file, and test the description.") { New(), Check(), List() };
+        new DocumentedCommand("target",
+            "Create and check a target file, which describes your Raft to the harness.") { New(), Check(), List() };
 
     private static DocumentedCommand New()
     {
@@ -26,18 +27,18 @@ public static class TargetCommand
         var from = new Option<string?>("--from")
         {
             HelpName = "NAME",
-            Description = $"Copy a shipped target file, and the files that belong to it: {string.Join(", ", TargetSkeleton.Systems)}.",
+            Description = $"Copy a built-in target file, and the files that belong to it: {string.Join(", ", TargetSkeleton.Systems)}.",
         };
         var compose = new Option<string?>("--compose")
         {
             HelpName = "FILE",
-            Description = "Start from a Compose file: its services are the cluster. With --from, they run that system.",
+            Description = "Start from a Compose file whose services are the nodes. Add --from if they run a built-in system.",
         };
         var command = new DocumentedCommand("new", "Write a target file to start from, and its schema for editors.")
         {
             path,
             new Example("raft-torture target new my-raft.yaml", "Writes my-raft.yaml, with comments that explain every field."),
-            new Example("raft-torture target new my-nats.yaml --from nats", "Copies the description of NATS."),
+            new Example("raft-torture target new my-nats.yaml --from nats", "Copies the target file for NATS."),
             new Example("raft-torture target new --compose compose.yaml", "Describes the cluster of a Compose file."),
             { "Options", from, compose },
         };
@@ -85,7 +86,7 @@ public static class TargetCommand
 
     private static DocumentedCommand List()
     {
-        var command = new DocumentedCommand("list", "List the systems that --system knows by name, and what is installed of them.")
+        var command = new DocumentedCommand("list", "List the built-in systems, and show which are installed.")
         {
             new Example("raft-torture target list", "Prints each system with its version, or with the command that installs it."),
         };
@@ -119,7 +120,10 @@ public static class TargetCommand
 
     private static DocumentedCommand Check()
     {
-        var path = new Argument<string>("file") { Description = $"A target file, or an included system: {string.Join(", ", SystemCatalog.Names)}." };
+        var path = new Argument<string>("file")
+        {
+            Description = $"A target file, or a built-in system: {string.Join(", ", SystemCatalog.Names)}.",
+        };
         var world = new Option<string?>("--world")
         {
             HelpName = "NAME",
@@ -173,12 +177,12 @@ public static class TargetCommand
                 + (plan.Traits().HasRemoteHosts ? $" --nodes {RepeatCommand.Quoted(string.Join(',', plan.Nodes))}" : "");
             var isDefaultWorld = plan.World == (template.System is { NeedsImages: true } ? WorldCatalog.Docker : WorldCatalog.Netns);
             var next = isDefaultWorld ? $"{OwnProgram.Name} validate {RepeatCommand.Quoted(plan.System)}" : run;
-            var things = $"{wrong} {(wrong == 1 ? "thing is" : "things are")} wrong.";
+            var things = $"{wrong} {(wrong == 1 ? "check" : "checks")} failed.";
             output.WriteLine(
-                isRight ? $"The description is right. Test the system with `{next}`."
+                isRight ? $"The target file works. Test the system with `{next}`."
                 : check.HasProposal ? $"Paste that into {plan.System}, and check it again."
                 : check.WrongSteps.All(step => step.Meaning > StepMeaning.Doubt)
-                    ? $"{things} The description works, so that is most likely a bug of the system. Test the rest with `{next}`."
+                    ? $"{things} The target file works, so this is most likely a bug in the system. Test the rest with `{next}`."
                 : $"{things} Correct {plan.System}, or the system.");
             return isRight ? Validity.Valid : Validity.Invalid;
         }
@@ -187,7 +191,7 @@ public static class TargetCommand
             if (isRight)
                 Directory.Delete(directory.Value.Path, recursive: true);
             else if (directory.IsValueCreated)
-                output.WriteLine($"The logs of the nodes are in {Path.Combine(check.FailedRun ?? directory.Value.Path, "nodes")}.");
+                output.WriteLine($"The node logs are in {Path.Combine(check.FailedRun ?? directory.Value.Path, "nodes")}.");
         }
     }
 }

@@ -18,38 +18,38 @@ public sealed class ValidateCommand
     private readonly Option<int> _budget = new("--budget")
     {
         HelpName = "MIN",
-        Description = $"Minutes for everything. From {Validation.MinutesForPoints} minutes on, it also crashes nodes at each flush. "
-            + $"Default: {Validation.DefaultMinutes}.",
+        Description = $"The total time limit in minutes. With {Validation.MinutesForPoints} or more, "
+            + $"nodes are also crashed at each fsync (x86-64 only). Default: {Validation.DefaultMinutes}.",
         DefaultValueFactory = _ => Validation.DefaultMinutes,
     };
 
     private readonly Option<long?> _seed = new("--seed")
     {
         HelpName = "N",
-        Description = "The first seed. Default: the next after the last validation, whose findings are then tried again.",
+        Description = "The first seed. Default: continue after the last validation's seeds, and retest its findings.",
     };
 
-    private readonly Option<bool> _stops = new(Validation.StopFlag) { Description = "End at the first finding." };
+    private readonly Option<bool> _stops = new(Validation.StopFlag) { Description = "Stop at the first finding." };
     private readonly ValidationOptions _options = new();
 
     public static Command Create()
     {
         var flags = new ValidateCommand();
         var common = flags._options.Campaign;
-        common.Jobs.Description = "At most so many methods at once, and so many clusters within rules or fuzz. "
-            + "Default: one of these two, beside a run in real time for every two processors, if memory allows.";
+        common.Jobs.Description = "The maximum number of parallel jobs, and of clusters within `rules` or `fuzz`. "
+            + "Default: one `rules` or `fuzz` job, plus one real-time test per two CPUs, if memory allows.";
         var command = new DocumentedCommand(
             "validate",
-            "Test a Raft against the rules of the paper and under faults, and give one answer. "
-            + "After an interruption, the same command resumes.")
+            "Test a Raft implementation against the rules of the paper and under faults, and write one report. After an interruption, "
+            + "run the same command again to resume.")
         {
             flags._options.System,
             new Example("raft-torture validate my-raft.yaml", "Tests your own system for ten minutes."),
-            new Example("raft-torture validate etcd --budget 240", "Tests etcd for four hours; as root also with power cuts."),
+            new Example("raft-torture validate etcd --budget 240", "Tests etcd for four hours. As root, it also simulates power cuts."),
             { "Options", flags._budget, flags._stops, flags._seed, common.Jobs, common.Store },
         };
         flags._options.AddFlagsOfRun(command);
-        command.Add("As a campaign", common.Out, common.Trend, common.Part, common.DefersVerdict);
+        command.Add("Results and sharding", common.Out, common.Trend, common.Part, common.DefersVerdict);
         command.SetAction(flags.RunAsync);
         return command;
     }
