@@ -63,7 +63,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     /// <returns>The parts of the run's verdict that only the trial knows.</returns>
     public IEnumerable<Verdict> Finish(string clockMethod, params string[] obstacles)
     {
-        var (c, result) = (Conductor, Situation ?? NotSetUp($"the trial ended while it waited for {Conductor.Awaited}"));
+        var (c, result) = (Conductor, Situation ?? NotSetUp($"the test ended while it waited for {Conductor.Awaited}"));
         if (!c.IsCalibrated && cluster.Nodes.UsesIoUring)
             result = result with { Summary = $"the nodes use io_uring, whose timers stay in real time: {result.Summary}" };
         var abandoned = new Ledger(CheckOutcomes.Select(outcome => new LedgerEntry("", outcome))).AbandonedChecks.FirstOrDefault();
@@ -103,7 +103,8 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
                 Conductor.WhyUnresolved = "after the fault at the first start, the cluster did not commit with exactly a majority";
             measured?.Invoke(Conductor.Habits);
             Play();
-            _finding = new Verdict(LivenessVerdict.Name, Validity.Valid, "the cluster served again when all traffic was delivered");
+            _finding = new Verdict(LivenessVerdict.Name, Validity.Valid,
+                "the cluster accepted requests again once all traffic was delivered");
         }
         catch (FindingException finding)
         {
@@ -139,7 +140,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 
     /// <summary>Scenarios lose messages by ending connections, so a system that does not connect again fails whatever the rule.</summary>
     protected string WithConnections(string failure) =>
-        Conductor.NeverReconnected ? $"no node connected again after a connection had ended: {failure}" : failure;
+        Conductor.NeverReconnected ? $"no node reconnected after a connection was closed: {failure}" : failure;
 
     private void StartAll()
     {
@@ -174,7 +175,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         KeyValuePair<string, string>[] facts = finding.Symptom is { } symptom ? [new(Symptoms.Fact, symptom)] : [];
         if (finding.Check != LivenessVerdict.Name)
         {
-            Situation = HasBegun ? new(IsSetUp: true, "built") : NotSetUp("a finding came first");
+            Situation = HasBegun ? new(IsSetUp: true, "built") : NotSetUp("the test ended early with a finding");
             _finding = new Verdict(finding.Check, Validity.Invalid, finding.Message) { Facts = facts };
             return;
         }

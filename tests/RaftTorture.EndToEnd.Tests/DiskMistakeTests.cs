@@ -24,10 +24,10 @@ public class DiskMistakeTests : SweepFixture
             TortureRun.StartRules([], "--system", TinyRaft((right, wrong)), "--rule", "durable-entry", "--trial", $"{trial}"), 1, story);
 
     [TestCase("self.file.truncate(whole)", "pass", "catch-up/behind: torn-head at disk 1", "a write to 'raft.jsonl' is torn")]
-    [TestCase(Open, "open(self.path, 'ab', 0)", "catch-up/behind: short-write at disk 1", "stores only its first pages")]
+    [TestCase(Open, "open(self.path, 'ab', 0)", "catch-up/behind: short-write at disk 1", "writes only its first pages")]
     [TestCase("os._exit(1)", "pass", "catch-up/behind: disk-error at disk 1", "fails with EIO")]
     [TestCase("os.fdatasync(self.file)", "pass", "recovery/killed: power-cut at end", "a write to 'raft.jsonl' was not flushed")]
-    [TestCase("whole = 0", WriteId, "recovery/first-start: disk-full at disk 1", "calls write on 'id', which meets a full disk")]
+    [TestCase("whole = 0", WriteId, "recovery/first-start: disk-full at disk 1", "calls write on 'id', which fails with ENOSPC")]
     public Task A_mistake_fails_an_episode_and_the_story_names_the_call(string right, string wrong, string episode, string story) =>
         AssertAsync(TortureRun.StartFuzz([], "--system", TinyRaft((right, wrong)), "--episode", episode), 1, story);
 

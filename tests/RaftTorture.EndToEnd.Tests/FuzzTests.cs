@@ -22,7 +22,7 @@ public class FuzzTests : SweepFixture
         var episode = Fact(run, id, "episode");
         Assert.That(episode, Does.Match(@"^catch-up/behind( \w+=\S+)? crash=kill(: [^,]+)?$"));
         Assert.That(Fact(run, id, "repeat"), Does.Contain($"--episode '{episode}'"));
-        Assert.That(output, Does.Contain("does not start again").And.Contain("AssertionError: old <data>").And.Contain("after a restart"));
+        Assert.That(output, Does.Contain("fails to restart").And.Contain("AssertionError: old <data>").And.Contain("after a restart"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "report.html")), Does.Contain("old &lt;data&gt;"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain($"fails: {episode}"));
         var kept = Directory.GetDirectories(Path.Combine(run.RunDirectory, "trials"));
@@ -65,7 +65,7 @@ public class FuzzTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.Zero, output + error);
-        Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (disk 1)").And.Contain("is killed, and starts again"));
+        Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (disk 1)").And.Contain("is killed and restarts"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }
 

@@ -71,7 +71,7 @@ internal sealed class EpisodeTableTests
         var (verdict, _, story) = Play(Operated with { HaltsAfterDiskError = halts }, $"{activity}: {accident} at disk 1", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
-        Assert.That(story, Has.Some.Contains("calls fsync on 'log'").And.Some.EndsWith(halts ? " runs on." : " ends."));
+        Assert.That(story, Has.Some.Contains("calls fsync on 'log'").And.Some.EndsWith(halts ? " keeps running." : " exits."));
     }
 
     [TestCase("recovery/first-start")]
@@ -287,7 +287,7 @@ internal sealed class EpisodeTableTests
         var blind = Operated with { ReportsApplied = false, HasDigests = false };
 
         Assert.That(Play(blind, episode).Verdict.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(Play(blind.With("S13"), episode, blind).Story, Has.None.Contains("asked for the keys"));
+        Assert.That(Play(blind.With("S13"), episode, blind).Story, Has.None.Contains("reads the keys"));
         Assert.That(Play(blind.With("S13"), episode, blind).Verdict.Validity, Is.EqualTo(Validity.Invalid));
     }
 

@@ -145,7 +145,7 @@ internal sealed class LastingAccidentTests
         var (verdict, _, _) = Play(system, "catch-up/behind: hold-both at message 1", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(verdict.Summary, Does.Contain("with all traffic delivered but that between"));
+        Assert.That(verdict.Summary, Does.Contain("with all traffic delivered except between"));
         Assert.That(Play(system, "catch-up/behind: cut-off at message 1", Operated).Verdict.Validity, Is.EqualTo(Validity.Valid));
     }
 
@@ -272,7 +272,7 @@ internal sealed class LastingAccidentTests
 
         c.TryAwaitService(c.All[..2], change: new(IsListed: () => false, Completes: () => c.All[0].IsAway = false));
 
-        Assert.That(c.WhyUnresolved, Does.EndWith("they served after all nodes had been connected"));
+        Assert.That(c.WhyUnresolved, Does.EndWith("they accepted writes once all nodes were reconnected"));
     }
 
     private static IEnumerable<string?> Skipped(MemorySystem system, string episode) =>

@@ -149,7 +149,7 @@ internal sealed class RuleTableTests
         var outcome = Test("durable-vote", Plain.With("E04"));
 
         Assert.That(outcome.State, Is.EqualTo(RuleState.FailedEarlier));
-        Assert.That(outcome.Why, Does.StartWith("also without the restart: ").And.Contain("both lead term"));
+        Assert.That(outcome.Why, Does.StartWith("it also fails without the restart: ").And.Contain("both lead term"));
     }
 
     [Test]
@@ -190,13 +190,13 @@ internal sealed class RuleTableTests
         Assert.That(outcomes.Where(each => each.Name == "previous-entry").Select(each => each.State), Is.All.EqualTo(RuleState.Held));
     }
 
-    [TestCase("durable-vote", RuleState.Held, "A kill stood in for the power cut")]
+    [TestCase("durable-vote", RuleState.Held, "The power cut was replaced by kill -9")]
     [TestCase("durable-entry", RuleState.Untestable, "needs a power cut")]
     public void Without_power_cuts_the_row_says_what_is_untested(string rule, RuleState state, string why) =>
         AssertOutcome(Test(rule, Plain with { CanCutPower = false }), state, why);
 
     [TestCase("deposed-read", "needs a pause")]
-    [TestCase("durable-entry", "needs a hanging fsync")]
+    [TestCase("durable-entry", "needs a stalled fsync")]
     public void A_move_that_the_machine_cannot_make_leaves_its_rule_not_tested(string rule, string why) =>
         AssertOutcome(Test(rule, Plain with { OwnsClocks = false }), RuleState.Untestable, why);
 
@@ -239,11 +239,11 @@ internal sealed class RuleTableTests
         var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new Habits(), verdicts.Add);
 
         Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(2), Is.EqualTo([true, false]));
-        AssertOutcome(outcome, RuleState.Held, "A kill stood in");
+        AssertOutcome(outcome, RuleState.Held, "replaced by kill -9");
     }
 
-    [TestCase(false, true, "not seen: it happened")]
-    [TestCase(true, false, "the control failed")]
+    [TestCase(false, true, "the test could not confirm that it happened")]
+    [TestCase(true, false, "the control test could not confirm")]
     [TestCase(true, null, "no observation, or no control")]
     [TestCase(null, true, "no observation, or no control")]
     public void A_rule_is_not_held_without_its_observation_and_its_control(bool? isSeen, bool? succeeds, string why)
@@ -271,7 +271,7 @@ internal sealed class RuleTableTests
             tally.Add(choice, choice.Number % 2 == 0 ? new(RuleState.Held, "seen") : new(RuleState.NotTested, "n2 did not win"));
         }
 
-        AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. Held: a shorter log");
+        AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. Passed: a shorter log");
     }
 
     [TestCase(false, 60)]

@@ -232,7 +232,7 @@ public class LikelyCauseTests
     {
         var cause = TwoLeaders().Diagnosed().Incidents[0].Cause!;
 
-        Assert.That(cause.Rule, Is.EqualTo("A node votes once a term (§5.2)."));
+        Assert.That(cause.Rule, Is.EqualTo("A node votes at most once per term (§5.2)."));
         Assert.That(cause.Command, Does.EndWith(" rules --seed 1 --system my-raft.yaml --rule one-vote"));
     }
 

@@ -123,7 +123,8 @@ internal static class Calibration
         }
 
         return Groups(needed).FirstOrDefault(group => !CommitsWith(group)) is { } group
-            ? (new($"{leader} did not commit a write with {Names(group)}, which makes {Share(group)}", IsTooSmall: false), false)
+            ? (new($"{leader} did not commit a write with {Names(group)}, although together they are {Share(group)}",
+                IsTooSmall: false), false)
             : (null, true);
 
         string Share(Member[] reached) => $"{reached.Length + 1} of {c.All.Length} nodes";
@@ -218,7 +219,7 @@ internal static class Calibration
     {
         var leader = c.Stabilize();
         Member[] pair = [leader, c.Others(leader)[0]];
-        c.Awaited = $"{Names(pair)} to connect again";
+        c.Awaited = $"{Names(pair)} to reconnect";
         c.EqualizeLogs(leader);
         Func<int>[] largest = [pair[0].LargestFrom(pair[1]), pair[1].LargestFrom(pair[0])];
         for (var round = 0; round < 2; round++)

@@ -105,8 +105,8 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
             return null;
         var when = $"after {(leader.ClockNs - startNs) / 1e6:0} ms in which all traffic was delivered";
         return c.HasTerms && c.Others(leader).All(node => node.Term < leader.Term)
-            ? $"the leader keeps campaigning: {leader} led term {term}, and began term {leader.Term} itself, {when}"
-            : $"the leader keeps changing: {leader} lost its role {when}";
+            ? $"the leader keeps campaigning: {leader} led term {term}, and started an election for term {leader.Term}, {when}"
+            : $"the leader keeps changing: {leader} stepped down {when}";
     }
 
     private static string? WrongTermsOf(ElectionMeasurement[] elections) =>
@@ -132,7 +132,7 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         while (!(c.Abilities.ReportsLeader ? c.Flow(rest, IsElected) : write.IsOkAt(rest)))
             deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off", IsElected);
         var hasTerms = Successor()?.Term is { } next && next > term && rest.Count(node => node.Term == next) > c.All.Length / 2;
-        var wrong = $"'term' of 'leader' is not the current term: when {Successor()} was elected after term {term}, "
+        var wrong = $"'term' under 'leader' is not the current term: when {Successor()} was elected after term {term}, "
             + string.Join(", ", rest.Select(node => $"{node} reported {node.Term}"));
         return new(newTermNs ?? deadline.TickedNs, hasTerms ? null : wrong, isPrompt);
 

@@ -153,11 +153,11 @@ internal sealed record Habits
     public string Times => string.Join(", ", new[]
     {
         $"heartbeat {HeartbeatNs / 1e6:0} ms",
-        $"election {ElectionNs / 1e6:0} ms",
+        $"election timeout {ElectionNs / 1e6:0} ms",
         ReactionNs > 0 ? $"{ReactionNs / 1e6:0} ms to act on a message" : null,
         ApplyNs > 0 ? $"{ApplyNs / 1e6:0} ms to answer a write" : null,
         StepDownNs is { } ns ? $"a leader without a majority steps down after {ns / 1e6:0} ms" : null,
-        ReconnectNs > ElectionNs ? $"{ReconnectNs / 1e6:0} ms to connect again (if that were less, more rules could be tested)" : null,
+        ReconnectNs > ElectionNs ? $"{ReconnectNs / 1e6:0} ms to reconnect (a shorter delay would let more rules be tested)" : null,
         StatusLagNs > 0 ? $"a status that is up to {StatusLagNs / 1e6:0} ms old" : null,
         HasPreVotes ? "pre-votes" : null,
     }.OfType<string>());

@@ -67,6 +67,6 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
             return null;
         c.Habits = c.Habits with { AppliedOnlyRises = false };
         c.Checks.Waive(Waivers.AppliedDips);
-        return $"the applied index in the status of {node} dips for a moment, so it cannot show that it falls";
+        return $"the applied index in the status of {node} dips for a moment, so a real decrease cannot be detected";
     }
 }

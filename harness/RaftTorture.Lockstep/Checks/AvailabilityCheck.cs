@@ -47,7 +47,7 @@ internal static class AvailabilityCheck
             return;
         c.Links.AreKept = true;
         if (c.LetGo())
-            c.Say($"All is healed but the link between {Member.Names(ends)}.");
+            c.Say($"All faults are healed, except on the link between {Member.Names(ends)}.");
         var nodes = needsAll ? c.All : c.Others(ends.MinBy(node => (node.Leads, node.Term))!);
         if (c.TryAwaitService(nodes) is { } leader)
             c.Say($"Time passes for {Member.Names(nodes)}, and {leader} acknowledges a write.");

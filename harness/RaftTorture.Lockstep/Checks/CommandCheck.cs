@@ -38,6 +38,6 @@ internal static class CommandCheck
 
         c.Checks.Complete(Definition);
         if (command == Commands.Transfer)
-            c.Say($"The leader hands over, and {c.AwaitService(c.All)} acknowledges a write.");
+            c.Say($"Leadership is transferred, and {c.AwaitService(c.All)} acknowledges a write.");
     }
 }

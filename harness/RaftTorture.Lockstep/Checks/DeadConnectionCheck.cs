@@ -32,7 +32,7 @@ internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
         var (ends, waitedNs) = (c.Links.Ends, 0L);
         c.Links.AreKept = true;
         if (c.LetGo())
-            c.Say($"All is healed but the link between {Member.Names(ends)}.");
+            c.Say($"All faults are healed, except on the link between {Member.Names(ends)}.");
         for (; Behind() is not null && waitedNs < c.StallLimitNs; waitedNs += c.Habits.ElectionNs)
         {
             c.Links.FireTcpTimeouts();

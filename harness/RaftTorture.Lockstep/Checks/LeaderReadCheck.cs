@@ -12,8 +12,8 @@ internal static class LeaderReadCheck
     /// <returns>Null, or what could not be done.</returns>
     public static string? Read(Conductor c, Member[] readers, bool areDigestsEnough)
     {
-        c.Say(readers is [var only] ? $"{only} is asked for the keys."
-            : "Each node is made the leader in turn, and is asked for the keys.");
+        c.Say(readers is [var only] ? $"A client reads the keys from {only}."
+            : "Each node is made the leader in turn, and a client reads the keys from it.");
         string? firstGap = null;
         foreach (var (index, node) in readers.Index())
         {

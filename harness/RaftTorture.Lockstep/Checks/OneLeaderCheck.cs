@@ -32,7 +32,7 @@ internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
             c.Tick(node, heartbeatNs);
         if (ledNs > (2 * heartbeatNs) + habits.StatusLagNs && node.Term == term)
             return null;
-        var problem = $"the role or the term in the status of {node} lags, so it cannot show who leads a term";
+        var problem = $"the role or the term in the status of {node} lags, so the leader of a term cannot be determined";
         c.Habits = habits with { HasTerms = false, StatusLagNs = 0, TermProblem = problem };
         c.Checks.Waive(Waivers.RoleLags);
         return problem;

@@ -97,7 +97,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
             return;
         }
 
-        var message = $"{lost.Leader} reported that its transfer to {lost.Successor} had succeeded, but {lost.Outcome}. "
+        var message = $"{lost.Leader} reported that its leadership transfer to {lost.Successor} had succeeded, but {lost.Outcome}. "
             + "Until then no message was lost, and no node had restarted";
         throw new FindingException(LivenessVerdict.Name, message) { Symptom = Symptoms.FalseTransfer };
     }

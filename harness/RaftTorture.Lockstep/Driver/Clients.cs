@@ -138,7 +138,7 @@ internal sealed class Clients(Conductor conductor, long seed)
         {
             _open.Remove(request);
             LastError = request is { IsOk: true } or { Completion: Completion.Fail { Error: HistoryEvent.CasMiss } } ? ""
-                : $"; the last answer was an error of {request.Node} to a {request.Operation.F}{ErrorOf(request)}";
+                : $"; the last response was an error from {request.Node} for a {request.Operation.F}{ErrorOf(request)}";
             var text = $"{Describe(request.Operation)}: {AnswerOf(request)}";
             Cluster.Record(new LockstepMove(MoveKind.Answer, request.Node) { Text = text });
             conductor.Checks.Publish(new ClusterEvent.RequestAnswered(request));

@@ -41,7 +41,7 @@ internal static class CommandMoves
     public static bool ChoosesSuccessor(Conductor c)
     {
         const int transfers = 10;
-        c.Say($"As a control, the leaders are asked for {transfers} undisturbed transfers.");
+        c.Say($"As a control, {transfers} leadership transfers are requested without faults.");
         return Enumerable.Range(0, transfers).All(attempt =>
         {
             var leader = c.Stabilize();

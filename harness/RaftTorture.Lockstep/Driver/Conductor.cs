@@ -321,7 +321,7 @@ internal sealed class Conductor
     /// <param name="hold">Which calls wait.</param>
     public void HoldFlushes(Member node, DiskHold hold = DiskHold.Flushes)
     {
-        NotBuiltException.Need(Abilities.OwnsClocks, "a hanging fsync, but this machine cannot trace the nodes");
+        NotBuiltException.Need(Abilities.OwnsClocks, "a stalled fsync, but this machine cannot trace the nodes");
         Cluster.Record(new LockstepMove(MoveKind.HoldFlushes, node.Name));
         _hanging.Add(node);
         Step(() => Cluster.Nodes.HoldDisk(node.Name, hold));
@@ -368,7 +368,7 @@ internal sealed class Conductor
     {
         var (stop, how) = End(node, tail);
         var failure = stop.Failure ?? Cluster.Start(node.Name, () => TickWhileStarting(node, talkers), watch: null);
-        Say($"{node} {how}, and {(failure is null ? "starts again" : "does not start again")}.{stop.SentenceOfLosses}");
+        Say($"{node} {how} and {(failure is null ? "restarts" : "fails to restart")}.{stop.SentenceOfLosses}");
         RequireStarted(node, failure);
         return stop;
     }
@@ -386,7 +386,7 @@ internal sealed class Conductor
     {
         var failure = Cluster.Start(node.Name, () => TickWhileStarting(node, []), watch);
         if (failure is not null)
-            Say($"{node} does not start again.");
+            Say($"{node} fails to restart.");
         RequireStarted(node, failure);
     }
 
@@ -402,7 +402,7 @@ internal sealed class Conductor
         StopHanging(node);
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
         Lose([.. Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
-        Say($"{node} is shut down, and its disk is emptied.");
+        Say($"{node} is shut down, and its disk is wiped.");
     }
 
     /// <summary>Starts a wiped node as a new member.</summary>
@@ -514,7 +514,7 @@ internal sealed class Conductor
         Crashes |= HasCutPower ? TriggerClass.PowerCut : TriggerClass.Restart;
         tail = WorstCrash < CrashLimit.Any && tail != PowerTail.Metadata ? PowerTail.Lost : tail;
         var how = HasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
-        Awaited = $"{node} to start again";
+        Awaited = $"{node} to restart";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
         (node.LastReport, node.HasDiskFailed) = (node.LastReport with { Leads = false }, false);
         StopHanging(node);

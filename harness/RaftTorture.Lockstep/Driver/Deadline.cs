@@ -60,8 +60,8 @@ internal sealed class Deadline(Conductor c)
             var symptom = Symptom ?? (nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader);
             if (!WaitsInRealTime || c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
             {
-                var but = c.Links.HasAny ? $" but that between {Names(c.Links.Ends)}" : "";
-                var message = $"{whatFailed()}, in {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered{but}";
+                var but = c.Links.HasAny ? $" except between {Names(c.Links.Ends)}" : "";
+                var message = $"{whatFailed()}, even after {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered{but}";
                 throw new FindingException(LivenessVerdict.Name, message) { Symptom = symptom };
             }
 
@@ -110,7 +110,7 @@ internal sealed class Deadline(Conductor c)
         if (c.Links.BufferBytes is null || c.Links.BufferBytes >= bytes)
             return wasHeld;
         c.Links.LimitBuffers(bytes);
-        c.Say($"From now on each connection takes {(bytes is null ? "megabytes" : $"{bytes:N0} bytes")}.");
+        c.Say($"From now on each connection accepts {(bytes is null ? "megabytes" : $"{bytes:N0} bytes")}.");
         return true;
     }
 }

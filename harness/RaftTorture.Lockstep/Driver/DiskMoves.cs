@@ -67,10 +67,10 @@ internal static class DiskMoves
         var result = fault switch
         {
             DiskFault.IoError => "fails with EIO",
-            DiskFault.Full => "meets a full disk (ENOSPC)",
-            _ => "stores only its first pages, and returns their length",
+            DiskFault.Full => "fails with ENOSPC (disk full)",
+            _ => "writes only its first pages (a short write)",
         };
-        c.Say($"{node} calls {call}, which {result}. {node} {(c.HasEnded(node) ? "ends" : "runs on")}.");
+        c.Say($"{node} calls {call}, which {result}. {node} {(c.HasEnded(node) ? "exits" : "keeps running")}.");
     }
 
     private sealed class FailingFlushes(Conductor c, Member node, int spared) : IStepWatcher

@@ -43,7 +43,7 @@ internal static class Service
     /// <exception cref="FindingException">None does.</exception>
     /// <exception cref="NotBuiltException">They are no majority of the voters that the system lists.</exception>
     public static Member AwaitService(this Conductor c, params Member[] majority) => c.TryAwaitService(majority)
-        ?? throw new NotBuiltException($"{Names(majority)} are no majority, because the system has taken the vote of one of them")
+        ?? throw new NotBuiltException($"{Names(majority)} are not a majority, because the system has made one of them a non-voter")
         {
             IsExcused = true,
         };
@@ -55,7 +55,7 @@ internal static class Service
     public static Member? TryAwaitService(
         this Conductor c, Member[] majority, Member[]? voters = null, OpenChange? change = null, bool isRepeat = false)
     {
-        c.Awaited = $"{Names(majority)} to serve";
+        c.Awaited = $"{Names(majority)} to accept requests";
 
         // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
         var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Habits.DropsVoters && MayHideChange()));
@@ -93,7 +93,7 @@ internal static class Service
             if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom))
                 throw;
             var leader = c.TryAwaitService(majority, voters, change, isRepeat: true);
-            c.WhyUnresolved ??= leader is null ? null : $"{stall.Message}; they served after all nodes had been connected";
+            c.WhyUnresolved ??= leader is null ? null : $"{stall.Message}; they accepted writes once all nodes were reconnected";
             return leader;
         }
 
@@ -114,7 +114,7 @@ internal static class Service
     /// <exception cref="FindingException">No write succeeds.</exception>
     public static Member Stabilize(this Conductor c)
     {
-        c.Awaited = "the cluster to serve";
+        c.Awaited = "the cluster to accept requests";
         var deadline = new Deadline(c);
         while (true)
         {
@@ -125,7 +125,7 @@ internal static class Service
                 c.Presume(FindLeader(c, write.Node));
             for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
             {
-                deadline.Tick(c.All, () => "no leader stayed in office");
+                deadline.Tick(c.All, () => "no node remained the leader");
                 c.Flow(c.All);
             }
 
@@ -140,10 +140,10 @@ internal static class Service
 
         string? Straggler() => Leader() is null && c.All.Where(node => node.Leads).MaxBy(node => node.Term) is { } leader
             && c.All.MaxBy(node => node.Term) is { } ahead && ahead.Term > leader.Term
-                ? $"{ahead} is in term {ahead.Term}, and {leader} still leads term {leader.Term}: they did not come to the same term"
+                ? $"{ahead} is in term {ahead.Term}, and {leader} still leads term {leader.Term}: their terms did not converge"
                 : null;
 
-        string Leaderless() => Leader() is null ? ", and no node leads" : "";
+        string Leaderless() => Leader() is null ? ", and there was no leader" : "";
 
         bool HaveCaughtUp() => Leader() is { } leader
             && Listed(c).All(node => c.IsInTermOf(node, leader) && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));

@@ -43,7 +43,7 @@ internal static class WriteMoves
         }
 
         var outcome = writes[^1].IsOk ? "acknowledges" : "does not acknowledge";
-        var reach = followers.Length == c.All.Length - 1 ? "" : $"reaches only {Names(followers)}, and ";
+        var reach = followers.Length == c.All.Length - 1 ? "" : $"can reach only {Names(followers)}, and ";
         c.Say($"{leader} {reach}{outcome} {Describe([.. writes])}.");
         return writes[^1];
 
@@ -79,10 +79,10 @@ internal static class WriteMoves
     /// <param name="clientsWait">Otherwise they give up, so that a wrong answer to them does not break a rule about the log.</param>
     public static Request[] WriteAlone(this Conductor c, Member leader, int count, int bytes = 0, bool clientsWait = false)
     {
-        c.Awaited = $"{leader} to take {count} writes";
+        c.Awaited = $"{leader} to accept {count} writes";
         var writes = c.Write(leader, count, bytes);
         c.Lose([leader], c.All);
-        c.Say($"{leader} gets {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
+        c.Say($"{leader} receives {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
         var isRefused = writes.All(write => write.Completion is Completion.Fail);
         Require(!isRefused, $"{leader} refused a write{(bytes > 0 ? $" of {bytes} bytes" : "")}{ErrorOf(writes[0])}");
         c.Clients.Abandon(clientsWait ? [] : writes);

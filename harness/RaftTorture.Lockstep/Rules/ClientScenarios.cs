@@ -24,8 +24,9 @@ internal static class ClientScenarios
         {
             var isEarly = successor.Leads && !(successor.Applied >= committed);
             var read = c.TryRead(successor, [voter], key);
-            c.Say($"Before {successor} has committed anything, a client asks it for {key}, and gets: {AnswerOf(read)}.");
-            trial.Observe(isEarly, $"{successor} was asked for {key} before it knew it to be committed (answer: {AnswerOf(read)})");
+            c.Say($"Before {successor} has committed anything, a client reads {key} from it. Response: {AnswerOf(read)}.");
+            trial.Observe(isEarly,
+                $"{successor} received a read of {key} before it knew that the write was committed (response: {AnswerOf(read)})");
             if (!IsStale(read))
                 trial.CancelTest();
         }
@@ -57,9 +58,10 @@ internal static class ClientScenarios
         var read = c.Clients.Read(old, key);
         var late = c.Unpark();
         AwaitAnswer(trial, read, []);
-        Need(!hasLateReplies || late.Length > 0, "late replies, but a deposed leader closes its connections first");
+        Need(!hasLateReplies || late.Length > 0, "delayed replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
-            c.Say($"{old} asks nobody before it reads. If it has a lease, that assumes that no node is paused (thesis, section 6.4.1).");
+            c.Say($"{old} serves reads without contacting a quorum. "
+                + "If it uses a lease, that is safe only if no node is paused (thesis, section 6.4.1).");
     }
 
     /// <summary>A deposed leader of five nodes still has one follower.</summary>
@@ -82,14 +84,15 @@ internal static class ClientScenarios
         var kept = c.Write(old)[0];
         c.Release(c.Waiting([old], [successor]));
         c.Lose([successor], [old]);
-        c.Say($"{old} gets a write of {kept.Operation.Key}, which reaches only {successor}. The reply is lost.");
+        c.Say($"{old} receives a write of {kept.Operation.Key}, which reaches only {successor}. The reply is lost.");
         Request[] writes = [kept, .. c.WriteAlone(old, leadsAgain ? 6 : 3, clientsWait: true)];
         c.Clients.Abandon(trial.MakesDecisiveMove ? [] : writes);
         c.Elect(successor, voter);
         if (!leadsAgain)
             c.Commit(successor, [voter], 4);
         var waiting = writes.Count(write => write.IsOpen);
-        trial.Observe(waiting > 0, $"{waiting} of {writes.Length} clients still waited at {old} when it heard of {successor}");
+        trial.Observe(waiting > 0,
+            $"{waiting} of {writes.Length} clients were still waiting at {old} when it learned of the new leader {successor}");
 
         trial.BeginTest();
         c.Lose([old], c.All);
@@ -106,7 +109,8 @@ internal static class ClientScenarios
         c.Drive(leadsAgain ? old : successor, [leadsAgain ? voter : old], () => !writes.Any(write => write.IsOpen), elections: 0.5);
         if (writes.Any(write => write.IsOpen))
             c.AwaitApplier(old);
-        c.Say($"The clients of {old} get: {string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
+        c.Say($"The clients of {old} get these responses: "
+            + $"{string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
         trial.Control(isReplaced, $"other writes are committed in their place in the log of {old}");
 
         // After true answers, wrong data come from another mistake.
@@ -121,7 +125,7 @@ internal static class ClientScenarios
         c.Commit(old, [successor, voter]); // A client program has made its connection then, so that the next bytes are the request.
         var first = c.Clients.Write(old, UnreadKey, isSlow: true);
         var isSlowOk = first.IsOpen && c.Clients.FinishSlowWrite(first) && c.Drive(old, [successor, voter], () => !first.IsOpen);
-        trial.Control(isSlowOk && first.IsOk, "such a write succeeded while it led");
+        trial.Control(isSlowOk && first.IsOk, "such a write succeeded while it was the leader");
         c.EqualizeLogs(old);
         var write = c.Clients.Write(old, c.Clients.NewKey(isAudited: true), isSlow: true);
         c.Say($"A client sends a write of {write.Operation.Key} to {old}, except for its last byte.");
@@ -132,8 +136,9 @@ internal static class ClientScenarios
         if (!trial.MakesDecisiveMove)
             return;
         var isCompleted = write.IsOpen && c.Clients.FinishSlowWrite(write);
-        c.Say($"{old} hears of {successor} on one connection. Then the last byte of the write arrives.");
-        trial.Observe(follows && isCompleted, $"the last byte of a write reached {old} just after it had heard of {successor}");
+        c.Say($"{old} learns of the new leader {successor} on one connection. Then the last byte of the write arrives.");
+        trial.Observe(follows && isCompleted,
+            $"the last byte of a write reached {old} just after it had learned of the new leader {successor}");
     }
 
     /// <summary>The control of the rules of reads: the first leader answers while it reaches a majority.</summary>
@@ -165,7 +170,8 @@ internal static class ClientScenarios
         if (isPause is { } jumps)
             c.Say($"{old} was {(jumps ? "paused" : "cut off")} meanwhile, for {c.CatchUpClock(old, jumps) / 1e6:0} ms.");
         else
-            c.Say($"The clock of {old} stood meanwhile, as in a suspended machine. It has no lease: it asks others before it reads.");
+            c.Say(
+                $"Meanwhile the clock of {old} was frozen, as in a suspended VM. It uses no lease: it contacts other nodes before a read.");
         return key;
     }
 
@@ -176,11 +182,11 @@ internal static class ClientScenarios
         var replies = companions.Select(old.CountFrom).ToArray();
         c.Drive(old, companions, () => !read.IsOpen, elections: 0.5);
         var company = companions.Length > 0 ? $", which still reaches {Names(companions)}," : "";
-        c.Say($"A client asks {old}{company} for {key}, and gets: {AnswerOf(read)}.");
+        c.Say($"A client asks {old}{company} for {key}. Response: {AnswerOf(read)}.");
 
         // A leader that refuses at once has no need to ask anybody.
         var isHeard = !read.IsOpen || replies.All(count => count() > 0);
-        var seen = $"{old}{company} was asked for {key}, which its successor had written (answer: {AnswerOf(read)})";
+        var seen = $"{old}{company} was asked for {key}, which its successor had written (response: {AnswerOf(read)})";
         trial.Observe(isHeard && !IsStale(read), seen);
         if (!read.IsOpen && !IsStale(read))
             trial.CancelTest();

@@ -43,7 +43,8 @@ internal static class ElectionScenarios
 
         // The voter has voted for itself in its own term, so only a request of a later one is refused for the log.
         var isAsked = c.Habits is { HasTerms: true, HasPreVotes: false } ? voter.Term > term : answered() > 0;
-        trial.Observe(isAsked && !hasWon, $"{voter} was asked by {candidate}, which lacked the committed {key}, and did not elect it");
+        trial.Observe(isAsked && !hasWon,
+            $"{voter} received a vote request from {candidate}, which lacked the committed {key}, and did not elect it");
         if (hasWon)
         {
             c.TryCommit(candidate, [voter]);
@@ -67,9 +68,9 @@ internal static class ElectionScenarios
         trial.BeginTest();
         var answered = candidate.CountFrom(voter);
         var hasWon = trial.MakesDecisiveMove && c.TryElect(candidate, [voter]);
-        c.Say($"{candidate} reaches only {voter}, and {(hasWon ? "is" : "is not")} elected.");
-        trial.Forbid(hasWon, $"{candidate} leads by two of four votes");
-        trial.Observe(answered() > 0 && !hasWon, $"{candidate} was answered by one of three others, and did not win");
+        c.Say($"{candidate} can reach only {voter}, and {(hasWon ? "is" : "is not")} elected.");
+        trial.Forbid(hasWon, $"{candidate} became the leader with only two of four votes");
+        trial.Observe(answered() > 0 && !hasWon, $"{candidate} got a reply from one of its three peers, and did not win");
         if (hasWon)
         {
             c.TryCommit(leader, [follower]);
@@ -77,7 +78,7 @@ internal static class ElectionScenarios
             return;
         }
 
-        trial.Control(c.TryElect(candidate, [voter, follower]), "it wins with two");
+        trial.Control(c.TryElect(candidate, [voter, follower]), "it wins with the votes of two peers");
     }
 
     public static void OldLeader(RuleTrial trial) => ReturnOfOldLeader(trial, returns: trial.MakesDecisiveMove, restarts: false);
@@ -109,17 +110,17 @@ internal static class ElectionScenarios
         var (largest, term, bytes) = (voter.LargestFrom(old), old.Term, c.Clients.MarkedBytes);
         var write = c.Write(old, bytes: bytes)[0];
         c.Drive(old, [voter], () => write.IsOk || !old.Leads);
-        c.Say($"{old} gets a write of {write.Operation.Key} and reaches only {voter}. Its client gets: {Clients.AnswerOf(write)}.");
+        c.Say($"{old} receives a write of {write.Operation.Key} and can reach only {voter}. Response: {Clients.AnswerOf(write)}.");
         c.Clients.Abandon(write); // A wrong answer after the step-down would break deposed-answer, and not this rule.
 
         // Only the voter can have told it the later term. A voter may also ignore an old leader; then the entry must have reached it.
         var isTold = !old.Leads && old.Term > term;
-        var refusal = isTold ? $"made it step down from term {term}" : "got its entry, but did not commit it";
+        var refusal = isTold ? $"made it step down from term {term}" : "received its entry, but did not commit it";
         var isRefused = !write.IsOk && (isTold || (c.Clients.CanMarkEntries && largest() >= c.Clients.WireBytes(1, bytes)));
         trial.Observe(isRefused, $"the deposed {old} reached {(restarts ? "the restarted " : "")}{voter}, which {refusal}");
         c.Lose([old], c.All);
         var (leader, follower) = hasEntries ? (voter, old) : (successor, voter);
         var goesOn = (!hasEntries || c.TryElect(voter, [old])) && c.TryCommit(leader, [follower]).IsOk;
-        trial.Control(goesOn, $"{follower} takes an entry of {leader}");
+        trial.Control(goesOn, $"{follower} accepts an entry from {leader}");
     }
 }

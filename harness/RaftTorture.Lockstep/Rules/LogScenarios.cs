@@ -32,14 +32,14 @@ internal static class LogScenarios
     {
         var (c, leader, follower, _) = trial;
         var bytes = c.Clients.MarkedBytes;
-        Need(c.Clients.CanMarkEntries, $"values of {bytes} bytes, to tell a request with an entry from the other messages");
+        Need(c.Clients.CanMarkEntries, $"values of {bytes} bytes, to distinguish AppendEntries with an entry from other messages");
         var key = c.Write(leader, bytes: bytes)[0].Operation.Key;
         if (trial.Variant(false, true))
             c.Lose([leader], [follower]);
         c.Drive(leader, [follower], () => c.Waiting([leader], [follower]).Any(HasEntry), elections: 0.5);
         var late = c.ParkAndCut(leader, follower).FirstOrDefault(HasEntry);
         Require(late is not null, $"{leader} sent no request with {key} that could be delayed");
-        c.Say($"{leader} gets a write of {key}. Its request to {follower} is delayed, and it makes a new connection.");
+        c.Say($"{leader} receives a write of {key}. Its request to {follower} is delayed, and it makes a new connection.");
         c.Commit(leader, [follower], 2);
         ReleaseLate(trial, late!, "request");
 
@@ -74,8 +74,8 @@ internal static class LogScenarios
         c.Lose([successor, old], [successor, old]);
         trial.BeginTest();
         var follows = c.HearOneConnection(old, successor, connection);
-        c.Say($"{old} hears {successor}, whose commit index lies within the entries that only {old} has.");
-        trial.Observe(follows, $"it then heard {successor}, which had committed others in their place");
+        c.Say($"{old} hears from {successor}, whose commit index lies within the entries that only {old} has.");
+        trial.Observe(follows, $"it then heard from {successor}, which had committed other entries at those indexes");
 
         // Entries that it has wrongly committed do harm only if it applies them before the next request replaces them.
         var (received, seen, applied) = (old.CountFrom(successor), -1L, successor.Applied);
@@ -120,13 +120,13 @@ internal static class LogScenarios
         var allBytes = c.Clients.WireBytes(entries, bytes);
         if (lastBytes >= allBytes && first.Applied - applied > count)
         {
-            trial.RuleOut("a leader that replicates old entries by themselves, but this one sends them all with its no-op entry");
+            trial.RuleOut("a leader that replicates old entries separately, but this one sends them all with its no-op entry");
         }
         else
         {
             trial.Observe(
                 lastBytes < allBytes && earlierBytes + lastBytes >= allBytes,
-                $"{first} had time and a reply for {(count == 1 ? "an entry" : "entries")} of an earlier term, and applied nothing");
+                $"{first} replicated {(count == 1 ? "an old-term entry" : "old-term entries")} without a newer one, and applied nothing");
         }
 
         var isCommitted = first.Applied != applied;
@@ -162,8 +162,8 @@ internal static class LogScenarios
         for (var step = 0; step < 10; step++)
             c.Tick(late, Habits.MsNs); // A node that writes asynchronously seems to rest before it has answered.
         var reply = c.Park(late, leader).LastOrDefault(burst => burst.HasMessage);
-        Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not answer {count} entries");
-        c.Say($"{leader} gets {count} writes, which reach only {late}. Its reply is delayed.");
+        Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not acknowledge {count} entries");
+        c.Say($"{leader} receives {count} writes, which reach only {late}. Its reply is delayed.");
         c.Clients.Abandon(writes);
         c.Lose([leader], c.Others(leader, late));
         c.Elect(successor, fourth, fifth);
@@ -180,7 +180,7 @@ internal static class LogScenarios
         var hasArrived = c.Unpark().Contains(reply);
         c.Exchange(leader, [fourth], () => !write.IsOpen, rounds: 2 * count);
         c.AwaitApplier(leader);
-        c.Say($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}; its client gets: {AnswerOf(write)}.");
+        c.Say($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}. Response: {AnswerOf(write)}.");
         c.Clients.Abandon(write);
         if (write.IsOk)
         {
@@ -191,7 +191,7 @@ internal static class LogScenarios
 
         Need(hasArrived || !trial.MakesDecisiveMove, "a late reply, but a leader closes its connection before the next term");
         trial.Observe(!write.IsOk, $"a reply for {count} replaced entries reached {leader} two terms later, and did not commit a write");
-        trial.Control(c.TryCommit(leader, [fourth, fifth]).IsOk, "two current replies do");
+        trial.Control(c.TryCommit(leader, [fourth, fifth]).IsOk, "two replies from the current term commit it");
     }
 
     /// <summary>
@@ -216,13 +216,13 @@ internal static class LogScenarios
         var (successor, voter) = c.TryElect(victim, [third]) ? (victim, third) : (third, victim);
         c.Elect(successor, voter);
         var commits = c.TryCommit(successor, [voter]).IsOk;
-        var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not start after one";
+        var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not restart after one";
         Need(c.CutsPower || !trial.MakesDecisiveMove, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
 
         // Data that survive prove nothing by themselves: an asynchronous flush may have ended after the acknowledgement.
-        var unseen = c.Cluster.Nodes.UsesIoUring ? "it uses io_uring, which is not traced" : "one by io_submit cannot be held";
-        Need(isSeen || !trial.MakesDecisiveMove, $"an fsync that a write waits for, but none of {victim} was seen; {unseen}");
-        trial.Control(commits, $"the cluster goes on without {other}, which had the only other copy");
+        var unseen = c.Cluster.Nodes.UsesIoUring ? "it uses io_uring, which is not traced" : "an fsync through io_submit cannot be stalled";
+        Need(isSeen || !trial.MakesDecisiveMove, $"an fsync that a write waits for, but none was seen on {victim}; {unseen}");
+        trial.Control(commits, $"the cluster continues without {other}, which had the only other copy");
     }
 
     /// <summary>Gives a leader entries that will conflict with those of its successor, unless this is the baseline.</summary>
@@ -231,7 +231,7 @@ internal static class LogScenarios
         if (!trial.MakesDecisiveMove)
             return;
         var taken = trial.Conductor.WriteAlone(leader, count).Count(write => write.Completion is not Completion.Fail);
-        trial.Observe(taken >= Math.Min(count, 4), $"{leader} took {taken} writes that no other node got");
+        trial.Observe(taken >= Math.Min(count, 4), $"{leader} accepted {taken} writes that reached no other node");
     }
 
     /// <summary>
@@ -262,7 +262,7 @@ internal static class LogScenarios
         var hasWaited = Hangs() && !write.IsOk;
         if (write.IsOk)
         {
-            c.Say($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no flush of {victim} has returned.");
+            c.Say($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no fsync on {victim} has returned.");
         }
         else
         {
@@ -270,7 +270,7 @@ internal static class LogScenarios
             write = c.Commit(leader, [follower]);
         }
 
-        trial.Observe(hasWaited, $"no write was acknowledged while a flush of {victim} hung");
+        trial.Observe(hasWaited, $"no write was acknowledged while an fsync on {victim} was stalled");
         trial.Observe(write.IsOk, $"it lost power in the step after the acknowledgement of {write.Operation.Key}");
         return hasWaited;
 
@@ -291,7 +291,7 @@ internal static class LogScenarios
 
         // It may refuse the entry at first, and then find it in its memory when the leader sends it again.
         c.Drive(leader, [follower], () => !write.IsOpen || c.HasEnded(victim), elections: 0.5);
-        c.Say($"{leader} reaches only {follower}, and the client of {write.Operation.Key} gets: {AnswerOf(write)}.");
+        c.Say($"{leader} can reach only {follower}, and the client of {write.Operation.Key} gets: {AnswerOf(write)}.");
         trial.Observe(victim.HasDiskFailed, $"{call} failed at {victim}, the client got: {AnswerOf(write)}, and {victim} lost power");
         c.Clients.Abandon(write);
         if (!write.IsOk)

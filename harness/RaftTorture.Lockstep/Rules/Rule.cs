@@ -12,7 +12,7 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <summary>All rules. To add one, write its scenario and list it.</summary>
     public static ImmutableArray<Rule> All { get; } =
     [
-        new("one-vote", "A node votes once a term.", "§5.2")
+        new("one-vote", "A node votes at most once per term.", "§5.2")
         {
             Violation = "A node voted twice in one term.",
             Prevents = [Harm.TwoLeaders],
@@ -20,12 +20,12 @@ public sealed record Rule(string Name, string Statement, string Source)
         },
         new("durable-vote", "A vote survives a restart.", "figure 2")
         {
-            Violation = "A node forgot its vote at a restart.",
+            Violation = "A node forgot its vote after a restart.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.DurableVote, DecisiveMove = "the restart", Needs = Terms | Restarts,
             Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"],
         },
-        new("own-vote", "A candidate's own vote binds it, also after a restart.", "figure 2")
+        new("own-vote", "A candidate that voted for itself votes for no other, even after a restart.", "figure 2")
         {
             Violation = "A node counted its own vote, and also voted for a rival.",
             Prevents = [Harm.TwoLeaders],
@@ -34,52 +34,52 @@ public sealed record Rule(string Name, string Statement, string Source)
         },
         new("durable-term", "The term survives a restart.", "figure 2")
         {
-            Violation = "A node forgot its term at a restart.",
+            Violation = "A node forgot its term after a restart.",
             Prevents = [Harm.WrongData, Harm.TwoLeaders],
             Scenario = ElectionScenarios.DurableTerm, DecisiveMove = "the restart", Needs = Leader | Restarts, FollowsFrom = ["old-leader"],
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
         },
-        new("old-vote", "Votes of an old term do not count.", "§5.1")
+        new("old-vote", "Votes from an earlier term do not count.", "§5.1")
         {
-            Violation = "A candidate counted a vote of an earlier term.",
+            Violation = "A candidate counted a vote from an earlier term.",
             Prevents = [Harm.TwoLeaders],
             Scenario = VoteScenarios.OldVote, DecisiveMove = "the late vote", Needs = Terms,
         },
-        new("up-to-date", "Only an up-to-date log wins an election.", "§5.4.1")
+        new("up-to-date", "Only a candidate with an up-to-date log wins an election.", "§5.4.1")
         {
-            Violation = "A voter compared two logs wrongly.",
+            Violation = "A voter misjudged whether a candidate's log was up to date.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = ElectionScenarios.UpToDate, DecisiveMove = "the election with unequal logs",
             Cases = ["a shorter log", "a longer but older log"],
         },
-        new("majority", "Half of the nodes are no majority.", "§5.2")
+        new("majority", "Half of the nodes are not a majority.", "§5.2")
         {
-            Violation = "Half of the nodes were taken for a majority.",
+            Violation = "Half of the nodes were counted as a majority.",
             Prevents = [Harm.WrongData, Harm.TwoLeaders],
             Scenario = ElectionScenarios.Majority, DecisiveMove = "the split", NodeCount = 4,
         },
-        new("old-leader", "Requests of an old term are refused.", "§5.1")
+        new("old-leader", "Requests from an earlier term are rejected.", "§5.1")
         {
-            Violation = "A node obeyed a deposed leader.",
+            Violation = "A node accepted a request from a deposed leader.",
             Scenario = ElectionScenarios.OldLeader, DecisiveMove = "the deposed leader's request", Needs = Leader,
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
             FollowsFrom = ["previous-entry"],
         },
-        new("previous-entry", "The previous entry must match.", "§5.3")
+        new("previous-entry", "AppendEntries succeeds only if the previous entry matches.", "§5.3")
         {
             Violation = "A follower's conflicting entries were not replaced correctly.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.LogConflict,
             Scenario = LogScenarios.PreviousEntry, DecisiveMove = "the conflicting entries",
         },
-        new("late-request", "A late request truncates nothing.", "figure 2")
+        new("late-request", "A delayed AppendEntries does not truncate the log.", "figure 2")
         {
-            Violation = "A late request damaged a follower's log.",
+            Violation = "A delayed AppendEntries damaged a follower's log.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.NetworkFault,
             Scenario = LogScenarios.LateRequest, DecisiveMove = "the late request", Cases = ["", ""],
         },
-        new("follower-commit", "A follower commits only what it has matched.", "figure 2")
+        new("follower-commit", "A follower commits only entries that match the leader's log.", "figure 2")
         {
             Violation = "A follower committed entries that its leader does not have.",
             Prevents = [Harm.WrongData, Harm.Stall],
@@ -88,15 +88,15 @@ public sealed record Rule(string Name, string Statement, string Source)
             Cases = ["the newest connection first", "another connection first", "a long log", "a long log and a further leader"],
             FollowsFrom = ["previous-entry"],
         },
-        new("figure-8", "Entries of earlier terms are not committed by counting.", "§5.4.2")
+        new("figure-8", "Entries from earlier terms are not committed by counting replicas.", "§5.4.2")
         {
-            Violation = "A leader committed entries of an earlier term by counting their copies.",
+            Violation = "A leader committed entries from an earlier term by counting replicas.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = LogScenarios.Figure8, DecisiveMove = "the loss of the leader", Needs = Applied, Cases = ["", "", "", "", ""],
         },
-        new("old-reply", "Replies of an old term do not count.", "§5.1")
+        new("old-reply", "AppendEntries replies from an earlier term do not count.", "§5.1")
         {
-            Violation = "A leader counted a reply of an earlier term.",
+            Violation = "A leader counted an AppendEntries reply from an earlier term.",
             Scenario = LogScenarios.OldReply, DecisiveMove = "the late reply", Needs = Leader, NodeCount = 5,
         },
         new("durable-entry", "Nothing is acknowledged before it is durable.", "figure 2")
@@ -110,18 +110,18 @@ public sealed record Rule(string Name, string Statement, string Source)
                 "a failed flush of the follower", "a failed flush of the leader",
             ],
         },
-        new("first-read", "A new leader does not read before its first commit.", "§8")
+        new("first-read", "A new leader serves no reads before its first commit.", "§8")
         {
             Violation = "A new leader answered a read before its first commit.",
             Scenario = ClientScenarios.FirstRead, DecisiveMove = "the early read", Needs = Leader,
         },
-        new("deposed-read", "A deposed leader does not read.", "§8")
+        new("deposed-read", "A deposed leader serves no reads.", "§8")
         {
             Violation = "A deposed leader answered a read.",
             Scenario = ClientScenarios.DeposedRead, DecisiveMove = "the read at the deposed leader",
             Cases = ["after a pause", "after a partition", "before late replies"],
         },
-        new("read-quorum", "A minority does not confirm a read.", "thesis §6.4")
+        new("read-quorum", "A minority cannot confirm leadership for a read.", "thesis §6.4")
         {
             Violation = "A leader answered a read that only a minority had confirmed.",
             Scenario = ClientScenarios.ReadQuorum, DecisiveMove = "the follower that confirms", NodeCount = 5,
@@ -129,27 +129,27 @@ public sealed record Rule(string Name, string Statement, string Source)
         },
         new("deposed-answer", "A client gets the result of its own entry.", "§8")
         {
-            Violation = "A client of a deposed leader got an answer that is not true of its own write.",
+            Violation = "A deposed leader gave a client the wrong result for its write.",
             Scenario = ClientScenarios.DeposedAnswer, DecisiveMove = "the waiting clients",
             Cases = ["as a follower", "when the commit is the first that it hears", "when it leads again"],
         },
         new("deposed-append", "A deposed leader appends nothing.", "§5.1")
         {
-            Violation = "A leader appended a write after it had heard of its successor.",
+            Violation = "A leader appended a write after it had learned of a newer leader.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Scenario = ClientScenarios.DeposedAppend, DecisiveMove = "the last byte of the write", Needs = Leader,
             Cases = ["the newest connection first", "another connection first"],
         },
-        new("late-snapshot", "A late snapshot does not set a follower back.", "§7")
+        new("late-snapshot", "A delayed InstallSnapshot does not roll a follower back.", "§7")
         {
-            Violation = "A late snapshot damaged a follower's state or log.",
+            Violation = "A delayed InstallSnapshot damaged a follower's state or log.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.SnapshotInstall | TriggerClass.NetworkFault,
             Scenario = SnapshotScenarios.LateSnapshot, DecisiveMove = "the late snapshot", Needs = Snapshots,
         },
         new("snapshot-conflict", "A snapshot replaces a conflicting log.", "§7")
         {
-            Violation = "A node kept conflicting entries beside a snapshot.",
+            Violation = "A node kept conflicting entries after installing a snapshot.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.SnapshotInstall | TriggerClass.LogConflict,
             Scenario = SnapshotScenarios.SnapshotConflict, DecisiveMove = "the conflicting entries", Needs = Snapshots,
@@ -158,15 +158,15 @@ public sealed record Rule(string Name, string Statement, string Source)
     ];
 
     /// <summary>The name of a finding that any trial with a restart can have. It has no scenario of its own.</summary>
-    public static Rule Restart { get; } = new("restart", "A node starts again with its data.", "figure 2")
+    public static Rule Restart { get; } = new("restart", "A node can restart from its own data.", "figure 2")
     {
-        Violation = "A node did not start again with its data.",
+        Violation = "A node failed to restart from its own data.",
     };
 
     /// <summary>The name of a node's end in any other step of a trial. That is a finding of its own, and breaks no rule.</summary>
-    public static Rule Crash { get; } = new("crash", "A node ends only by a fault.", "")
+    public static Rule Crash { get; } = new("crash", "A node exits only when a fault is injected.", "")
     {
-        Violation = "A node ended by itself, or logged a failure.",
+        Violation = "A node exited unexpectedly, or logged a failure.",
     };
 
     /// <summary>False for <see cref="Restart"/> and <see cref="Crash"/>.</summary>
@@ -229,7 +229,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         foreach (var name in (plan.Rules ?? []).Where(name => Find(name) is null))
             yield return $"unknown rule '{name}': choose from {string.Join(", ", All.Select(rule => rule.Name))}";
         if (OfTrial(plan) is { } rule && plan.Nodes.Length != rule.NodeCount)
-            yield return $"a trial of {rule.Name} needs {rule.NodeCount} nodes, not {plan.Nodes.Length}";
+            yield return $"a test of {rule.Name} needs {rule.NodeCount} nodes, not {plan.Nodes.Length}";
     }
 
     /// <summary>What the rule needs and is known to be missing before a node has started; null for nothing.</summary>

@@ -67,8 +67,8 @@ public sealed record RuleOutcome(RuleState State, string Why)
         };
 
         string WhyCrashed() =>
-            result is { HasFailedRestart: true } ? "a node did not start again (see 'restart')"
-                : "a node ended, or logged a failure (see 'crash')";
+            result is { HasFailedRestart: true } ? "a node failed to restart (see 'restart')"
+                : "a node exited or logged a failure (see 'crash')";
 
         bool BreaksRule(Verdict part) =>
             rule is null || (rule.Prevents.Contains(Symptoms.HarmOf(part)) && Symptoms.Find(part) != Symptoms.Members);
@@ -101,7 +101,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
 
     /// <summary>Why something was not tested, and the obstacle unless that says the same.</summary>
     public static string WithObstacle(string why, string? obstacle) =>
-        obstacle is null || why.Contains(obstacle, StringComparison.Ordinal) ? why : $"{why}. Likely obstacle: {obstacle}";
+        obstacle is null || why.Contains(obstacle, StringComparison.Ordinal) ? why : $"{why}. Likely blocker: {obstacle}";
 
     /// <summary>Null if the cluster did not start.</summary>
     public static Verdict? SituationOf(Verdict trial) => trial.Parts.FirstOrDefault(part => part.Checker == Situation);

@@ -163,7 +163,8 @@ internal sealed class RuleTally(Rule rule)
         suspicion.Crash ??= outcome.HasCrashed ? outcome : null;
         if (outcome.State < RuleState.FailedEarlier)
             return false;
-        (_suspicion, _failure) = (null, new RuleOutcome(RuleState.FailedEarlier, $"also without {rule.DecisiveMove}: {outcome.Why}"));
+        (_suspicion, _failure) = (null, new RuleOutcome(RuleState.FailedEarlier,
+            $"it also fails without {rule.DecisiveMove}: {outcome.Why}"));
         return true;
     }
 
@@ -206,7 +207,7 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>A crash may have another cause, so it clears the rule only if no baseline has passed.</summary>
     private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0 ? suspicion.Outcome
         : suspicion.Crash is { } crash ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveMove}, {crash.Why}")
-        : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no trial has shown whether that needs {rule.DecisiveMove})" };
+        : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveMove})" };
 
     /// <summary>Each case has the best outcome of its variants, and the rule has the worst of its cases.</summary>
     private RuleOutcome? WithoutFailure()
@@ -219,14 +220,14 @@ internal sealed class RuleTally(Rule rule)
         if (cases.All(each => each.Outcome?.State == RuleState.Held))
         {
             var names = cases.Skip(1).Where(each => !each.Outcome!.IsCaseSkipped).Select(each => each.Name).ToList();
-            var others = names is [] ? "" : $". Also held: {string.Join("; ", names)}";
+            var others = names is [] ? "" : $". Also passed: {string.Join("; ", names)}";
             return cases[0].Outcome! with { Why = cases[0].Outcome!.Why + others };
         }
 
         var (name, worst) = cases.MinBy(each => each.Outcome?.State ?? RuleState.NotTested);
         var held = cases.Where(each => each.Outcome is { State: RuleState.Held, IsCaseSkipped: false }).Select(each => each.Name).ToList();
-        worst ??= new RuleOutcome(RuleState.NotTested, "it had no trial");
-        return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. Held: {string.Join("; ", held)}" };
+        worst ??= new RuleOutcome(RuleState.NotTested, "no test of it was run");
+        return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. Passed: {string.Join("; ", held)}" };
 
         // A guess that was not built may be the right one, although another guess has found something missing.
         // A design may prevent the situation only at some sizes, so that must be seen in every guess.
@@ -234,7 +235,7 @@ internal sealed class RuleTally(Rule rule)
             guesses.FirstOrDefault(each => each?.State == RuleState.Held)
             ?? guesses.FirstOrDefault(each => each?.State == RuleState.NotTested)
             ?? (guesses.Contains(null) && guesses.Any(each => each is { IsRuledOut: true })
-                ? new RuleOutcome(RuleState.NotTested, "not all of its variants had a trial")
+                ? new RuleOutcome(RuleState.NotTested, "not all of its variants were tested")
                 : guesses.LastOrDefault(each => each is not null));
     }
 

@@ -38,7 +38,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     public void Observe(bool isSeen, string sentence)
     {
         _observations.Add(sentence);
-        _missing ??= isSeen ? null : $"not seen: {sentence}{Conductor.Clients.LastError}";
+        _missing ??= isSeen ? null : $"the test could not confirm that {sentence}{Conductor.Clients.LastError}";
     }
 
     /// <summary>States that the system's design was seen to prevent the situation. The scenario still runs to its end.</summary>
@@ -49,7 +49,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     public void Control(bool succeeds, string sentence)
     {
         _controls.Add(sentence);
-        _missing ??= succeeds ? null : $"the control failed, which is that {sentence}{Conductor.Clients.LastError}";
+        _missing ??= succeeds ? null : $"the control test could not confirm that {sentence}{Conductor.Clients.LastError}";
     }
 
     /// <summary>Ends the trial with a finding if an election has gone wrong, unless the target file distrusts reported roles.</summary>
@@ -79,7 +79,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         var built = Build();
         Situation = built.IsSetUp || built.IsRuledOut ? null : built;
         var gap = Audit.Run(c);
-        Situation ??= gap is null ? built : NotSetUp(WithConnections($"in the audit, {gap}"));
+        Situation ??= gap is null ? built : NotSetUp(WithConnections($"in the final checks, {gap}"));
     }
 
     private TrialResult Build()
@@ -88,7 +88,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         {
             Conductor.StatusLag.During(rule.Needs.HasFlag(RuleNeeds.Terms) ? Conductor.Habits.StatusLagNs : 0, () => rule.Scenario(this));
             if (isBaseline)
-                return new(IsSetUp: true, $"built without {rule.DecisiveMove}");
+                return new(IsSetUp: true, $"set up without {rule.DecisiveMove}");
             NotBuiltException.Require(_missing is null, _missing ?? "");
             if (_ruledOut is not null)
                 return Untestable(_ruledOut) with { IsRuledOut = true };
@@ -97,7 +97,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             var hasControl = _controls.Count > 0 || rule.Cases[_number % rule.Variants] is null;
             NotBuiltException.Require(_observations.Count > 0 && hasControl, "the scenario has no observation, or no control");
             var isKilled = rule.RestartsNodes && !Conductor.CutsPower;
-            var kill = isKilled ? ". A kill stood in for the power cut, so a missing fsync would not show" : "";
+            var kill = isKilled ? ". The power cut was replaced by kill -9, which cannot expose a missing fsync" : "";
             var evidence = $"{string.Join("; ", _observations)}. Control: {string.Join("; ", _controls.DefaultIfEmpty("none"))}{kill}";
             return new(IsSetUp: true, evidence);
         }

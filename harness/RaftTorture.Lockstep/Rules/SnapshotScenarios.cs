@@ -14,7 +14,7 @@ internal static class SnapshotScenarios
     {
         var (c, leader, follower, third) = trial;
         var bytes = c.Clients.MarkedBytes;
-        Need(c.Clients.ValueBytes(bytes) == bytes, $"values of {bytes} bytes, to tell a snapshot from a heartbeat");
+        Need(c.Clients.ValueBytes(bytes) == bytes, $"values of {bytes} bytes, to distinguish a snapshot from a heartbeat");
         var leastBytes = c.Clients.WireBytes(LargeKeys - 1, bytes) + c.Clients.WireBytes(1, LargeBytes);
         var count = Lag.CountFor(c, trial.Attempt);
         for (var key = 1; key < LargeKeys; key++)
@@ -22,14 +22,15 @@ internal static class SnapshotScenarios
         c.EqualizeLogs(leader);
         var lag = Lag.Build(c, leader, [third], follower, count);
         var late = NextLarge();
-        Require(late is not null, $"{leader} sent nothing large to {follower}");
-        c.Say($"{leader} begins to bring {follower} up to date. That is delayed.");
+        Require(late is not null, $"{leader} sent {follower} nothing large enough to be a snapshot");
+        c.Say($"{leader} begins to bring {follower} up to date. Those messages are delayed.");
         c.ParkAndCut(leader, follower);
 
         // The leader begins again. If that is a snapshot, and begins with as many bytes, the delayed burst is one too.
         var (lateBytes, nextBytes) = (late!.Bytes, NextLarge()?.Bytes);
         CatchUp(trial, lag, third);
-        Require(Math.Abs(lateBytes - nextBytes ?? lateBytes) <= lateBytes / 4, $"the delayed {lateBytes} bytes were not like the snapshot");
+        Require(Math.Abs(lateBytes - nextBytes ?? lateBytes) <= lateBytes / 4,
+            $"the delayed {lateBytes} bytes did not look like the snapshot");
         c.FillLog(leader, [follower], lag.Count);
         c.Commit(leader, [follower]);
         LogScenarios.ReleaseLate(trial, late, "snapshot");
@@ -68,7 +69,7 @@ internal static class SnapshotScenarios
             trial.CancelTest();
         Require(hasCaughtUp, $"{behind} did not catch up");
         lag.RequireSnapshot(c);
-        c.Say($"{behind} catches up by a snapshot.");
+        c.Say($"{behind} catches up by installing a snapshot.");
         trial.Observe(lag.IsSnapshot, $"{behind} installed a snapshot ({lag.Evidence})");
 
         bool IsDone()
@@ -86,7 +87,7 @@ internal sealed class Lag
     /// <summary>Enough for a node that takes snapshots often or on request, and for one that takes them every 1,000 entries.</summary>
     public const int FewWrites = 150, ManyWrites = 1200;
 
-    public const string Advice = "let nodes take them sooner and keep fewer entries, or describe 'operator.snapshot'";
+    public const string Advice = "lower the snapshot threshold and retain fewer entries, or add 'operator.snapshot' to the target file";
 
     public static readonly string NoSnapshots = $"snapshots, but {ManyWrites} writes caused none: {Advice}";
 
@@ -115,8 +116,8 @@ internal sealed class Lag
         Leader.HasSentSnapshot || _jump is not null || (_received() < 2 * _entryBytes / 3 && !(Leader.Snapshot <= _appliedBefore));
 
     public string Evidence => Leader.HasSentSnapshot
-        ? $"{Leader} reported to send one"
-        : _jump ?? $"it caught up on {_entryBytes:N0} bytes of values with {_received():N0}";
+        ? $"{Leader} reported sending one"
+        : _jump ?? $"it caught up on {_entryBytes:N0} bytes of values after receiving {_received():N0} bytes";
 
     /// <summary>The writes that are known to cause a snapshot, or else a guess. Later attempts take more.</summary>
     public static int CountFor(Conductor c, int attempt)
@@ -151,7 +152,7 @@ internal sealed class Lag
     {
         var (skipped, bytes) = (Behind.Snapshot - _lastStep.Applied, _received() - _lastStep.Bytes);
         if (skipped > Count / 2 && bytes < _entryBytes / 3 && Behind.Snapshot == Leader.Snapshot)
-            _jump = $"its own snapshot passed {skipped} further entries with {bytes:N0} bytes";
+            _jump = $"its snapshot advanced by {skipped} more entries after it received {bytes:N0} bytes";
         _lastStep = (Behind.Applied, _received());
     }
 

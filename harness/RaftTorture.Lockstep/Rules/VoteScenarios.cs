@@ -71,7 +71,7 @@ internal static class VoteScenarios
             WinsItsTerm(c, first, term);
         }
 
-        Need(!hasWon, $"a look at the code: {first} voted for its rival, which is safe only if it stores its own vote before it counts it");
+        Need(!hasWon, $"a code review: {first} voted for its rival, which is safe only if it persists its own vote before it counts it");
     }
 
     /// <summary>A vote arrives when its candidate runs for the next term, of which nobody has heard.</summary>
@@ -97,12 +97,15 @@ internal static class VoteScenarios
         }
 
         var hasArrived = c.Unpark().Contains(vote);
-        c.Say($"{candidate} runs for term {candidate.Term}. Its requests are delayed, and the answer of term {term} arrives.");
+        c.Say(
+            $"{candidate} starts an election for term {candidate.Term}. Its requests are delayed, and the reply from term {term} arrives.");
         var nextTerm = candidate.Term;
-        trial.Forbid(WinsItsTerm(c, candidate, nextTerm), $"{candidate} leads term {nextTerm}, although no node has heard its request");
+        trial.Forbid(WinsItsTerm(c, candidate, nextTerm),
+            $"{candidate} leads term {nextTerm}, although no node has received its RequestVote");
         Need(hasArrived, "a late vote, but a candidate closes its connection before the next term");
-        trial.Observe(hasArrived, $"a vote of term {term} reached {candidate} in term {nextTerm}, and it did not win");
-        trial.Control(c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false), $"it wins when {voter} hears it");
+        trial.Observe(hasArrived, $"a vote from term {term} reached {candidate} in term {nextTerm}, and it did not win");
+        trial.Control(c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false),
+            $"it wins when {voter} receives its request");
     }
 
     /// <summary>The leader steps down without a new term, and is then a voter that knows no leader.</summary>
@@ -147,7 +150,7 @@ internal static class VoteScenarios
             Require(candidate.Term > term, $"{candidate} did not become a candidate");
         }
 
-        c.Say($"{candidate} times out, and runs for term {candidate.Term}.");
+        c.Say($"{candidate} times out and starts an election for term {candidate.Term}.");
     }
 
     /// <summary>Makes the first node a candidate, and lets the second one become a candidate of the same term later.</summary>
@@ -200,10 +203,10 @@ internal static class VoteScenarios
         c.Campaign(first, voter);
         c.Lose([first], c.All);
         c.Campaign(first, voter);
-        Require(c.Drive(first, [voter], () => voter.Term > term + 1), $"{voter} did not hear of term {first.Term}");
+        Require(c.Drive(first, [voter], () => voter.Term > term + 1), $"{voter} did not learn of term {first.Term}");
         c.Drive(second, [voter], () => second.Term > term, 3 * LongestTimeout, peersAfter: 3 * LongestTimeout);
         c.Habits = c.Habits with { PreVotesKeepTerm = second.Term == term + 1 };
-        throw new NotBuiltException("this attempt has only tested whether the answer to a pre-vote brings the term");
+        throw new NotBuiltException("this attempt only tested whether a PreVote reply carries the term");
     }
 
     private static void BeginWithoutLoss(Conductor c, Race race, Member voter, Member first, Member second)
@@ -216,7 +219,8 @@ internal static class VoteScenarios
         foreach (var candidate in candidates)
         {
             c.Campaign(candidate, voter);
-            c.Say($"{candidate} times out, gets the pre-vote of {voter}, and runs for term {candidate.Term}. Its requests wait.");
+            c.Say($"{candidate} times out, gets the pre-vote of {voter}, and starts an election for term {candidate.Term}. "
+                + "Its requests are delayed.");
         }
     }
 
@@ -241,11 +245,11 @@ internal static class VoteScenarios
         c.Exchange(second, [refuser], () => second.Term > term, DrainRounds);
         c.Release(c.Waiting([second], [helper]));
         var preVotes = c.Waiting([helper], [second]);
-        Require(first.Term == term && second.Term == term, "a node gave its pre-vote although it knew a leader");
+        Require(first.Term == term && second.Term == term, "a node granted a pre-vote although it had a leader");
         if (helper == first)
             Retire(c, voter, deaf: second);
         c.Campaign(first, voter);
-        c.Say($"{first} times out, and runs for term {first.Term}.");
+        c.Say($"{first} times out and starts an election for term {first.Term}.");
         return preVotes;
     }
 
@@ -278,7 +282,7 @@ internal static class VoteScenarios
             return false;
         trial.Observe(candidate.Term > term || !candidate.Leads, $"{failed} failed at {voter}, and {candidate} did not win term {term}");
         c.Restart(voter, PowerTail.Metadata);
-        trial.Control(c.TryElect(candidate, [voter]), $"{voter} starts again, and elects it");
+        trial.Control(c.TryElect(candidate, [voter]), $"{voter} restarts and elects it");
         return true;
     }
 
@@ -309,10 +313,10 @@ internal static class VoteScenarios
         var term = candidate.Term;
         c.Release(c.Waiting([candidate], [voter]));
         c.Drive(candidate, [voter], () => voter.Term >= term, elections: 0.3);
-        Require(voter.Term == term && candidate.Term == term && !candidate.Leads, $"{voter} did not hear the request for its vote");
+        Require(voter.Term == term && candidate.Term == term && !candidate.Leads, $"{voter} did not receive the RequestVote");
         var vote = c.Park(voter, candidate).LastOrDefault(burst => burst.HasMessage);
-        Require(vote is not null, $"{voter} did not answer the request for its vote");
-        c.Say($"{voter} answers its request for a vote, but the answer is delayed.");
+        Require(vote is not null, $"{voter} did not reply to the RequestVote");
+        c.Say($"{voter} replies to its RequestVote, but the reply is delayed.");
         return vote!;
     }
 
@@ -332,12 +336,12 @@ internal static class VoteScenarios
         c.Release(preVotes ?? [], () => candidate.Term >= term);
         c.Drive(candidate, [], () => candidate.Term >= term, elections: preVotes is null ? 12 : LongestTimeout);
         var despite = candidate.Term < term && isPreVoteHeld
-            ? " by the delayed answer of a node without a leader: that node refuses pre-votes, or late ones are ignored"
+            ? " after the delayed reply from a node without a leader: that node refuses pre-votes, or late ones are ignored"
             : "";
         Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}{despite}");
 
         trial.BeginTest();
-        c.Say($"{candidate} runs for term {term} too, and asks {voter}.");
+        c.Say($"{candidate} also starts an election for term {term}, and asks {voter} for its vote.");
         var (asked, answered) = (voter.CountFrom(candidate), candidate.CountFrom(voter));
 
         // Each look at a status that lags costs the candidate time, and it may time out before a vote arrives.
@@ -356,7 +360,7 @@ internal static class VoteScenarios
         var isHeard = isAsked && (isAnswered || (isWilling && candidate.Term == term + 1));
         var refusal = isAnswered ? "answered" : "ignored";
         trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
-        trial.Control(isWilling, $"{voter} elects it for a later term, without more time");
+        trial.Control(isWilling, $"{voter} elects it for a later term, with no further wait");
         if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
             c.Habits = c.Habits with { VoterWaitNs = voter.TickedNs - sinceNs };
         return false;
