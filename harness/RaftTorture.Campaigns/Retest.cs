@@ -79,7 +79,7 @@ public static class Retest
         var needed = known.PassesLeft ?? 1;
         if (seen is not null || replays.FailedAgainAs is not null)
         {
-            var failure = seen?.Result.Sighting!.Observation ?? "It has failed again.";
+            var failure = seen?.Result.Sighting!.Observation ?? "It failed again.";
             var renamed = seen is null || seen.Id == known.Signature ? "" : $" Its id is now {seen.Id}.";
             return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Result.Sighting!.Title ?? known.Title };
         }
@@ -95,11 +95,11 @@ public static class Retest
         if (replays.Passed >= needed)
         {
             var before = known.Rate is { Runs: > 0 } rate
-                ? $" Before, it failed in {rate.Failed} of {ValidationAnswer.Count(rate.Runs, "run")}." : "";
+                ? $" Previously it failed in {rate.Failed} of {ValidationAnswer.Count(rate.Runs, "run")}." : "";
             return new(known, RetestStatus.Fixed, $"It passed {ValidationAnswer.Count(replays.Passed, "replay")}.{before}");
         }
 
-        var passed = replays.Passed == 0 ? "No replay counts" : $"Only {replays.Passed} of the {needed} replays that it needs have passed";
+        var passed = replays.Passed == 0 ? "No replay was conclusive" : $"Only {replays.Passed} of the {needed} required replays passed";
         return new(known, RetestStatus.NotTriggered, $"{passed}, because {(replays.WhyNotTriggered ?? "the time was up").TrimEnd('.')}.");
     }
 }

@@ -14,6 +14,9 @@ public sealed record Gap(string Title, string Gain, IReadOnlyList<string> Names)
 {
     /// <summary>Whether the title is advice, or names a whole method. The other gaps are details.</summary>
     public bool IsMajor { get; init; }
+
+    /// <summary>How reports state a major gap. The default fits a title that is advice.</summary>
+    public string Sentence { get; init; } = $"{Title} to test {Gain}.";
 }
 
 /// <summary>Something that a user can supply, and what that lets the methods test.</summary>
@@ -29,36 +32,36 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     private const int MaxUnresolved = 3, MaxReasons = 3, MaxNames = 4;
 
     public static readonly Unlock
-        Leader = new("leader", "Describe 'leader' in the target file", "faults that aim at the leader")
+        Leader = new("leader", "Add 'leader' to the target file", "faults that target the leader")
         {
             Rules = rule => (rule.Needs & (RuleNeeds.Leader | RuleNeeds.Terms | RuleNeeds.Applied)) != 0,
             Activities = _ => true,
             Situations = situation => situation.Leader != LeaderNeed.None,
         },
         Root = Disks("root", "Run as root"),
-        Data = Disks("data", "Name the directory of the nodes' data with 'data' in the target file"),
-        Digest = new("digest", "Describe 'digest' in the target file", "a comparison of the whole state of all replicas"),
+        Data = Disks("data", "Set 'data' in the target file to the nodes' data directory"),
+        Digest = new("digest", "Add 'digest' to the target file", "whether all replicas have the same state"),
         WorkingDigest = new(
-            "working-digest", "Correct 'digest', which was ignored: it must change with each write, and be equal at equal positions",
-            "a comparison of the whole state of all replicas"),
-        Term = new("term", "Describe 'term' under 'leader' in the target file")
+            "working-digest", "'digest' was ignored, because it must change with each write and be equal at equal indexes. Correct it",
+            "whether all replicas have the same state"),
+        Term = new("term", "Add 'term' under 'leader' in the target file")
         {
             Rules = rule => rule.Needs.HasFlag(RuleNeeds.Terms),
             Activities = activity => activity.NeedsTerms,
         },
-        Applied = new("applied", "Describe 'applied' under 'leader' in the target file", "whether each node applies all entries")
+        Applied = new("applied", "Add 'applied' under 'leader' in the target file", "whether each node applies all entries")
         {
             Rules = rule => rule.Needs.HasFlag(RuleNeeds.Applied),
         },
         Members = Command("members", "'voters' under 'leader', then 'remove' and 'add'", Commands.Remove, kind: null),
         Snapshot = Command(Commands.Snapshot, "'snapshot' under 'leader', then 'snapshot'", Commands.Snapshot, FaultKind.Snapshot),
         Transfer = Command(Commands.Transfer, "'transfer'", Commands.Transfer, FaultKind.Transfer),
-        Threshold = new("threshold", "Let the nodes take snapshots sooner, and keep fewer entries")
+        Threshold = new("threshold", "Lower the nodes' snapshot threshold and retain fewer log entries")
         {
             Rules = rule => rule.NeedsSnapshots,
             Activities = activity => activity.Name == "install-snapshot",
         },
-        Cas = new("cas", "Describe 'cas' in the target file", "most entries that a node skips or applies twice");
+        Cas = new("cas", "Add 'cas' to the target file", "whether a node skips entries or applies them twice");
 
     /// <summary>Each after those that it needs, and otherwise the largest gain first.</summary>
     private static readonly Unlock[] All =
@@ -85,22 +88,27 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         return answer.FailedCheck is not null ? [] :
         [
             .. untested.Where(item => item.Obstacle is not null).GroupBy(item => item.Obstacle!).Concat(decisive).Select(Because),
-            .. answer.LeftOut.Select(each => new Gap(each.Why, $"all of {each.Method.Word()}", []) { IsMajor = true }),
+            .. from each in answer.LeftOut
+               let method = each.Method.Word()
+               select Major(new(each.Why, $"all of {method}", []), $"{method} was skipped: {each.Why}"),
             .. from each in blocked
                group each.Name by string.Join(", ", each.Findings) into same
-               select new Gap($"Fix {same.Key}", $"what its failures cut short: {string.Join(", ", same)}", [.. same]) { IsMajor = true },
+               let names = string.Join(", ", same)
+               select Major(new($"Fix {same.Key}", names, [.. same]), $"{names} cannot be tested until you fix {same.Key}"),
             .. answer.UnresolvedTrials.Where(each => each.IsOpen).Take(MaxUnresolved)
-                .Select(each => new Gap("A test had no clear result", each.Why, []) { IsMajor = true }),
+                .Select(each => Major(new("A test was inconclusive", each.Why, []), $"A test was inconclusive: {each.Why}")),
             .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
                 .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
             .. ForLackOfTime(answer, [.. items[null].Where(item => item.LackedTime)]),
             .. answer.HasPoints || !answer.MayTestMore ? Array.Empty<Gap>()
-                : [new($"Give a budget of {Validation.MinutesForPoints} minutes", "a crash at each flush (points)", []) { IsMajor = true }],
+                : [new($"Set --budget to {Validation.MinutesForPoints} minutes", "a crash at each fsync (points)", []) { IsMajor = true }],
             .. from each in answer.SkippedChecks
                let tests = ValidationAnswer.Count(each.Count, "test")
-               select new Gap($"Not checked {each.Check.Check}", $"in {tests}, because {each.Check.Why}", []) { IsMajor = true },
+               select Major(
+                   new($"Not checked {each.Check.Check}", $"in {tests}, because {each.Check.Why}", []),
+                   $"{tests} did not check {each.Check.Check}, because {each.Check.Why}"),
             .. undecided.Count == 0 ? Array.Empty<Gap>() : [new(undecided[0].Sentence, ValidationAnswer.Count(undecided.Count, "run"), [])],
-            .. answer.UnresolvedTrials.Where(each => !each.IsOpen).Select(each => new Gap(each.Why, "resolved by a repeat", [])),
+            .. answer.UnresolvedTrials.Where(each => !each.IsOpen).Select(each => new Gap(each.Why, "resolved by a rerun", [])),
             .. reasons.Except(decisive).Select(same => Create(same.Key, [.. same], null)),
         ];
     }
@@ -110,8 +118,11 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         var gap = Create("", [.. same], null);
         var names = gap.Names.Count <= MaxNames ? string.Join(", ", gap.Names) : gap.Gain;
         var doubt = same.Any(item => item is { Obstacle: not null, KeepsUnknown: true }) ? "most likely " : "";
-        return gap with { Title = $"Not tested, {doubt}because {same.Key}", Gain = names, IsMajor = true };
+        var reason = $"{doubt}because {same.Key}";
+        return Major(new($"Not tested, {reason}", names, gap.Names), $"{names} could not be tested, {reason}");
     }
+
+    private static Gap Major(Gap gap, string sentence) => gap with { IsMajor = true, Sentence = $"{sentence.TrimEnd('.')}." };
 
     /// <summary>A larger budget is advised only if tests of this system were seen to work.</summary>
     private static IEnumerable<Gap> ForLackOfTime(ValidationAnswer answer, Item[] late)
@@ -125,7 +136,8 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         if (late.Length > 0)
         {
             var advice = answer.MayTestMore ? $"; {answer.BudgetAdvice}" : "";
-            yield return Create($"The time was up{advice}", late, null) with { IsMajor = answer.MayTestMore };
+            var gap = Create($"The time was up{advice}", late, null);
+            yield return gap with { IsMajor = answer.MayTestMore, Sentence = $"There was no time left to test {gap.Gain}{advice}." };
         }
 
         var faults = answer.Activities.Where(item => item.LackedTime).Sum(item => Math.Max(0, item.Pairs - item.Tried.Count));
@@ -133,12 +145,12 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         {
             var minutes = Math.Ceiling(answer.ResultsOf(Method.Fuzz).Sum(result => result.Seconds) / 60 * faults / answer.Pairs.Tried);
             var time = minutes < 120 ? ValidationAnswer.Count((long)Math.Max(1, minutes), "minute") : $"{minutes / 60:0} hours";
-            var gain = ValidationAnswer.Count(faults, "single fault");
-            yield return new($"Let fuzz search for about {time} more", gain, []) { IsMajor = true };
+            var gain = ValidationAnswer.Count(faults, "more single fault");
+            yield return new($"Run fuzz for about {time} more", gain, []) { IsMajor = true };
         }
     }
 
-    private static Unlock Disks(string id, string advice) => new(id, advice, "power cuts, which show a missing fsync")
+    private static Unlock Disks(string id, string advice) => new(id, advice, "power cuts, which expose a missing fsync")
     {
         Rules = rule => rule.Name == "durable-entry",
         Situations = situation => Needs(situation, FaultKind.Power) || Needs(situation, FaultKind.Disk),
@@ -146,7 +158,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
 
     /// <param name="kind">The family of faults that needs it; null if paced runs do not use that by default.</param>
     private static Unlock Command(string id, string fields, string command, FaultKind? kind) =>
-        new(id, $"Describe {fields} under 'operator' in the target file")
+        new(id, $"Add {fields} under 'operator' in the target file")
         {
             Activities = activity => activity.Command == command,
             Situations = situation => Needs(situation, kind),
@@ -159,7 +171,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     {
         var counts = items.CountBy(item => item.Kind).Select(kind => ValidationAnswer.Count(kind.Value, kind.Key.One, kind.Key.Many));
         string?[] gains = [items.Length == 0 ? null : string.Join(", ", counts), besides];
-        return new(title, string.Join("; ", gains.OfType<string>()), [.. items.Select(item => item.Name)]);
+        return new(title, string.Join(" and ", gains.OfType<string>()), [.. items.Select(item => item.Name)]);
     }
 
     private static IEnumerable<Item> Untested(ValidationAnswer answer) =>

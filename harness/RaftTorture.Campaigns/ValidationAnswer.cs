@@ -154,7 +154,7 @@ public sealed class ValidationAnswer
         get
         {
             if (FailedCheck is { } check)
-                return [$"the check of the description has failed: {check.Sentence}"];
+                return [$"target check failed: {check.Sentence}"];
             if (IsRetest)
             {
                 return Retests.Where(result => result is { Status: not RetestStatus.Fixed, IsExpected: false })
@@ -176,9 +176,9 @@ public sealed class ValidationAnswer
         .. from id in _expected.Findings.Keys
            let today = _ledger.NewIdOf(id)
            where today is not null || ((IsGone(id) || !IsRetest) && !WasSeen(id))
-           select today is not null ? $"{id} is now called {today}: list that id, which names only one failure"
-               : IsGone(id) ? $"{id} was tried and did not show: remove it from the expected findings"
-               : $"{id} did not show, but it was not tried often enough by itself",
+           select today is not null ? $"{id} is now called {today}: list the new id, which is more specific"
+               : IsGone(id) ? $"{id} no longer reproduces: remove it from the expected findings"
+               : $"{id} did not reproduce, but it has not been replayed often enough to count as fixed",
         .. from gap in _expected.Gaps
            select IsOpen(gap.Key)
                ? $"{gap.Key} was not tested: {gap.Value}"
@@ -230,19 +230,19 @@ public sealed class ValidationAnswer
         get
         {
             if (FailedCheck is not null && Findings.Count == 0)
-                return "nothing was tested, because the check of the description has failed";
+                return "nothing was tested, because target check failed";
             if (IsRetest)
                 return Retest.Summarize(Retests) + (NewFindings.Count() is > 0 and var news ? $"; {Count(news, "new finding")}" : "");
             var expected = Entries.Count(entry => entry[0].Expected is not null);
             var findings = Entries.Count > expected ? Count(Entries.Count - expected, "finding") : "no finding";
             string[] tested =
             [
-                $"{Count(Rules.Count(IsValid), "rule")} held",
+                $"{Count(Rules.Count(IsValid), "rule")} passed",
                 Pairs.All == 0 ? "no fault tried"
                     : $"{Pairs.Tried:N0} of {Count(Pairs.All, "single fault")} and {Count(Combined, "combination")} tried",
                 $"{Count(ResultsOf(Method.Run).Count(result => result.Validity == Validity.Valid), "run")} valid",
             ];
-            var leftOut = LeftOut.Any() ? $"; left out: {string.Join(", ", LeftOut.Select(each => each.Method.Word()))}" : "";
+            var leftOut = LeftOut.Any() ? $"; skipped: {string.Join(", ", LeftOut.Select(each => each.Method.Word()))}" : "";
             findings += expected > 0 ? $" besides {expected} expected" : "";
             findings += UnresolvedTrials.Count(each => each.IsOpen) is > 0 and var open ? $", {Count(open, "test")} inconclusive" : "";
             return $"{findings}; {string.Join(", ", tested)}{leftOut}";
@@ -276,9 +276,9 @@ public sealed class ValidationAnswer
             ];
             var paced = Array.FindAll(counts, each => each is { Done: > 0, Late: > 0 });
             if (paced is [])
-                return $"give a budget of more than {Count(_plan.BudgetMinutes, "minute")}";
+                return $"set --budget to more than {Count(_plan.BudgetMinutes, "minute")}";
             var factor = paced.Max(each => 1 + ((double)each.Late / each.Done));
-            return $"give a budget of about {Math.Ceiling(_plan.BudgetMinutes * factor):0} minutes";
+            return $"set --budget to about {Math.Ceiling(_plan.BudgetMinutes * factor):0} minutes";
         }
     }
 
@@ -395,22 +395,22 @@ public sealed class ValidationAnswer
     {
         var (ledger, name, subjects) = (_ledger[method], method.Word(), _ledger.UnexpectedGaps(method).ToList());
         if (subjects.SelectMany(ledger.UnresolvedOf).FirstOrDefault() is { Outcome: TrialOutcome.Unresolved doubt } entry)
-            return method == Method.Check ? doubt.Why : $"{name} has a test{Of(entry.Subject)} with no clear result: {doubt.Why}";
+            return method == Method.Check ? doubt.Why : $"{name} had an inconclusive test{Of(entry.Subject)}: {doubt.Why}";
         if (subjects.Count > 0)
         {
             var (names, items) = (string.Join(", ", subjects), method == Method.Rules ? Rules : Activities);
             var first = items.Where(item => subjects.Contains(item.Name)).MinBy(item => (item.Obstacle is null, item.LackedTime));
             return first is null or { LackedTime: true, Obstacle: null }
-                ? $"{name} has not tested {names}, because the time was up{(MayTestMore ? $": {BudgetAdvice}" : "")}"
-                : $"{name} has not tested {names}{(subjects is [_] ? "," : $"; {first.Name}")} because {first.Why}";
+                ? $"{name} did not test {names}, because the time was up{(MayTestMore ? $": {BudgetAdvice}" : "")}"
+                : $"{name} did not test {names}{(subjects is [_] ? "" : $". It could not test {first.Name}")}, because {first.Why}";
         }
 
         if (ledger.AbandonedChecks.FirstOrDefault(each => !PolicyOf(method).IsExpectedGap(each.AbandonedCheck!)) is { } abandoned)
-            return $"{Ledger.Describe(abandoned)}. To accept that, list '{abandoned.AbandonedCheck}' under 'gaps' of 'expected'";
+            return $"{Ledger.Describe(abandoned)}. To accept that, list '{abandoned.AbandonedCheck}' under 'expected.gaps'";
         if (_results[method].ToList() is not [var result, ..] results)
-            return $"{name} has not run, because the time was up";
-        return IsLeftOut(result) ? $"{name} could not run: {result.Sentence}. To accept that, list '{name}' under 'gaps' of 'expected'"
-            : $"{name} has passed nothing in {Count(results.Count, "attempt")}: {result.Sentence}";
+            return $"{name} did not run, because the time was up";
+        return IsLeftOut(result) ? $"{name} could not run: {result.Sentence}. To accept that, list '{name}' under 'expected.gaps'"
+            : $"{name} passed no test in {Count(results.Count, "attempt")}: {result.Sentence}";
 
         static string Of(string subject) => subject == Ledger.WholeMethod ? "" : $" of {subject}";
     }

@@ -36,7 +36,7 @@ internal sealed class OperatorSmokeTest(ICluster cluster, TimeSpan timeLimit)
                 ? $"after each of {rounds} writes, {states[0].Node} has {states[0].Value}"
             : differing is not null ? $"at {differing.Key}, {string.Join(" and ", differing.Select(e => $"{e.Node} has {e.Value}"))}"
             : null;
-        return new(why is null, "digest", why ?? "it changes with the writes, and is equal at equal positions")
+        return new(why is null, "digest", why ?? "it changes with the writes, and is equal at equal indexes")
         {
             Meaning = StepMeaning.Doubt,
             Remedy = why is null ? null : "'digest' must be a hash of all keys and values, with the index up to which it is applied",

@@ -180,7 +180,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         {
             Meaning = step.IsRead && IsWrongValue(step) ? StepMeaning.WrongLargeValue : StepMeaning.Doubt,
             MayBeMisread = false,
-            Remedy = $"a run writes such values: if the system limits their size, add 'max-value-bytes: {limit}'",
+            Remedy = $"the tests write values of this size: if the system limits their size, add 'max-value-bytes: {limit}'",
         };
 
         async Task<SmokeTestStep> WriteAndReadAsync(int? maxBytes)
@@ -214,7 +214,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         }
 
         cancellation.ThrowIfCancellationRequested();
-        var words = remedy is null ? "no error was taken for an absent key" : "absent, although the key was written";
+        var words = remedy is null ? "no error was mistaken for an absent key" : "absent, although the key was written";
         return new(remedy is null, $"read without a majority, through {First}", words) { Remedy = remedy, MayBeMisread = true };
     }
 
@@ -223,7 +223,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         read is Completion.Ok { Value: Value.Nil } && answer is not null && _absent is not null
         && !SmokeTestComparison.IsAlike(answer, _absent)
             ? $"the rule in line {answer.RuleLine} takes '{SmokeTestComparison.Words(answer)}' for absent, but the answer for an absent "
-                + $"key is '{SmokeTestComparison.Words(_absent)}': add a 'status' or 'matches' that only this one meets"
+                + $"key is '{SmokeTestComparison.Words(_absent)}': add a 'status' or 'matches' that fits only the latter"
             : null;
 
     /// <summary>Tells a wrong description of compare-and-set from a system whose values change, by plain writes and reads.</summary>
@@ -338,7 +338,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
             && Stopwatch.GetElapsedTime(start) < timeLimit / 10;
 
         string Route() => client.Node == node ? node
-            : $"{client.Node}, because {node} {(wasOpen || first != node ? "leaves the outcome open" : "refuses")}";
+            : $"{client.Node}, because {node} {(wasOpen || first != node ? "gives an indeterminate response" : "refuses")}";
     }
 
     private static async Task<Completion> InvokeAsync(IClient client, Operation operation, CancellationToken deadline)
@@ -426,7 +426,8 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     {
         if (cluster.InfersLeader)
         {
-            const string words = "only one node serves, so a run finds the leader; most rules and faults by role still need 'leader'";
+            const string words = "only one node accepts requests, so real-time tests can find the leader; most rules, "
+                + "and faults that target a role, still need 'leader'";
             return new SmokeTestStep(true, "leader", words);
         }
 
@@ -434,10 +435,11 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
         var claims = answers.Where(status => status.IsLeader).ToArray(); // A follower may report the new term sooner than its leader.
         var leaders = claims.Where(status => status.Term == claims.Max(other => other.Term)).Select(status => status.Node).ToArray();
         return !cluster.TellsStatus
-            ? new SmokeTestStep(true, "leader", "the system does not report its leader, so faults cannot target it: describe 'leader'")
+            ? new SmokeTestStep(true, "leader",
+                "the system does not report its leader, so faults cannot target it: add 'leader' to the target file")
             : new SmokeTestStep(leaders.Length == 1, "leader", leaders switch
             {
-                [] => $"{answers.Count} nodes report their status, and none of them leads",
+                [] => $"{answers.Count} nodes report their status, and none of them is the leader",
                 [var one] => $"{one} leads",
                 _ => $"{string.Join(" and ", leaders)} lead the same term",
             });

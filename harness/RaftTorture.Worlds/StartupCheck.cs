@@ -95,7 +95,7 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
             if (NodeExit.IsCrash(await process.Ended))
                 return;
             throw new ClusterException(
-                $"the harness killed {node.Id} before the load, as a test, and it did not start again: {failed.Message}", failed);
+                $"the harness killed {node.Id} before the load, as a test, and it failed to restart: {failed.Message}", failed);
         }
 
         // The start of client programs is timed next, and an election must not be part of that.
@@ -186,7 +186,7 @@ internal sealed class StartupCheck(ISystem system, IReadOnlyList<WorldNode> node
     /// <returns>The nodes that have exited, with the last lines of the first; null if all are up.</returns>
     private async Task<string?> EndedNodesAsync() =>
         nodes.Where(node => node.Process is { IsAlive: false }).ToArray() is [var first, ..] ended
-            ? $"{ended.Length} of {nodes.Count} nodes ended by themselves ({string.Join(", ", ended.Select(node => node.Id))}): "
+            ? $"{ended.Length} of {nodes.Count} nodes exited unexpectedly ({string.Join(", ", ended.Select(node => node.Id))}): "
                 + $"{first.Id} with code {await first.Process!.Ended}; {first.Log.Tail}"
             : null;
 

@@ -10,7 +10,7 @@ public class ValidationAdviceTests : ValidationFixture
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Held, Late("old-vote"), Late("majority")) : null);
 
-        Assert.That(outcome.Reservations.Single(), Does.EndWith("because the time was up: give a budget of about 30 minutes"));
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("because the time was up: set --budget to about 30 minutes"));
     }
 
     [Test]
@@ -18,7 +18,7 @@ public class ValidationAdviceTests : ValidationFixture
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Tested(each, Late("old-vote")) : null);
 
-        Assert.That(outcome.Reservations.Single(), Does.EndWith("give a budget of more than 10 minutes"));
+        Assert.That(outcome.Reservations.Single(), Does.EndWith("set --budget to more than 10 minutes"));
     }
 
     [Test]
@@ -34,7 +34,7 @@ public class ValidationAdviceTests : ValidationFixture
         });
 
         var first = outcome.Answer!.Gaps[0];
-        Assert.That($"{first.Title}: {first.Gain}", Is.EqualTo("Not tested, most likely because the leader keeps campaigning: one-vote"));
+        Assert.That(first.Sentence, Is.EqualTo("one-vote could not be tested, most likely because the leader keeps campaigning."));
         Assert.That(FileOf(outcome, "summary.md"), Does.Not.Contain("budget"));
     }
 
@@ -44,7 +44,7 @@ public class ValidationAdviceTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
             : new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = ["digest", "applied", "leader"] } });
 
-        Assert.That(FileOf(outcome, "summary.md"), Does.Match("(?s)Describe 'leader'.*Describe 'applied'.*Describe 'digest'"));
+        Assert.That(FileOf(outcome, "summary.md"), Does.Match("(?s)Add 'leader'.*Add 'applied'.*Add 'digest'"));
     }
 
     private static TestedItem Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };

@@ -19,7 +19,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(
-            @"^no finding; 1 rule held, \d of 40 single faults and 0 combinations tried, \d runs? valid$"));
+            @"^no finding; 1 rule passed, \d of 40 single faults and 0 combinations tried, \d runs? valid$"));
     }
 
     [Test]
@@ -279,7 +279,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(
             outcome.Answer!.ExpectationNotes,
-            Is.EqualTo(["one-vote was tried and did not show: remove it from the expected findings", note]));
+            Is.EqualTo(["one-vote no longer reproduces: remove it from the expected findings", note]));
     }
 
     [Test]
@@ -290,7 +290,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Select(each => each.Method), Is.EqualTo([Method.Check]));
         Assert.That(
             (outcome.Validity, outcome.Reservations.Single()),
-            Is.EqualTo((Validity.Unknown, "the check of the description has failed: no node starts")));
+            Is.EqualTo((Validity.Unknown, "target check failed: no node starts")));
     }
 
     [Test]
@@ -300,7 +300,7 @@ public class ValidationTests : ValidationFixture
 
         Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
         Assert.That((outcome.Validity, outcome.Answer!.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
-        Assert.That(outcome.Summary, Does.EndWith("left out: fuzz"));
+        Assert.That(outcome.Summary, Does.EndWith("skipped: fuzz"));
     }
 
     [Test]
@@ -348,7 +348,7 @@ public class ValidationTests : ValidationFixture
 
         Assert.That(
             (outcome.Validity, outcome.Reservations.Single()),
-            Is.EqualTo((Validity.Unknown, "run has passed nothing in 2 attempts: no kill")));
+            Is.EqualTo((Validity.Unknown, "run passed no test in 2 attempts: no kill")));
     }
 
     [Test]
@@ -368,7 +368,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(
             outcome.Answer!.Gaps.Where(gap => gap.Names.Count > 0).Select(gap => $"{gap.Title}: {string.Join(' ', gap.Names)}"),
             Is.EqualTo([
-                "Run as root: durable-entry", "Describe 'transfer' under 'operator' in the target file: transfer/equal transfer/behind",
+                "Run as root: durable-entry", "Add 'transfer' under 'operator' in the target file: transfer/equal transfer/behind",
                 "needs more: old-reply",
             ]));
 
@@ -397,7 +397,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(_ => null);
 
         Assert.That(Played[0].Method, Is.EqualTo(Method.Rules));
-        Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule held"));
+        Assert.That(outcome.Summary, Does.StartWith("1 finding; 1 rule passed"));
 
         CaseResult Interrupted(CampaignCase each)
         {

@@ -120,7 +120,7 @@ public class ValidationVerdictTests : ValidationFixture
 
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? With(each, [Seen("crash")], crash) : null);
 
-        Assert.That(outcome.Reservations.Single(), Does.StartWith("rules has passed nothing"));
+        Assert.That(outcome.Reservations.Single(), Does.StartWith("rules passed no test"));
     }
 
     [Test]
@@ -179,7 +179,7 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(
             FileOf(outcome, "summary.md"),
-            Does.Contain("Not checked whether each majority serves: in 9 tests, because the voters changed"));
+            Does.Contain("9 tests did not check whether each majority serves, because the voters changed"));
     }
 
     [TestCase(Validity.Unknown)]

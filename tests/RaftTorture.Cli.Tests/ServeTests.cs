@@ -70,7 +70,7 @@ public class ServeTests
         Directory.Delete(InStore("running"), recursive: true);
 
         Assert.That(start, Does.Contain("/files/running/tonight/report.html").And.Not.Contain(".md"));
-        Assert.That(page, Does.Contain("nothing found in 0 runs").And.Contain("not complete"));
+        Assert.That(page, Does.Contain("nothing found in 0 runs").And.Contain("incomplete"));
         Assert.That(markdown.Content.Headers.ContentType!.MediaType, Is.EqualTo("application/octet-stream"));
     }
 

@@ -24,7 +24,8 @@ public sealed class BadTargetTests
         TestName = "A_target_that_answers_garbage")]
     [SlowCase($"sh -c '(setsid {Server} &); exec tail -f {{here}}/target.yaml'", "let its command be the node itself", 10,
         "{status: 404, then: absent}", TestName = "A_target_that_ignores_a_kill")]
-    [TestCase($"sh -c '[ ! -e {{here}}/once ] || exit 3; touch {{here}}/once; exec {Server}'", "did not start again: node n1 ended with code 3", 10, "{status: 404, then: absent}", TestName = "A_target_that_starts_only_once")]
+    [TestCase($"sh -c '[ ! -e {{here}}/once ] || exit 3; touch {{here}}/once; exec {Server}'",
+        "failed to restart: node n1 ended with code 3", 10, "{status: 404, then: absent}", TestName = "A_target_that_starts_only_once")]
     [TestCase("no-such-raft", "no-such-raft", TestName = "A_target_that_is_not_installed")]
     public async Task Is_named_in_a_line(string command, string complaint, int within = 10, string answer = "{status: 200, then: ok}")
     {

@@ -25,7 +25,7 @@ public class RulesTests : SweepFixture
         Assert.That(exitCode, Is.EqualTo(1), output + error);
         Assert.That(Fact(run, rule, "state"), Is.EqualTo("Broken"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain(finding));
-        Assert.That(output, Does.Contain($"{rule} is broken: ").And.Contain("  1. ").And.Contain($"--rule {rule}"));
+        Assert.That(output, Does.Contain($"{rule} is violated: ").And.Contain("  1. ").And.Contain($"--rule {rule}"));
         var trial = Path.Combine(run.RunDirectory, Fact(run, rule, "directory"));
         var report = File.ReadAllText(Path.Combine(trial, "report.html"));
         Assert.That(report, Does.Contain("<section id=\"story\">").And.Contain("leads term").And.Contain("got &lt;vote&gt; of n"));
@@ -104,7 +104,7 @@ public class RulesTests : SweepFixture
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
         Assert.That(Fact(run, "deposed-read", "state"), Is.EqualTo("Broken"));
-        Assert.That(output, Does.Contain("ms to act on a message").And.Contain("and gets: absent"));
+        Assert.That(output, Does.Contain("ms to act on a message").And.Contain("Response: absent"));
     }
 
     [Test]
@@ -144,7 +144,7 @@ public class RulesTests : SweepFixture
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
         Assert.That(Fact(run, "up-to-date", "state"), Is.EqualTo("FailedEarlier"));
-        Assert.That($"{run.Results()}", Does.Contain("no node connected again"));
+        Assert.That($"{run.Results()}", Does.Contain("no node reconnected"));
     }
 
     [Test, Smoke]
@@ -173,7 +173,7 @@ public class RulesTests : SweepFixture
         var cases = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("testcase").ToList();
         Assert.That(cases.Select(each => each.Attribute("name")!.Value), Is.EqualTo(["durable-vote", "late-request", "durable-entry"]));
         Assert.That(cases[2].Element("skipped")!.Attribute("message")!.Value, Does.Contain("needs a power cut"));
-        Assert.That($"{run.Results()}", Does.Contain("A kill stood in for the power cut"));
+        Assert.That($"{run.Results()}", Does.Contain("The power cut was replaced by kill -9"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "results.sarif")), Does.Not.Contain("durable-entry"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }

@@ -76,7 +76,7 @@ public sealed class ServerHabitTests
 
         Assert.That(exitCode, Is.EqualTo(ExitCode.InternalError), output + error);
         Assert.That(
-            error, Does.Contain("2 of 3 nodes ended by themselves (n2, n3)").And.Contain("no route to n1").And.Not.Contain("are up"));
+            error, Does.Contain("2 of 3 nodes exited unexpectedly (n2, n3)").And.Contain("no route to n1").And.Not.Contain("are up"));
     }
 
     [TestCase("local", "kill")]

@@ -54,8 +54,8 @@ public class ValidateTests : SweepFixture
 
         Assert.That((interrupted.ExitCode, exitCode), Is.EqualTo((ExitCode.Unknown, ExitCode.Valid)), output + error);
         Assert.That(output, Does.Match(
-            @"no finding; [1-9]\d rules held, [1-9][\d,]* of [\d,]+ single faults and \d+ combinations? tried, [1-9]\d* runs? valid"));
-        Assert.That(output, Does.Not.Contain("left out"));
+            @"no finding; [1-9]\d rules passed, [1-9][\d,]* of [\d,]+ single faults and \d+ combinations? tried, [1-9]\d* runs? valid"));
+        Assert.That(output, Does.Not.Contain("skipped:"));
         Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(1));
     }
 
@@ -70,11 +70,11 @@ public class ValidateTests : SweepFixture
         Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
         Assert.That(output, Does.Contain("no such setting").And.Contain("nothing was tested"));
         Assert.That(Path.Combine(run.Store, "copy-validate", "trend.jsonl"), Does.Not.Exist);
-        Assert.That(output, Does.Contain($"The logs of the nodes are in {run.Store}"));
+        Assert.That(output, Does.Contain($"The node logs are in {run.Store}"));
     }
 
     [TestCase("--budget=0", "out of range")]
-    [TestCase("--world=lockstep", "is not for validate")]
+    [TestCase("--world=lockstep", "is not supported by validate")]
     [TestCase("--system-option=no=1", "has no option")]
     public async Task A_wrong_flag_is_refused_before_anything_is_written(string flag, string message)
     {

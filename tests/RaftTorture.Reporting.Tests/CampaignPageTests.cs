@@ -116,7 +116,7 @@ public partial class CampaignPageTests
         }));
         Assert.That(Texts(page, "<div>(<dt>.*?)</div>"), Is.EqualTo(new[]
         {
-            "runs, of 8 planned 7", "operations 7,000", "faults in real runs 21", "time of the runs together 70 s",
+            "runs, of 8 planned 7", "operations 7,000", "faults in real runs 21", "total run time 70 s",
         }));
     }
 
@@ -136,7 +136,7 @@ public partial class CampaignPageTests
     {
         Assert.That(CampaignPage.Render(Night([]), []), Does.Contain("class=\"verdict valid\"").And.Not.Contain("id=\"findings\""));
         Assert.That(CampaignPage.Render(Night([]), [], isComplete: false),
-            Does.Contain("class=\"verdict unknown\"").And.Contain("not complete"));
+            Does.Contain("class=\"verdict unknown\"").And.Contain("incomplete"));
     }
 
     [Test]

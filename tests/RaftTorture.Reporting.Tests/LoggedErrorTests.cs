@@ -30,8 +30,8 @@ public class LoggedErrorTests
             Is.EqualTo(["crash-panic-entry-not-found", "crash-panic-nil", "no-restart-panic-nil", "crash-sigsegv"]));
     }
 
-    [TestCase(134, "Assertion 'n' failed.", "A node ended by itself (SIGABRT): Assertion 'n' failed.")]
-    [TestCase(3, "listening", "A node ended by itself (exit code 3).")]
+    [TestCase(134, "Assertion 'n' failed.", "A node exited unexpectedly (SIGABRT): Assertion 'n' failed.")]
+    [TestCase(3, "listening", "A node exited unexpectedly (exit code 3).")]
     public void A_title_names_the_signal_and_only_a_line_that_is_an_error(int code, string line, string title) =>
         Assert.That(LoggedError.Describe(Crash(code, line)), Is.EqualTo(title));
 

@@ -89,7 +89,7 @@ public class SightingsTests
 
         Assert.That(
             causes.Select(cause => (cause.Id, cause.Sentence)),
-            Is.All.EqualTo(("crash-panic-no-such-entry", "A node ended by itself: panic: no such entry")));
+            Is.All.EqualTo(("crash-panic-no-such-entry", "A node exited unexpectedly: panic: no such entry")));
     }
 
     private static Sighting InRule(int writes, bool isBroken)

@@ -42,7 +42,7 @@ public class StoryTests
             Say("Paused.", 1.5) with { IsDecisive = true }, At(new(MoveKind.Request, "n1") { Text = "read x" }, 2), Say("Asked.", 2.5),
             At(new(MoveKind.Answer, "n1") { Text = "read x: 1" }, 3), At(new(MoveKind.Audit), 4));
 
-        Assert.That(HtmlReport.Render(trial), Does.Contain("""<li id="decisive"><p><b>2</b> Asked.""").And.Not.Contain("leaders answer"));
+        Assert.That(HtmlReport.Render(trial), Does.Contain("""<li id="decisive"><p><b>2</b> Asked.""").And.Not.Contain("The reads of"));
     }
 
     [Test]

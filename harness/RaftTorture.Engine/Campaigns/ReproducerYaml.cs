@@ -59,7 +59,7 @@ internal static partial class ReproducerYaml
             .Only(["id", "title", "trigger", .. Tests, "snapshot-threshold", "trial", "seed", "reproduced"]);
         var id = fields.Demand("id");
         if (!Id().IsMatch(id))
-            throw fields.Refusal("id", "must have only small letters, digits and dashes");
+            throw fields.Refusal("id", "must contain only lowercase letters, digits and dashes");
         if (Tests.Where(fields.Has).ToList() is not [var test])
             throw fields.Refusal($"a reproducer needs exactly one of {string.Join(", ", Tests)}");
         var finding = new KnownFinding(plan.Worlds[0], plan.Systems[0], id, SeedOf(fields))
@@ -107,7 +107,7 @@ internal static partial class ReproducerYaml
             .Select(e => int.Parse(e.Value, CultureInfo.InvariantCulture))];
         return counts is [var failed, > 0 and var runs] && failed <= runs
             ? new(failed, runs)
-            : throw fields.Refusal("reproduced", "must say in how many of how many runs it failed, such as 2 of 3");
+            : throw fields.Refusal("reproduced", "must give the failure rate, such as 2 of 3");
     }
 
     private static string[] EpisodeFlags(YamlFieldReader fields, string file)
@@ -138,7 +138,7 @@ internal static partial class ReproducerYaml
         }
         catch (PlanException wrong)
         {
-            throw fields.Refusal("plan", $"is no plan file: {Place().Replace(wrong.Message, "")}");
+            throw fields.Refusal("plan", $"is not a plan file: {Place().Replace(wrong.Message, "")}");
         }
     }
 

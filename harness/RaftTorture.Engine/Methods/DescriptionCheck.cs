@@ -90,7 +90,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     /// <summary>Experiments on a new cluster, and prints the sections of the target file that are missing or wrong.</summary>
     private async Task ProposeAsync(SystemFactory system, CancellationToken interrupt)
     {
-        print("       Writing, reading, deposing the leader and restarting a node, to find out what the answers mean.");
+        print("       Writing, reading, deposing the leader and restarting a node, to learn what the responses mean.");
         var run = template with
         {
             Plan = template.Plan with { Nemesis = [.. template.Plan.Nemesis.Union(["partition"])] },
@@ -105,11 +105,11 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
                 await cluster.StartAsync(interrupt);
                 var (yaml, problems) = await cluster.ProposeDescriptionAsync(interrupt);
                 HasProposal = yaml.Count > 0;
-                string[] proposal = HasProposal ? ["", "# Put these sections into the target file, in place of its own:", .. yaml, ""] : [];
+                string[] proposal = HasProposal ? ["", "# Add or replace these sections in the target file:", .. yaml, ""] : [];
                 foreach (var line in problems.Select(problem => $"WRONG  {problem}").Concat(proposal))
                     print(VisibleText.Of(line));
                 if (!HasProposal && problems.Count == 0)
-                    print("       The file reads all these answers rightly.");
+                    print("       The target file interprets all these responses correctly.");
             },
             interrupt);
     }
@@ -137,7 +137,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         async Task TestClusterAsync(ICluster cluster)
         {
             await cluster.StartAsync(interrupt);
-            print($"ok     {plan.Nodes.Length} nodes run in the {plan.World} world, and answer");
+            print($"ok     {plan.Nodes.Length} nodes run in the {plan.World} world and respond");
             await foreach (var step in new SmokeTest(cluster, StepTimeout).PlayAsync(interrupt))
             {
                 Add(step);
@@ -206,24 +206,24 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     /// <returns>Null if the step is no failure of the system, or has sightings of its own.</returns>
     private Sighting? SightingOf(SmokeTestStep step)
     {
-        const string written = "The cluster acknowledges a write.", restart = "All nodes are killed, and started again with their data.";
+        const string written = "The cluster acknowledges a write.", restart = "All nodes are killed and restarted with their data.";
         var repeat = template.Program is { } program
             ? $"{program} target check {RepeatCommand.Quoted(template.Plan.System)}"
             : template.Repeat;
         var place = Sighting.At($"step {_steps.Count}", ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
-        string[] answers = step.Answers.Count == 0 ? [] : [$"Asked alone, the nodes answer: {string.Join("; ", step.Answers)}."];
+        string[] answers = step.Answers.Count == 0 ? [] : [$"Queried one by one, the nodes return: {string.Join("; ", step.Answers)}."];
         var finding = $"Finding: the {step.What}: {step.Words}.";
         return step.Meaning switch
         {
             StepMeaning.Crash => Sightings.FromCrash(
                 ProcessesVerdict.Of([step.Exit!]).NodeFailures![0], step.Exit!.IsAtStart ? [written, restart] : [$"{step.What}."], place),
             StepMeaning.StaleNode => Sightings.FromCheck(
-                "follower-read", "A node answers a read with an old value without any fault", TriggerClass.None,
+                "follower-read", "Stale read without any fault", TriggerClass.None,
                 [written, .. answers, finding], place),
             StepMeaning.StaleAfterRestart => Sightings.FromCheck(
-                "early-read", "Old value read after all nodes restart, until the next write",
+                "early-read", "Stale read after all nodes restart, until the next write",
                     TriggerClass.Restart | TriggerClass.LeaderChange,
-                [written, restart, "The value is read only after a further write.", finding], place),
+                [written, restart, "Reads return the value only after another write.", finding], place),
             StepMeaning.LostAfterRestart => Sightings.FromCheck(
                 "lost-in-restart", "Acknowledged write lost after all nodes restart (kill -9 is enough)", TriggerClass.Restart,
                 [written, restart, "It acknowledges another write.", finding], place with { SecondReading = step.Remedy }),

@@ -167,7 +167,7 @@ public sealed class MethodRun
         }
         catch (ClusterException failure)
         {
-            (whyUnusable, lines) = ("the cluster did not start, or did not serve", [.. lines, $"WRONG  {failure.Message}"]);
+            (whyUnusable, lines) = ("the cluster did not start, or accepted no requests", [.. lines, $"WRONG  {failure.Message}"]);
         }
         catch (OperationCanceledException) when (interrupt.IsCancellationRequested)
         {
@@ -177,7 +177,7 @@ public sealed class MethodRun
         var doubt = check.WrongSteps.Where(step => step.Meaning <= StepMeaning.Doubt).MinBy(step => step.Meaning);
         whyUnusable ??= doubt is { Meaning: StepMeaning.Unusable } && !isTrusted ? $"{doubt.What}: {doubt.Words}" : null;
         await File.AppendAllLinesAsync(_files.Log, lines, CancellationToken.None);
-        string[] shown = whyUnusable is null && doubt is null ? [] : [.. lines, $"The logs of the nodes are in {_files.Path}/nodes."];
+        string[] shown = whyUnusable is null && doubt is null ? [] : [.. lines, $"The node logs are in {_files.Path}/nodes."];
         return new(Case.Number, check.Failures.Count > 0 ? Validity.Invalid : whyUnusable is null ? Validity.Valid : Validity.Unknown)
         {
             Sentence = whyUnusable ?? "",
@@ -203,7 +203,7 @@ public sealed class MethodRun
             _files.Path, template with { Plan = template.Plan with { StopAtViolation = false } }, TextWriter.Null);
         await sweep.PlayAsync(options, interrupt);
         if (sweep.Results.ToList() is not [_, ..] strikes)
-            return LeftOut(Case, sweep.WhyUntested ?? "the time was up before the first strike");
+            return LeftOut(Case, sweep.WhyUntested ?? "the time was up before the first crash test");
         return new(Case.Number, strikes.Max(strike => strike.Validity))
         {
             Details = new()

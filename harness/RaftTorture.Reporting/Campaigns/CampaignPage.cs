@@ -71,5 +71,5 @@ public static class CampaignPage
 
     private static string[] Reservations(CampaignSummary outcome, bool isComplete) => isComplete
         ? [.. outcome.Reservations]
-        : ["the campaign is not complete: it is still running, or the same command resumes it", .. outcome.Reservations];
+        : ["the campaign is incomplete: unless it is still running, run the same command again to resume", .. outcome.Reservations];
 }

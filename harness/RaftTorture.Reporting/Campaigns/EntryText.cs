@@ -34,11 +34,11 @@ internal static class EntryText
         foreach (var test in FindingTitle.PassingTests(seen.Trigger))
             yield return ("passes", test);
         if (seen is { BrokenRule: null, Rate: { } rate, Trigger.IsTested: false } && rate.Failed == 0)
-            yield return ("replays", $"It did not fail again in {ValidationAnswer.Count(rate.Runs, "replay")}.");
+            yield return ("replays", $"It did not reproduce in {ValidationAnswer.Count(rate.Runs, "replay")}.");
         if (seen.Guess is { } guess)
             yield return ("a guess", guess);
         if (seen.SecondReading is { } advice)
-            yield return ("or else", $"The target file is wrong: {advice}.");
+            yield return ("or else", $"The target file may be wrong: {advice}.");
         yield return ("id", finding.Id);
     }
 
@@ -75,18 +75,18 @@ internal static class EntryText
             if (!answer.IsRetest && retestFlags is not null && first.First.Method == Method.Fuzz
                 && first.Result.Sighting is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
             {
-                return ("The first finding has no tested trigger yet. This command shrinks it and tests what it needs:",
+                return ("The trigger of the first finding is not known yet. To shrink the test and isolate the trigger, run:",
                     Command("retest", first.Id));
             }
 
             var name = answer.IsRetest ? first.Id : answer.Entries.Count > 1 ? "finding 1 first" : "this finding";
             return retestFlags is null
-                ? ($"Fix {name}. This command shows it again:", CommandOf(first))
-                : ($"Fix {name}. This command then says whether it is fixed:", Command("retest", first.Id));
+                ? ($"Fix {name}. To reproduce it, run:", CommandOf(first))
+                : ($"Fix {name}. Then check the fix with:", Command("retest", first.Id));
         }
 
         if (answer.IsRetest)
-            return outcome.Validity == Validity.Valid ? ("A fixed bug can have hidden others. Look for them with:", Command("validate"))
+            return outcome.Validity == Validity.Valid ? ("A fixed bug may have hidden others. Look for them with:", Command("validate"))
                 : null;
         return outcome.Validity == Validity.Valid && answer.Gaps.FirstOrDefault(gap => gap.IsMajor) is { } gap ? (GapLine(gap), null)
             : null;
@@ -96,5 +96,5 @@ internal static class EntryText
                 ' ', new[] { RepeatCommand.Installed, name, plan.Systems[0] }.Concat(ids).Concat(flags).Select(RepeatCommand.Quoted));
     }
 
-    public static string GapLine(Gap gap) => $"{gap.Title.TrimEnd('.')}: {gap.Gain}";
+    public static string GapLine(Gap gap) => gap.Sentence;
 }

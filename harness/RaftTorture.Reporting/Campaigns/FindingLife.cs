@@ -80,7 +80,7 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
 
     /// <summary>Why it is gone, or not yet.</summary>
     internal string ReplayWords => Stage == FindingTrend.Gone ? $"passed {ValidationAnswer.Count(Replays.Passed, "replay")}"
-        : $"has passed {Replays.Passed} of the {ValidationAnswer.Count(Replays.Needed, "replay")} that would show that it is gone";
+        : $"has passed {Replays.Passed} of the {ValidationAnswer.Count(Replays.Needed, "replay")} needed to count as fixed";
 
     /// <param name="campaigns">In the order of time. Lines of earlier versions have no findings, and are skipped.</param>
     public static IReadOnlyList<FindingLife> Of(IReadOnlyList<TrendPoint> campaigns)

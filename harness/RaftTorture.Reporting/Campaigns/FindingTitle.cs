@@ -40,7 +40,7 @@ internal static class FindingTitle
     {
         { IsTested: false } => "",
         { Classes: TriggerClass.Restart } => " (kill -9 is enough)",
-        _ => $" (it takes {trigger.Classes.Words()}; kill -9 is not enough)",
+        _ => $" (it needs {trigger.Classes.Words()}; kill -9 is not enough)",
     };
 
     /// <param name="part">An invalid part of a verdict that is no crash.</param>
@@ -50,7 +50,7 @@ internal static class FindingTitle
         (_, ViolationClass.LostWrite) => "Acknowledged write lost",
         (_, ViolationClass.StaleRead or ViolationClass.Inversion) => "Stale read",
         (_, ViolationClass.AbortedRead) => "Write applied although it was reported as failed",
-        (_, ViolationClass.Unexplained) => "Answers that no order of the operations explains",
+        (_, ViolationClass.Unexplained) => "No order of the operations explains the responses",
         (_, { } kind) => Capitalized(ViolationWords.Meaning(kind)),
         (Symptoms.Behind, _) => "Follower never catches up",
         (Symptoms.NoLeader, _) => "No leader is elected",

@@ -31,7 +31,7 @@ public static class Sightings
         var rule = found.Rule;
         if (!found.IsBroken || found.Failure.Part is not { } part)
         {
-            var title = FindingTitle.Of(trial, found.Failure, trigger: null, $" in the scenario of {rule.Name}");
+            var title = FindingTitle.Of(trial, found.Failure, trigger: null, $" in the {rule.Name} scenario");
             var writes = trial.History.Count(each => each is { Type: EventType.Invoke, F: not Functions.Read });
             return InTrial(trial, found.Failure, title, place) with
             {
@@ -52,7 +52,7 @@ public static class Sightings
     /// <param name="place">Has the id of the finding, and says how it is run again.</param>
     internal static Sighting FromEpisodes(RunRecord trial, TrialFailure failure, TriggerEvidence trigger, Sighting place)
     {
-        var title = FindingTitle.Of(trial, failure, trigger, " (the trigger is not established)");
+        var title = FindingTitle.Of(trial, failure, trigger, " (trigger not isolated)");
         return InTrial(trial, failure with { Id = place.Id }, title, place) with { FormerIds = place.FormerIds, Trigger = trigger };
     }
 

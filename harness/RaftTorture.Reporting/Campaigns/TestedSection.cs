@@ -62,9 +62,9 @@ internal static class TestedSection
         yield return ($"{results.Sum(result => result.Operations):#,0}", "operations");
         if (results.Any(result => result.Faults is not null))
             yield return ($"{results.Sum(result => result.Faults):#,0}", "faults in real runs");
-        yield return (Time(results.Sum(result => result.Seconds)), "time of the runs together");
+        yield return (Time(results.Sum(result => result.Seconds)), "total run time");
         if (!outcome.Plan.Controls.IsEmpty)
-            yield return ($"{outcome.Systems.Sum(system => system.Played) - results.Length:#,0}", "runs of controls, besides");
+            yield return ($"{outcome.Systems.Sum(system => system.Played) - results.Length:#,0}", "additional runs of controls");
     }
 
     private static string Time(double seconds) =>
@@ -98,6 +98,6 @@ internal static class TestedSection
     private sealed record Load(string Workload, string Faults)
     {
         public static Load Of(CampaignCase each) =>
-            new(each.Workload ?? "simulated", each.Nemesis?.Replace(",", ", ", StringComparison.Ordinal) ?? "drawn from the seed");
+            new(each.Workload ?? "simulated", each.Nemesis?.Replace(",", ", ", StringComparison.Ordinal) ?? "chosen by the seed");
     }
 }

@@ -16,7 +16,8 @@ internal static class ValidationPage
     {
         var (answer, plan, lives) = (outcome.Answer!, outcome.Plan, FindingLife.Of(trend));
         var validity = CampaignPage.ValidityOf(outcome, isComplete);
-        var notes = isComplete ? ValidationText.Undecided(outcome, isComplete) : ["It is still running, or the same command resumes it."];
+        var notes = isComplete ? ValidationText.Undecided(outcome, isComplete)
+            : ["This report is incomplete. Unless the command is still running, run it again to resume."];
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
         var (command, budget) = answer.IsRetest ? ("retest", "retest")
             : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
@@ -30,7 +31,7 @@ internal static class ValidationPage
               <p class="sentence">{answer.Summary}</p>
               {notes.Select(line => Html.Of($"<p class=\"moment\">{line}</p>"))}
             </header>
-            {Section("Check of the description", Listing(answer.CheckLines))}
+            {Section("Target check", Listing(answer.CheckLines))}
             {Section("Retest", [.. answer.Retests.Where(_ => answer.IsRetest).Select(Retested)])}
             {Section(ValidationText.FindingsHeading(answer), [.. answer.Entries.Select((entry, n) => Entry(n + 1, entry, lives))])}
             {Section("Next step", NextStep(outcome, hasTrend: trend.Count > 0))}
@@ -94,7 +95,7 @@ internal static class ValidationPage
         var places =
             from each in all.DistinctBy(each => (each.Result.Sighting!.Where, each.Result.Signature))
             let place = each.Result.Sighting!
-            let other = place.Guess is null || place.Guess == seen.Guess ? "" : $" A guess: {place.Guess}"
+            let other = place.Guess is null || place.Guess == seen.Guess ? "" : $" Possible cause: {place.Guess}"
             let anchor = each.Case.Method is Method.Rules or Method.Fuzz ? StorySection.DecisiveAnchor : ""
             select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report, anchor)}{other}</li>");
         var more = symptomCount == 0 ? "" : $"; {ValidationAnswer.Count(symptomCount, "further symptom")}";
@@ -106,7 +107,7 @@ internal static class ValidationPage
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
             {(finding.Story is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FoundBugText.Remarks(story)}.</p>") : Html.Empty)}
-            <p class="hint">To show it again{(finding.Story is null ? "" : ", in the directory of this page")}:</p>
+            <p class="hint">To reproduce it{(finding.Story is null ? "" : ", in the directory of this page")}:</p>
             <pre class="command" tabindex="0"><code>{EntryText.CommandOf(finding)}</code></pre>
             <p class="hint">Diagrams, histories and logs:</p>
             <ul>{places}</ul>
@@ -146,7 +147,7 @@ internal static class ValidationPage
               <thead><tr><td></td><td></td>{accidents.Select(name => Html.Of($"<th scope=\"col\"><span>{name}</span></th>"))}</tr></thead>
               <tbody>{tried.Select(Hits)}</tbody>
             </table></div>
-            <p class="hint">How often each fault was seen to hit a step of each activity. Empty: it cannot happen there.</p>
+            <p class="hint">Each cell counts the confirmed injections of a fault in an activity. Empty cells do not apply.</p>
             """);
 
         Html Hits(TestedItem item) =>
@@ -169,7 +170,7 @@ internal static class ValidationPage
         var table = Html.Of(
             $"""
             <table class="situations"><tbody>{rows}</tbody></table>
-            <p class="hint">These flags are those of the command run.</p>
+            <p class="hint">The flags in this table belong to <code>raft-torture run</code>.</p>
             """);
         return
         [
@@ -179,7 +180,7 @@ internal static class ValidationPage
 
         static Html Major(Gap gap)
         {
-            var line = Html.Of($"{gap.Title.TrimEnd('.')}: <span class=\"muted\">{gap.Gain}</span>");
+            var line = Html.Of($"{gap.Sentence}");
             return gap.Names.Count == 0 ? Html.Of($"<p class=\"line\">{line}</p>\n") : Fold(line, Html.Of($"<p>{Names(gap)}</p>"));
         }
 

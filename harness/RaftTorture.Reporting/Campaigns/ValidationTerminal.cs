@@ -52,7 +52,7 @@ public static class ValidationTerminal
         // The details have pushed the first lines off the screen.
         if (entries.Count > 0 && next?.Command is { } command)
             WriteFact(console, "next", command);
-        var interruption = answer.IsRetest ? "; interrupted" : "; interrupted, the same command resumes";
+        var interruption = answer.IsRetest ? "; interrupted" : "; interrupted (run the same command to resume)";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
             .Append($"  {answer.Summary}{(isComplete ? "" : interruption)}\n"));
@@ -99,7 +99,8 @@ public static class ValidationTerminal
     {
         var shown = answer.Gaps.Where(gap => gap.IsMajor).Take(showsFirst ? 1 : 0).Select(EntryText.GapLine).ToList();
         var rest = answer.Gaps.Count - shown.Count;
-        return rest == 0 ? shown : [.. shown, $"The report lists {ValidationAnswer.Count(rest, shown is [] ? "gap" : "more gap")}."];
+        return rest == 0 ? shown
+            : [.. shown, $"The report lists {ValidationAnswer.Count(rest, shown is [] ? "gap" : "more gap")} in coverage."];
     }
 
     private static void WriteHeading(IAnsiConsole console, string heading) =>

@@ -14,11 +14,11 @@ namespace RaftTorture.Reporting.Campaigns;
 /// </summary>
 public static class ValidationText
 {
-    private const string Interruption = "It was interrupted. The same command resumes it.";
+    private const string Interruption = "It was interrupted. Run the same command again to resume.";
 
-    internal const string ExpectHeading = "To accept these findings while they are open, put this into the target file";
+    internal const string ExpectHeading = "To accept these findings until they are fixed, add this to the target file";
 
-    internal const string GapsHeading = "Not tested, and what to do in this order";
+    internal const string GapsHeading = "What was not tested, and what to do about it, in order";
 
     internal const string UnknownHeading = "Why the verdict is unknown";
 
@@ -29,7 +29,7 @@ public static class ValidationText
     public static IEnumerable<(Method Method, string Text)> Tested(ValidationAnswer answer)
     {
         if (answer.Rules.Count > 0)
-            yield return (Method.Rules, $"{Passed(answer.Rules)} rules of Raft held{Failed(answer.Rules, "failed")}");
+            yield return (Method.Rules, $"{Passed(answer.Rules)} Raft rules passed{Failed(answer.Rules, "failed")}");
         if (answer.Activities.Count > 0)
         {
             var ((tried, all), combined) = (answer.Pairs, Count(answer.Combined, "combination"));
@@ -44,14 +44,14 @@ public static class ValidationText
         {
             var situations = answer.Situations.GroupBy(each => each.Name).ToList();
             var sizes = runs.Select(run => run.Details?.Nodes).OfType<int>().Distinct().Order().ToList();
-            yield return (Method.Run, $"{Count(runs.Count, "run")}{(sizes.Count == 0 ? "" : $" of {string.Join(", ", sizes)} nodes")} "
-                + $"built {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
+            yield return (Method.Run, $"{Count(runs.Count, "run")}{(sizes.Count == 0 ? "" : $" with {string.Join(", ", sizes)} nodes")} "
+                + $"set up {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
                 + $"{Count(runs.Sum(run => run.Operations), "operation")} checked"
                 + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));
         }
 
         if (answer.Strikes.Count > 0)
-            yield return (Method.Points, $"{Passed(answer.Strikes)} crashes at calls of the disk passed{Failed(answer.Strikes, "failed")}");
+            yield return (Method.Points, $"{Passed(answer.Strikes)} crash points passed{Failed(answer.Strikes, "failed")}");
 
         static string Passed(IReadOnlyList<TestedItem> items) => $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
 
@@ -140,7 +140,7 @@ public static class ValidationText
     internal static string Percent(int part, int all) => part > 0 && 100 * part < all ? "under 1" : $"{100 * part / all}";
 
     internal static string FindingsHeading(ValidationAnswer answer) =>
-        answer.Entries.Count > 1 ? "Findings, in the order in which to fix them" : "Finding";
+        answer.Entries.Count > 1 ? "Findings, in the order to fix them" : "Finding";
 
     internal static string RetestLine(RetestResult result) => $"{result.Finding.Signature} is {result.Word}. {result.Evidence}";
 
@@ -149,7 +149,7 @@ public static class ValidationText
         ValidationAnswer answer, IReadOnlyList<FindingLife> lives) =>
     [
         ("Gone", InStage(answer.IsRetest ? [] : lives, FindingTrend.Gone)),
-        ("Known, and not tried enough", InStage(answer.IsRetest ? [] : lives, FindingTrend.NotTried)),
+        ("Known findings that need more replays", InStage(answer.IsRetest ? [] : lives, FindingTrend.NotTried)),
         ("Saved reproducers", answer.IsRetest ? [] : SavedLines([.. answer.Retests.Where(result => result.Finding.IsSaved)])),
         ("Expected", answer.ExpectationNotes),
         ("Warnings", answer.CheckWarnings),
@@ -165,7 +165,7 @@ public static class ValidationText
 
     private static IEnumerable<string> InStage(IReadOnlyList<FindingLife> lives, FindingTrend stage) =>
         lives.Where(life => life.IsNews && life.Stage == stage)
-            .Select(life => $"{life.What}, last seen {life.LastSeen:yyyy-MM-dd}, {life.ReplayWords}");
+            .Select(life => $"{life.What} (last seen {life.LastSeen:yyyy-MM-dd}) {life.ReplayWords}.");
 
     private static IEnumerable<string> SavedLines(List<RetestResult> saved) => saved.Count == 0 ? [] :
     [
@@ -177,6 +177,6 @@ public static class ValidationText
     {
         var rest = answer.Gaps.Where(gap => !gap.IsMajor).Sum(gap => Math.Max(1, gap.Names.Count));
         return answer.Gaps.Where(gap => gap.IsMajor).Select(EntryText.GapLine)
-            .Concat(rest == 0 ? [] : [$"{rest} more, whose reasons are in the report"]);
+            .Concat(rest == 0 ? [] : [$"The report explains {rest} more."]);
     }
 }

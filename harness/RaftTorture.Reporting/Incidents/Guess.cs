@@ -12,12 +12,12 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
 
     public static readonly Mistake
         SecondVote = new("second-vote", "A node voted for two candidates in one term, or a vote was counted wrongly.", "one-vote"),
-        ForgottenVote = new("forgotten-vote", "A node forgot its vote in a restart, and voted again in that term.", "durable-vote"),
-        ForgottenOwnVote = new("forgotten-own-vote", "A leader forgot its vote for itself in a restart, and voted again.", "own-vote"),
+        ForgottenVote = new("forgotten-vote", "A node forgot its vote after a restart, and voted again in that term.", "durable-vote"),
+        ForgottenOwnVote = new("forgotten-own-vote", "A leader forgot its vote for itself after a restart, and voted again.", "own-vote"),
         ForgottenTerm = new("forgotten-term", "Nodes do not store their term, or do not read it when they start.", "durable-term"),
-        MissingFlush = new("missing-flush", "A flush is missing: nodes answer before their data are on the disk.", "durable-entry"),
+        MissingFlush = new("missing-flush", "An fsync is missing: nodes reply before their data is on disk.", "durable-entry"),
         LostInRestart = new("lost-in-restart", "Nodes acknowledge entries that they do not have after a restart.", "durable-entry"),
-        IgnoredDiskError = new("ignored-disk-error", "A node went on after a write to its disk had failed.", "durable-entry"),
+        IgnoredDiskError = new("ignored-disk-error", "A node continued after a write to its disk had failed.", "durable-entry"),
         OldLogElected = new("old-log-elected", "Voters elected a node whose log lacked committed entries.", "up-to-date"),
         LostOrOldLog = new(
             "lost-or-old-log",
@@ -28,10 +28,10 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
         KeptConflict = new("kept-conflict", "A deposed leader kept its own entries where its successor had others.", "previous-entry"),
         DivergedReplica = new("diverged-replica", "One replica has skipped or lost an entry that the others have applied.", SameState),
         DivergedSinceRestart = new("diverged-since-restart", "One replica differs since a restart or a snapshot.", SameState),
-        DeposedRead = new("deposed-read", "A deposed leader answered a read without a majority that confirmed its term.", "deposed-read"),
+        DeposedRead = new("deposed-read", "A deposed leader answered a read without confirming its term with a majority.", "deposed-read"),
         EarlyRead = new("early-read", "A new leader answered a read before it had applied all committed entries.", "first-read"),
         FollowerRead = new("follower-read", "A follower answered a read from its own state.", "Only a confirmed leader reads (§8)."),
-        MismatchedAnswer = new("mismatched-answer", "Answers are matched with the wrong requests.", "deposed-answer"),
+        MismatchedAnswer = new("mismatched-answer", "Responses are matched with the wrong requests.", "deposed-answer"),
         DeposedAnswer = new(
             "deposed-answer",
             "A deposed leader either answered with the result of another entry at that index, or kept its own entry there.",
@@ -39,21 +39,21 @@ internal sealed record Mistake(string Id, string Sentence, params string[] Rules
             "previous-entry"),
         FailedWriteApplied = new(
             "failed-write-applied",
-            "A node reported a failure for a write that was already in its log, or the description takes that answer for a failure.",
+            "A node reported a failure for a write that was already in its log, or the target file mistakes that response for a failure.",
             "An entry may be committed after its leader is deposed (§5.4.2)."),
         AppliedTwice = new(
             "applied-twice", "A command was applied twice, by a retry or a replay of the log.", "A command is executed once (§8)."),
         ErrorAsAbsent = new(
-            "error-as-absent", "The target file takes an error for an absent key.", "Only an answer that says so means 'absent'."),
+            "error-as-absent", "The target file mistakes an error for an absent key.", "Only an answer that says so means 'absent'."),
         UnreadableData = new(
             "unreadable-data",
-            "A node's own data keep it from starting: a file is torn or unflushed, or the wrong one was kept.",
+            "A node's own data keeps it from starting: a file is torn or was not fsynced, or the wrong one was kept.",
             "A node recovers from its stable storage after a crash (§2)."),
         StuckReplication = new(
             "stuck-replication",
             "The leader does not bring a follower up to date, by entries or by a snapshot.",
             "A leader retries until every follower has its log (§5.3, §7)."),
-        NoElection = new("no-election", "Elections do not end with a leader.", "A connected majority elects a leader (§5.2).");
+        NoElection = new("no-election", "Elections never produce a leader.", "A connected majority elects a leader (§5.2).");
 }
 
 /// <summary>A mistake that fits a failure.</summary>

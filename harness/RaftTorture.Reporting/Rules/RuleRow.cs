@@ -28,9 +28,9 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
 
     public override string Word => Outcome.State switch
     {
-        RuleState.Held => "held",
+        RuleState.Held => "passed",
         RuleState.Broken when Rule.IsCrash => "found",
-        RuleState.Broken => "broken",
+        RuleState.Broken => "violated",
         RuleState.FailedEarlier => "failed earlier",
         _ => "not tested",
     };
@@ -40,9 +40,9 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
     public override string Title => Outcome.State switch
     {
         RuleState.Broken when Rule.IsCrash => Rule.Violation,
-        RuleState.Broken => $"{Rule.Name} is broken: {Rule.Violation}",
-        RuleState.FailedEarlier => $"The system failed in the scenario of {Rule.Name}, but not because of that rule.",
-        RuleState.Held => $"{Rule.Name} held: {Rule.Statement}",
+        RuleState.Broken => $"{Rule.Name} is violated: {Rule.Violation}",
+        RuleState.FailedEarlier => $"The system failed in the {Rule.Name} scenario, but not because of that rule.",
+        RuleState.Held => $"{Rule.Name} passed: {Rule.Statement}",
         _ => $"{Rule.Name} was not tested.",
     };
 
@@ -50,12 +50,13 @@ public sealed record RuleRow(Rule Rule, RuleOutcome Outcome) : SweepRow
     public static Verdict Compose(IReadOnlyList<RuleRow> rows)
     {
         var rules = rows.Where(row => row.Rule.HasScenario).ToList();
-        var exits = rows.Except(rules).Select(row => row.Rule.IsCrash ? "a node ended or failed; " : "a node did not start again; ");
+        var exits = rows.Except(rules)
+            .Select(row => row.Rule.IsCrash ? "a node exited or logged a failure; " : "a node failed to restart; ");
         var counts = string.Join(", ", rules.OrderByDescending(row => row.Outcome.State).GroupBy(row => row.Word).Select(
             group => group.Count() is var count && group.First().Validity == Validity.Invalid
                 ? $"{count} {group.Key} ({string.Join(", ", group.Select(row => row.Rule.Name))})"
                 : $"{count} {group.Key}"));
-        var summary = $"{string.Concat(exits.Distinct())}of {rules.Count} {(rules.Count == 1 ? "rule" : "rules")} of Raft: {counts}";
+        var summary = $"{string.Concat(exits.Distinct())}of {rules.Count} Raft {(rules.Count == 1 ? "rule" : "rules")}: {counts}";
         return Compose(Checker, summary, rows.Select(row => row.ToVerdict(row.Outcome.State, (VariantsFact, $"{row.BuiltVariants}"))));
     }
 

@@ -34,7 +34,7 @@ public static class Story
         var (moves, stage, hasDecisive) = (new List<LockstepMove>(), (MoveKind?)null, false);
         var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
         if (starts.Count > MaxEpisodes)
-            yield return new($"{starts.Count - 1} episodes pass on this cluster.", []);
+            yield return new($"{starts.Count - 1} earlier episodes pass on this cluster.", []);
         var violation = record.Verdict.Violations().FirstOrDefault();
         var late = violation is not null && WrongAnswer.Of(violation) is var wrong && IsLate(wrong, record) ? wrong : null;
         foreach (var move in record.Moves.Skip(starts.Count > MaxEpisodes ? starts[^1] : 0))
@@ -86,7 +86,7 @@ public static class Story
         else if (stage == MoveKind.Audit
             && moves.Where(IsRead).Select(read => $"{read.Node} {read.Text![prefix.Length..]}").ToList() is [_, ..] answers)
         {
-            yield return new($"The leaders answer for {violation!.FirstImpossible.Key}: {string.Join(", ", answers)}.", [.. moves]);
+            yield return new($"The reads of {violation!.FirstImpossible.Key} return: {string.Join(", ", answers)}.", [.. moves]);
             moves.Clear();
         }
 

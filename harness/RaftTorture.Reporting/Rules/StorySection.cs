@@ -29,7 +29,7 @@ internal sealed partial class StorySection
             return Html.Empty;
         var heading = Rule.OfTrial(record.Plan) is { } rule
             ? Html.Of($"The scenario of {rule.Name} <small>what must hold ({rule.Source}): {rule.Statement}</small>")
-            : Html.Of($"The story <small>{(record.Plan.Episodes is [_] or [_, _] ? string.Join("; ", record.Plan.Episodes) : "")}</small>");
+            : Html.Of($"Timeline <small>{(record.Plan.Episodes is [_] or [_, _] ? string.Join("; ", record.Plan.Episodes) : "")}</small>");
         var story = Story.Steps(record);
         var diagram = new StorySection([.. record.Plan.Nodes], story.Find(step => step.Quoted is not null)?.Quoted);
         var messageHint = SentMessage.AllIn(record.Moves).Any(sent => sent.IsDecoded)
@@ -41,8 +41,8 @@ internal sealed partial class StorySection
             $"""
             <section id="story">
               <h2>{heading}</h2>
-              <p class="hint">A lane is thick while its node leads. All that nodes send is held until an arrow shows it delivered,
-                delayed or lost. Times are those of a node's own clock. Below a move stands what its nodes logged in that step.
+              <p class="hint">A lane is thick while its node is the leader. Each message is held until an arrow shows it delivered,
+                delayed or lost. Times are on each node's own clock. The nodes' log lines appear below the step they belong to.
                 Steady traffic, such as heartbeats, is folded into one dotted line, and lines that nodes keep logging are shown once.
                 {messageHint}</p>
               <ol class="story {(record.Verdict.Validity == Validity.Invalid ? "" : "sound")}">{steps}</ol>
@@ -78,7 +78,7 @@ internal sealed partial class StorySection
         { Kind: MoveKind.Park } => $"{row.Sum(move => move.Amount):#,0} B delayed",
         { Kind: MoveKind.Tick } => $"+{row.Sum(move => move.Amount) / 1e6:#,0} ms",
         { Kind: MoveKind.Jump } => $"paused {row.Sum(move => move.Amount) / 1e6:#,0} ms",
-        { Kind: MoveKind.HoldFlushes } => "fsync hangs",
+        { Kind: MoveKind.HoldFlushes } => "fsync stalls",
         { Kind: MoveKind.AllowFlushes } => "fsync returns",
         { Kind: MoveKind.DiskCall } => $"{row[^1].Text}{More(row)}",
         { Kind: MoveKind.Role, Amount: 0 } role => role.Text ?? "no leader",

@@ -58,15 +58,15 @@ public static partial class LoggedError
     internal static string FormerIdOf(NodeFailure failure) => PrefixOf(failure)
         + ((FindLine(failure.Log ?? []) ?? MatchedLine(failure)) is { } line ? Slug(MessageOf(line)) : SlugOfEnd(failure));
 
-    /// <summary>Such as "A node ended by itself (SIGABRT) in log.c:append: Assertion 'n' failed."</summary>
+    /// <summary>Such as "A node exited unexpectedly (SIGABRT) in log.c:append: Assertion 'n' failed."</summary>
     /// <param name="subject">Stands for the node.</param>
     /// <param name="circumstances">Such as " after a power cut".</param>
     internal static string Describe(NodeFailure failure, string subject = "A node", string circumstances = "")
     {
         if (IsHang(failure))
-            return $"{subject} did not start again{circumstances}: it ran, but did not become ready.";
+            return $"{subject} failed to restart{circumstances}: it ran, but did not become ready.";
         var ((error, place), code) = (ReportOf(failure), failure.ExitCode);
-        var what = failure.IsAtStart ? "did not start again" : code is null && error != "" ? "logged a failure" : "ended by itself";
+        var what = failure.IsAtStart ? "failed to restart" : code is null && error != "" ? "logged a failure" : "exited unexpectedly";
         var how = code is not null && (error == "" || NodeExit.IsCrash(code.Value)) ? $" ({HowEnded(code)})" : "";
         return $"{subject} {what}{how}{(place is null ? "" : $" in {place}")}{circumstances}{(error == "" ? "." : $": {error}")}";
     }

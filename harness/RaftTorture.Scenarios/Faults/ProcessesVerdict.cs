@@ -19,7 +19,7 @@ public static class ProcessesVerdict
     public static Verdict Of(IReadOnlyList<NodeExit> exits, long startNs = 0)
     {
         if (exits.Count == 0)
-            return new Verdict(Name, Validity.Valid, "no node ended by itself");
+            return new Verdict(Name, Validity.Valid, "no node exited unexpectedly");
         var crashes = exits.Where(exit => !exit.IsFromOutside).ToList();
         if (crashes.Count == 0)
             return new Verdict(Name, Validity.Unknown, $"{Sentence(exits)}; {(exits[0].Code == 0 ? CleanExit : KilledByOthers)}");
@@ -48,7 +48,7 @@ public static class ProcessesVerdict
         new($"{exit.Node} ended", string.Create(CultureInfo.InvariantCulture, $"{(exit.ClockNs - startNs) / 1e9:0.000} s"));
 
     private static string Sentence(IReadOnlyList<NodeExit> exits) =>
-        (exits.Count > 1 ? $"{exits.Count} times a node ended by itself, and this was the first: " : "") + exits[0].Sentence;
+        (exits.Count > 1 ? $"nodes exited unexpectedly {exits.Count} times, and this was the first: " : "") + exits[0].Sentence;
 }
 
 /// <summary>A node process that exited although no fault had stopped it.</summary>

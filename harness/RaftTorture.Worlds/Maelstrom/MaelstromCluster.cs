@@ -154,7 +154,7 @@ public sealed class MaelstromCluster : ICluster
         var code = await process.Ended;
         if (process.IsSurprise(code))
         {
-            var sentence = $"node {node.Id} (pid {process.Pid}) ended by itself with code {code}; {node.LogTail}";
+            var sentence = $"node {node.Id} (pid {process.Pid}) exited unexpectedly with code {code}; {node.LogTail}";
             _unexpectedExits.Enqueue(new NodeExit(node.Id, code, sentence) { Log = node.LastLines, Crash = node.FindCrash(code) });
         }
     }

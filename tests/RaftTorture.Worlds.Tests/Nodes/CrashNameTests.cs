@@ -171,7 +171,7 @@ public sealed class CrashNameTests
     [Test]
     public void A_sentence_names_the_function() => Assert.That(
         LoggedError.Describe(Exit(2, Recorded("go", "log")[0].Lines)),
-        Is.EqualTo("A node ended by itself in main.(*Node).install: panic: cannot apply \"v17\""));
+        Is.EqualTo("A node exited unexpectedly in main.(*Node).install: panic: cannot apply \"v17\""));
 
     [Test]
     public void The_former_id_is_that_of_the_last_error_line()
@@ -188,7 +188,7 @@ public sealed class CrashNameTests
         var hang = new NodeFailure("n1", 0, IsAtStart: true) { Log = ["error: no peer"] };
 
         Assert.That(LoggedError.IdOf(hang), Is.EqualTo("no-restart-hangs"));
-        Assert.That(LoggedError.Describe(hang), Is.EqualTo("A node did not start again: it ran, but did not become ready."));
+        Assert.That(LoggedError.Describe(hang), Is.EqualTo("A node failed to restart: it ran, but did not become ready."));
         Assert.That(LoggedError.IdOf(hang with { HasEnded = true }), Is.EqualTo("no-restart-error-no-peer"));
     }
 
