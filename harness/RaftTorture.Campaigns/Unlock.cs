@@ -29,6 +29,9 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     /// </summary>
     public const string EnvironmentName = "lacks";
 
+    /// <summary>The id by which a sweep records that its machine cannot run points, whatever the budget.</summary>
+    public const string PointsId = "points";
+
     private const int MaxUnresolved = 3, MaxReasons = 3, MaxNames = 4;
 
     public static readonly Unlock
@@ -100,7 +103,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
             .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
                 .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
             .. ForLackOfTime(answer, [.. items[null].Where(item => item.LackedTime)]),
-            .. answer.HasPoints || !answer.MayTestMore ? Array.Empty<Gap>()
+            .. answer.HasPoints || !answer.MayTestMore || lacks.Contains(PointsId) ? Array.Empty<Gap>()
                 : [new($"Set --budget to {Validation.MinutesForPoints} minutes", "a crash at each fsync (points)", []) { IsMajor = true }],
             .. from each in answer.SkippedChecks
                let tests = ValidationAnswer.Count(each.Count, "test")

@@ -39,7 +39,8 @@ public sealed class ValidationAnswer
         (Rules, Activities, Strikes) = (Merge(Method.Rules), Merge(Method.Fuzz), Merge(Method.Points));
         Findings = [.. FindingGroups.Group(_ledger, journal.Stories, ended.Length)];
         HasUnexpected = _ledger.HasUnexpected;
-        Gaps = IsRetest ? [] : Unlock.Find(this, [.. _results[Method.Fuzz].SelectMany(result => result.Details?.Lacks ?? [])]);
+        var sweeps = _results[Method.Rules].Concat(_results[Method.Fuzz]);
+        Gaps = IsRetest ? [] : Unlock.Find(this, [.. sweeps.SelectMany(result => result.Details?.Lacks ?? [])]);
     }
 
     /// <summary>One for each id, in the order of the <see cref="Entries"/>. The first sighting of each explains it best.</summary>

@@ -47,5 +47,15 @@ public class ValidationAdviceTests : ValidationFixture
         Assert.That(FileOf(outcome, "summary.md"), Does.Match("(?s)Add 'leader'.*Add 'applied'.*Add 'digest'"));
     }
 
+    [TestCase("digest", true)]
+    [TestCase(Unlock.PointsId, false)]
+    public async Task Points_are_advised_only_on_a_machine_that_can_run_them(string lacks, bool isAdvised)
+    {
+        var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
+            : new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = [lacks] } });
+
+        Assert.That(outcome.Answer!.Gaps.Any(gap => gap.Sentence.Contains("(points)", StringComparison.Ordinal)), Is.EqualTo(isAdvised));
+    }
+
     private static TestedItem Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };
 }

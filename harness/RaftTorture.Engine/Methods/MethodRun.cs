@@ -6,6 +6,7 @@ using RaftTorture.Engine.Jobs;
 using RaftTorture.Engine.Points;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Engine.Verdicts;
+using RaftTorture.Linux.Points;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Campaigns;
 using RaftTorture.Running;
@@ -134,10 +135,14 @@ public sealed class MethodRun
             Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts, SettledIds = [.. sweep.SettledIds] });
         var (record, _, startFailure) = await sweep.RunAsync(interrupt);
         var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
+        string[] machineLacks = WatchedProgram.WhyMissing is null ? [] : [Unlock.PointsId];
         var result = startFailure is null
-            ? RealCases.ResultOf(Case, record, ".") with { Details = sweep.Result with { Warnings = [.. warnings] } }
+            ? RealCases.ResultOf(Case, record, ".") with { Details = Complete(sweep.Result) }
             : NoStart(record.Verdict);
         return new(result) { Habits = sweep.Habits.ForNextSweep() };
+
+        MethodResult Complete(MethodResult details) =>
+            details with { Warnings = [.. warnings], Lacks = [.. details.Lacks, .. machineLacks] };
     }
 
     private async Task<MethodReport> RunOnceAsync(TestRun template, CancellationToken interrupt)
