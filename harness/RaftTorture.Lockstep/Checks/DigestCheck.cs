@@ -3,7 +3,7 @@ namespace RaftTorture.Lockstep;
 /// <summary>Finds replicas whose states differ at the same position in the log.</summary>
 internal static class DigestCheck
 {
-    public const string DiffersWithoutFault = "it differs between nodes at the same index, even without faults";
+    public const string DiffersWithoutFault = "it differs at one position although nothing has disturbed the cluster";
 
     public static readonly CheckDefinition Definition = new("digests", "whether the digests of the nodes agree");
 
