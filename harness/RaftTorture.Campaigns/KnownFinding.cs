@@ -56,6 +56,10 @@ public sealed record KnownFinding(string World, string System, string Signature,
     [JsonIgnore]
     public string SystemName => SystemCount.NameOf(World, System, isControl: false);
 
+    /// <summary>Whether the search met it, and none of its replays failed. Their passes say nothing about a fix then.</summary>
+    [JsonIgnore]
+    public bool NeverReproduced => this is { Method: Campaigns.Method.Fuzz, Rate: { Runs: > 0, Failed: 0 } };
+
     /// <summary>How many replays must pass in all. A simulated run is the same each time, and the check runs only once a night.</summary>
     [JsonIgnore]
     public int PassesToClear => World == CampaignPlan.SimulatedWorld ? 1

@@ -86,7 +86,7 @@ public static class Retest
 
         if (replays.OtherFailures.Count > 0)
             return new(known, RetestStatus.FailingDifferently, $"Its replay now fails with {string.Join(" and ", replays.OtherFailures)}.");
-        if (replays.Passed >= needed && known is { IsSaved: false, Method: Method.Fuzz, Rate: { Runs: > 0, Failed: 0 } })
+        if (replays.Passed >= needed && known.NeverReproduced)
         {
             return new(known, RetestStatus.NotTriggered,
                 "Its replays pass, but they never failed before either, so they cannot show a fix. Run validate to search for it again.");

@@ -82,6 +82,7 @@ public sealed class RetestCommand
         {
             var line = finding.Method == Method.Run && !areNamed
                 ? $"{finding.Signature} is not saved, because it needs slow real-time tests. To save it, give its id."
+                : finding.NeverReproduced ? $"{finding.Signature} is not saved, because none of its replays has failed."
                 : ReproducerFiles.Save(folder, finding) is { } path ? $"Saved {path}"
                 : $"{finding.Signature} is not saved, because {Path.Combine(folder, ReproducerFiles.NameOf(finding))} exists.";
             output.WriteLine(VisibleText.Of(line));
