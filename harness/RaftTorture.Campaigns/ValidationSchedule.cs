@@ -21,9 +21,9 @@ public interface ICaseSchedule
 
 /// <summary>Fits the cases of a <see cref="Validation"/> into its budget.</summary>
 /// <remarks>
-/// Sweeps use all cores, so they run one after the other. Paced runs mostly wait, and go beside them. With room for only one case, all
-/// come in the order of their numbers, until undecided rules need the rest of the time. The check and the points run alone. So does the
-/// repeat of an unresolved run, for which the sweep leaves time at the end.
+/// The search begins together with the rules, and gets the cores that they leave. Real-time runs mostly wait, and follow the rules beside
+/// the search. With room for only one case, all come in the order of their numbers, until undecided rules need the rest of the time. The
+/// check and the points run alone. So does the repeat of an unresolved run, for which the sweep leaves time at the end.
 /// </remarks>
 public sealed class ValidationSchedule : ICaseSchedule
 {
@@ -43,7 +43,10 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>A shorter search would end before it could compare a failure with the known findings.</summary>
     private const int MinSecondsBesideFindings = 60;
 
-    private const int RoundsBetweenRules = 3;
+    private const int RoundsBetweenRules = 3, MaxRetriesOfRules = 2, RunsWithoutNews = 6;
+
+    /// <summary>The most that the rules get while they share the cores with the search. The rest is for the real-time runs.</summary>
+    private const double RulesShare = 0.7;
 
     /// <summary>Shares of the budget: no known finding begins after the first, and all that still runs is ended after the second.</summary>
     private const double KnownShare = 0.5, Overtime = 1.03;
@@ -55,9 +58,6 @@ public sealed class ValidationSchedule : ICaseSchedule
     internal const double RepeatShareOfReplays = FurtherReplayShare / KnownShare;
 
     private const double ShrinkShare = 0.2;
-
-    /// <summary>Deciding each activity takes about as long as deciding each rule. This leaves a margin.</summary>
-    private const double SearchTimePerRulesTime = 1.5;
 
     private readonly CampaignPlan _plan;
     private readonly Shard _shard;
@@ -115,7 +115,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         while (Answer.FailedCheck is null && !running.Any(RunsAlone) && Choose(running, limit) is { } next)
         {
             _open.Remove(next);
-            if (Fit(next, isBesideRuns: limit > 1) is { } fitted)
+            if (Fit(next, isSideBySide: limit > 1) is { } fitted)
                 return fitted;
         }
 
@@ -180,12 +180,35 @@ public sealed class ValidationSchedule : ICaseSchedule
 
         if (_repeats.Count > 0 && !running.Any(IsSweep))
             return null;
-        var mayRun = WorldCatalog.Find(_plan.Worlds[0]).RunsSideBySide || running.All(IsSweep);
-        return (running.Any(IsSweep) ? null : ahead.FirstOrDefault(IsSweep)) ?? ahead.FirstOrDefault(each => mayRun && !IsSweep(each));
+        var sweeps = running.Where(IsSweep).ToList();
+        var mayRun = sweeps.Count == running.Count || (WorldCatalog.Find(_plan.Worlds[0]).RunsSideBySide && RunsCoverMore());
+        var run = ahead.FirstOrDefault(each => mayRun && !IsSweep(each));
+        return sweeps switch
+        {
+            [] => ahead.FirstOrDefault(IsSweep) ?? run,
+            _ when run is { Known: not null } || sweeps[0].Known is not null => run,
+            [{ Method: Method.Rules }] => ahead.FirstOrDefault(each => each.Method == Method.Fuzz) ?? run,
+            [_] => (MayRetryRules() ? _open.Find(each => each.Method == Method.Rules) : null) ?? run,
+            _ => null,
+        };
     }
 
+    /// <summary>Whether the last runs have set up a new situation. Otherwise one runs at a time, and the search has the cores.</summary>
+    private bool RunsCoverMore()
+    {
+        var runs = Answer.ResultsOf(Method.Run);
+        return runs.Count <= RunsWithoutNews || SituationsOf(runs) > SituationsOf(runs.SkipLast(RunsWithoutNews));
+
+        static int SituationsOf(IEnumerable<CaseResult> runs) =>
+            runs.SelectMany(run => run.Coverage ?? []).Where(each => each.WhyNot is null).DistinctBy(each => each.Name).Count();
+    }
+
+    /// <summary>Whether undecided rules get another sweep beside the search. They must leave the time for a first run.</summary>
+    private bool MayRetryRules() => OpenRules() is [_, ..] open && Answer.ResultsOf(Method.Rules).Count <= MaxRetriesOfRules
+        && SecondsLeft > (_begun.Contains(Method.Run) ? OverheadSeconds : SecondsFor(open) + RunSeconds + _runOverheadSeconds);
+
     /// <returns>The case with its time limit and with what is known so far; null if it is skipped.</returns>
-    private CampaignCase? Fit(CampaignCase each, bool isBesideRuns)
+    private CampaignCase? Fit(CampaignCase each, bool isSideBySide)
     {
         var method = each.Method!.Value;
         var seconds = Validation.TimeLimitSeconds(_plan, method);
@@ -197,19 +220,16 @@ public sealed class ValidationSchedule : ICaseSchedule
             return _plan.Known!.Where(each => each.Method == Method.Check).All(Answer.IsDecided) ? null
                 : each with { TimeLimitSeconds = seconds };
 
-        // Each search measures the system and counts the steps anew. So it goes on if it keeps no runs waiting, until only the time for
-        // the undecided rules is left. Runs after the first wait for as long as it may need to decide each activity.
-        if (method == Method.Fuzz && !Answer.HasPoints && Answer.Rules.Count > 0 && (isBesideRuns || _begun.Contains(Method.Run)))
-        {
-            var rulesSeconds = Answer.ResultsOf(Method.Rules).Sum(result => result.Seconds);
-            var wanted = isBesideRuns ? BudgetSeconds : SearchTimePerRulesTime * rulesSeconds;
-            seconds = Math.Max(seconds, (int)Math.Min(wanted, SecondsLeft - SecondsFor(OpenRules())));
-        }
+        // Each search counts the steps anew, so it goes on to the end if it keeps no other method waiting.
+        if (isSideBySide && !Answer.HasPoints && (method == Method.Rules || (method == Method.Fuzz && _begun.Contains(Method.Rules))))
+            seconds = Math.Max(seconds, (int)(SecondsLeft * (method == Method.Rules ? RulesShare : 1)));
 
-        // The first case of each method begins however late it is.
+        // The first case of each method begins however late it is. A shortened run would end before most of its faults.
         var isFirst = !_begun.Contains(method);
         var left = (int)(SecondsLeft - (method == Method.Run ? _runOverheadSeconds : 0));
-        var least = method == Method.Fuzz && Answer.ExplainedIds.Any() ? MinSecondsBesideFindings : Math.Min(seconds, OverheadSeconds);
+        var least = method == Method.Run && !Answer.LacksRun ? seconds
+            : method == Method.Fuzz && Answer.ExplainedIds.Any() ? MinSecondsBesideFindings
+            : Math.Min(seconds, OverheadSeconds);
         if (!isFirst && left < least)
             return null;
         each = each with { TimeLimitSeconds = Math.Clamp(left, Math.Min(seconds, OverheadSeconds), seconds) };
@@ -265,7 +285,8 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// </summary>
     private CampaignCase? WithOpenRules(CampaignCase each)
     {
-        if (Answer.Rules.Count == 0 || (Answer.HasPoints && Answer.ResultsOf(Method.Fuzz).Count % RoundsBetweenRules == 0))
+        var searches = Answer.ResultsOf(Method.Fuzz).Count;
+        if (Answer.Rules.Count == 0 || (Answer.HasPoints && searches > 0 && searches % RoundsBetweenRules == 0))
             return each;
         var open = OpenRules();
         return open is [] ? null : each with { Rules = open, TimeLimitSeconds = Math.Min(each.TimeLimitSeconds!.Value, SecondsFor(open)) };

@@ -22,10 +22,10 @@ public sealed class ValidationCases(
 {
     private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
 
-    /// <summary>The system is measured once. A resumed validation may be on another machine, and measures it again.</summary>
+    /// <summary>Later sweeps take these measurements. A resumed validation may be on another machine, and measures again.</summary>
     private volatile Habits? _habits;
 
-    /// <summary>One sweep, and as many paced runs as fit beside it. Fewer while the runs are late.</summary>
+    /// <summary>The search, and the rules or as many runs as fit beside it. Fewer while the runs are late.</summary>
     public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + MachineCapacity.Read().RunsBesideLockstep), _ => { });
 
     /// <summary>Shrinks the findings of paced runs; null if that is not possible.</summary>

@@ -130,6 +130,7 @@ public sealed class MethodRun
     {
         var sweep = Sweep.For(template, isInValidation: true);
         (sweep.Jobs, sweep.Earlier, sweep.Habits) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
+        sweep.Jobs ??= Case is { Method: Method.Rules, Known: null } ? MachineCapacity.Read().RuleClustersBesideSearch : null;
         sweep.Replays = Case.Known is null ? null : [.. Case.Replays.Select(known => known.ToReplay(_request.IsRetest))];
         sweep.Changed = (counts, soFar) =>
             Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts, SettledIds = [.. sweep.SettledIds] });
