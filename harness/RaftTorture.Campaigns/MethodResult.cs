@@ -74,6 +74,10 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
 
     /// <summary>Of an activity: how many drawn episodes with several accidents were seen to hit. There is no end to those.</summary>
     public int Combined { get; init; }
+
+    /// <summary>Null unless it is an activity. Journals of earlier versions lack it too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ClassCoverage? Coverage { get; init; }
 }
 
 /// <summary>A failure as one method has met it.</summary>

@@ -143,13 +143,14 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
             yield return gap with { IsMajor = answer.MayTestMore, Sentence = $"There was no time left to test {gap.Gain}{advice}." };
         }
 
-        var faults = answer.Activities.Where(item => item.LackedTime).Sum(item => Math.Max(0, item.Pairs - item.Tried.Count));
-        if (faults > 0 && answer.Pairs.Tried > 0)
+        var open = answer.Activities.Where(item => item.LackedTime).Sum(item => item.Coverage?.Open ?? 0);
+        if (open > 0 && answer.Classes.Covered > 0)
         {
-            var minutes = Math.Ceiling(answer.ResultsOf(Method.Fuzz).Sum(result => result.Seconds) / 60 * faults / answer.Pairs.Tried);
+            var seconds = answer.ResultsOf(Method.Fuzz).Average(result => result.Seconds);
+            var minutes = Math.Ceiling(seconds / 60 * open / answer.Classes.Covered);
             var time = minutes < 120 ? ValidationAnswer.Count((long)Math.Max(1, minutes), "minute") : $"{minutes / 60:0} hours";
-            var gain = ValidationAnswer.Count(faults, "more single fault");
-            yield return new($"Run fuzz for about {time} more", gain, []) { IsMajor = true };
+            var gain = ValidationAnswer.Count(open, "more fault class", "more fault classes");
+            yield return new($"Add at least {time} to the budget", gain, []) { IsMajor = true };
         }
     }
 

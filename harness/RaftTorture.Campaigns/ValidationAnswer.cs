@@ -119,6 +119,9 @@ public sealed class ValidationAnswer
     public (int Tried, int All) Pairs =>
         (Activities.Sum(item => item.Accidents.Values.Sum()), Activities.Sum(item => Math.Max(item.Pairs, item.Accidents.Values.Sum())));
 
+    /// <summary>Of the activities whose steps were counted. Journals of earlier versions have no classes.</summary>
+    public ClassCoverage Classes => ClassCoverage.Sum([.. Activities.Select(item => item.Coverage).OfType<ClassCoverage>()]);
+
     /// <inheritdoc cref="TestedItem.Combined"/>
     public int Combined => Activities.Sum(item => item.Combined);
 
@@ -225,7 +228,7 @@ public sealed class ValidationAnswer
         from entry in ledger.Entries.Where(each => each.Outcome is TrialOutcome.Unresolved).DistinctBy(each => (each.Subject, each.Trial))
         select (((TrialOutcome.Unresolved)entry.Outcome).Why, ledger.UnresolvedOf(entry.Subject).Any(open => open.Trial == entry.Trial));
 
-    /// <summary>Such as "1 finding; 17 rules held, 210 of 349 single faults tried, 6 runs valid".</summary>
+    /// <summary>Such as "1 finding; 17 rules passed, 210 of 349 fault classes covered, 6 runs valid".</summary>
     public string Summary
     {
         get
@@ -239,8 +242,7 @@ public sealed class ValidationAnswer
             string[] tested =
             [
                 $"{Count(Rules.Count(IsValid), "rule")} passed",
-                Pairs.All == 0 ? "no fault tried"
-                    : $"{Pairs.Tried:N0} of {Count(Pairs.All, "single fault")} and {Count(Combined, "combination")} tried",
+                Classes.All > 0 ? $"{Classes}" : Pairs.All == 0 ? "no fault tried" : $"{Count(Pairs.Tried, "fault")} tried",
                 $"{Count(ResultsOf(Method.Run).Count(result => result.Validity == Validity.Valid), "run")} valid",
             ];
             var leftOut = LeftOut.Any() ? $"; skipped: {string.Join(", ", LeftOut.Select(each => each.Method.Word()))}" : "";
@@ -353,12 +355,12 @@ public sealed class ValidationAnswer
             var hits = same.SelectMany(item => item.Accidents).AggregateBy(each => each.Key, 0, (sum, each) => sum + each.Value);
             var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
             var combined = same.Sum(item => item.Combined);
-            var counts = $"{tried.Count} of {Math.Max(pairs, tried.Count)} single faults"
-                + (combined > 0 ? $" and {Count(combined, "combination")}" : "");
+            var counts = Count(tried.Count, "distinct fault") + (combined > 0 ? $" and {Count(combined, "random sequence")}" : "");
             return best with
             {
                 Why = pairs > 0 && IsValid(best) ? $"no finding in {counts}" : best.Why,
                 Combined = combined,
+                Coverage = same.Select(item => item.Coverage).Where(each => each?.All > 0).MinBy(each => each!.Open),
                 LackedTime = same.All(item => item.LackedTime),
                 Accidents = hits.ToDictionary(),
                 Pairs = pairs,

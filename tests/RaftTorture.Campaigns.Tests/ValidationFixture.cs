@@ -13,6 +13,7 @@ public abstract class ValidationFixture
     private protected static readonly TestedItem Hit = new("catch-up/behind", Validity.Valid, "seen")
     {
         Pairs = 40,
+        Coverage = new(Covered: 1, NotTriggered: 0, All: 20),
         Accidents = new Dictionary<string, int> { ["lost"] = 1 },
         Tried = ["catch-up/behind: lost at message 1"],
     };

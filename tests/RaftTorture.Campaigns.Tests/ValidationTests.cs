@@ -19,7 +19,7 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.Sum(each => each.Method == Method.Check ? 0 : each.TimeLimitSeconds), Is.InRange(570, 600));
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Summary, Does.Match(
-            @"^no finding; 1 rule passed, \d of 40 single faults and 0 combinations tried, \d runs? valid$"));
+            @"^no finding; 1 rule passed, 1 of 20 fault classes covered, \d runs? valid$"));
     }
 
     [Test]
@@ -153,35 +153,55 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public void Runs_go_beside_one_sweep_but_not_beside_the_check()
+    public void The_search_begins_beside_the_rules_after_the_check_and_lasts_to_the_end()
     {
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
-        var check = schedule.TakeNext([], limit: 2)!;
-        Assert.That(schedule.TakeNext([check], limit: 2), Is.Null);
+        var check = schedule.TakeNext([], limit: 3)!;
+        Assert.That(schedule.TakeNext([check], limit: 3), Is.Null);
         schedule.Add(check, ScriptedPlayer.Valid(check));
 
-        var sweep = schedule.TakeNext([], limit: 2)!;
-        var run = schedule.TakeNext([sweep], limit: 2)!;
+        var rules = schedule.TakeNext([], limit: 3)!;
+        var search = schedule.TakeNext([rules], limit: 3)!;
 
-        Assert.That((sweep.Method, run.Method), Is.EqualTo((Method.Rules, Method.Run)));
-        Assert.That(schedule.TakeNext([run], limit: 2)!.Method, Is.EqualTo(Method.Fuzz));
+        Assert.That((rules.Method, search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Rules, Method.Fuzz, 600)));
+        Assert.That(schedule.TakeNext([rules, search], limit: 3), Is.Null);
     }
 
-    [TestCase(Validity.Valid, 500)]
-    [TestCase(Validity.Unknown, 440)]
-    public void One_search_gets_all_the_time_that_undecided_rules_leave(Validity rule, int seconds)
+    [TestCase(Validity.Valid, 0)]
+    [TestCase(Validity.Unknown, 2)]
+    public void Undecided_rules_get_two_more_sweeps_beside_the_search_and_then_the_runs_begin(Validity rule, int retries)
+    {
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
+        var ((next, search), sweeps) = (BeginSweeps(schedule), 0);
+
+        for (; next.Method == Method.Rules; sweeps++, next = schedule.TakeNext([search], limit: 2)!)
+            schedule.Add(next, Tested(next, new TestedItem("one-vote", rule, "seen")));
+
+        Assert.That((sweeps - 1, next.Method), Is.EqualTo((retries, Method.Run)));
+    }
+
+    [TestCase(520, 60)]
+    [TestCase(540, null)]
+    public void A_further_run_begins_only_if_it_gets_its_whole_time(int elapsed, int? seconds)
     {
         var now = TimeSpan.Zero;
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
-        var check = schedule.TakeNext([], limit: 2)!;
-        schedule.Add(check, ScriptedPlayer.Valid(check));
-        var rules = schedule.TakeNext([], limit: 2)!;
-        now = TimeSpan.FromSeconds(100);
-        schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
+        var search = PassRulesAndRuns(schedule, runs: 1);
+        now = TimeSpan.FromSeconds(elapsed);
 
-        var search = schedule.TakeNext([], limit: 2)!;
+        Assert.That(schedule.TakeNext([search], limit: 2)?.TimeLimitSeconds, Is.EqualTo(seconds));
+    }
 
-        Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
+    [TestCase(6, Method.Run)]
+    [TestCase(7, null)]
+    public void Runs_that_set_up_nothing_new_leave_the_cores_to_the_search(int runs, Method? second)
+    {
+        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => TimeSpan.Zero);
+        var search = PassRulesAndRuns(schedule, runs);
+
+        var run = schedule.TakeNext([search], limit: 3)!;
+
+        Assert.That((run.Method, schedule.TakeNext([search, run], limit: 3)?.Method), Is.EqualTo((Method.Run, second)));
     }
 
     [TestCase(1, 21)]
@@ -197,38 +217,20 @@ public class ValidationTests : ValidationFixture
         Assert.That(Played.First(each => each.Method == Method.Rules).TimeLimitSeconds, Is.EqualTo(seconds));
     }
 
-    /// <remarks>The pool goes down to one case when a run is late.</remarks>
-    [TestCase(100, 210)]
-    [TestCase(200, 300)]
-    [TestCase(280, 320)]
-    public void The_search_of_a_slow_system_exceeds_its_share_although_runs_wait(int rulesSeconds, int seconds)
+    [TestCase(Validity.Valid, Method.Run)]
+    [TestCase(Validity.Unknown, Method.Rules)]
+    public void With_one_job_no_further_run_takes_the_time_of_undecided_rules(Validity rule, Method method)
     {
         var now = TimeSpan.Zero;
         var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
-        var rules = BeginRulesAndPassRun(schedule);
-        now = TimeSpan.FromSeconds(rulesSeconds);
-        schedule.Add(rules, Tested(rules, Held) with { Seconds = rulesSeconds });
-
-        var search = schedule.TakeNext([], limit: 1)!;
-
-        Assert.That((search.Method, search.TimeLimitSeconds), Is.EqualTo((Method.Fuzz, seconds)));
-    }
-
-    [TestCase(Validity.Valid, Method.Run, 45)]
-    [TestCase(Validity.Unknown, Method.Rules, 60)]
-    public void No_run_takes_the_time_that_the_search_has_left_for_undecided_rules(Validity rule, Method method, int seconds)
-    {
-        var now = TimeSpan.Zero;
-        var schedule = new ValidationSchedule(Campaign, Shard.Whole, [], () => now);
-        var rules = BeginRulesAndPassRun(schedule);
+        var (rules, search) = BeginSweeps(schedule);
         schedule.Add(rules, Tested(rules, new TestedItem("one-vote", rule, "seen")));
-        var search = schedule.TakeNext([], limit: 2)!;
-        now = TimeSpan.FromSeconds(540);
         schedule.Add(search, Tested(search, Hit));
+        var run = schedule.TakeNext([], limit: 1)!;
+        schedule.Add(run, ScriptedPlayer.Valid(run));
+        now = TimeSpan.FromSeconds(500);
 
-        var last = schedule.TakeNext([], limit: 1)!;
-
-        Assert.That((last.Method, last.TimeLimitSeconds), Is.EqualTo((method, seconds)));
+        Assert.That(schedule.TakeNext([], limit: 1)!.Method, Is.EqualTo(method));
     }
 
     [TestCase(600, false)]
@@ -517,13 +519,21 @@ public class ValidationTests : ValidationFixture
         Assert.That(outcome.Reservations.Single(), Does.Contain("large value: no answer"));
     }
 
-    private static CampaignCase BeginRulesAndPassRun(ValidationSchedule schedule)
+    private static (CampaignCase Rules, CampaignCase Search) BeginSweeps(ValidationSchedule schedule)
     {
         var check = schedule.TakeNext([], limit: 2)!;
         schedule.Add(check, ScriptedPlayer.Valid(check));
         var rules = schedule.TakeNext([], limit: 2)!;
-        var run = schedule.TakeNext([rules], limit: 2)!;
-        schedule.Add(run, ScriptedPlayer.Valid(run));
-        return rules;
+        return (rules, schedule.TakeNext([rules], limit: 2)!);
+    }
+
+    /// <returns>The search, which is still running.</returns>
+    private static CampaignCase PassRulesAndRuns(ValidationSchedule schedule, int runs)
+    {
+        var (rules, search) = BeginSweeps(schedule);
+        schedule.Add(rules, Tested(rules, Held));
+        foreach (var run in Enumerable.Range(0, runs).Select(_ => schedule.TakeNext([search], limit: 2)!))
+            schedule.Add(run, ScriptedPlayer.Valid(run));
+        return search;
     }
 }

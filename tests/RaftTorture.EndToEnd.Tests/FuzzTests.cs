@@ -78,7 +78,7 @@ public class FuzzTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.Zero, output + error);
-        Assert.That(output, Does.Contain("receives 9 writes").And.Contain("that call hangs").And.Contain("Their connections stay open"));
+        Assert.That(output, Does.Contain("receives 9 writes").And.Contain("call is stalled").And.Contain("Their connections stay open"));
     }
 
     [Test]
@@ -91,7 +91,7 @@ public class FuzzTests : SweepFixture
         Assert.That(exitCode, Is.EqualTo(ExitCode.Unknown), output + error);
         var skipped = XDocument.Load(Path.Combine(run.RunDirectory, "junit.xml")).Descendants("skipped").ToList();
         Assert.That(skipped.Select(each => each.Attribute("message")!.Value), Has.Exactly(3).Contains("needs 'transfer' under"));
-        Assert.That($"{run.Results()}", Does.Contain("a kill stood in for each power cut"));
+        Assert.That($"{run.Results()}", Does.Contain("power cuts need root"));
     }
 
     [Test, Smoke]

@@ -54,7 +54,7 @@ public class ValidateTests : SweepFixture
 
         Assert.That((interrupted.ExitCode, exitCode), Is.EqualTo((ExitCode.Unknown, ExitCode.Valid)), output + error);
         Assert.That(output, Does.Match(
-            @"no finding; [1-9]\d rules passed, [1-9][\d,]* of [\d,]+ single faults and \d+ combinations? tried, [1-9]\d* runs? valid"));
+            @"no finding; [1-9]\d rules passed, [1-9][\d,]* of [\d,]+ fault classes covered.*, [1-9]\d* runs? valid"));
         Assert.That(output, Does.Not.Contain("skipped:"));
         Assert.That(File.ReadAllLines(trend), Has.Length.EqualTo(1));
     }

@@ -79,7 +79,7 @@ internal sealed class CheckTests
 
         var warning = search.Ledger.Entries.Single(entry => entry.Outcome is TrialOutcome.Warned);
         Assert.That((warning.Count, search.Ledger.Decide(countsNeeds: true)), Is.EqualTo((1, Validity.Valid)));
-        Assert.That(search.Ledger.Warnings.Single().Command, Is.EqualTo($"fuzz --episode '{Failover}'"));
+        Assert.That(search.Ledger.Warnings.Single().Command, Is.EqualTo($"fuzz --episode '{Failover} clients=2'"));
     }
 
     [TestCase(1000, new string[0])]

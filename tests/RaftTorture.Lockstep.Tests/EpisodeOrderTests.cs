@@ -13,23 +13,80 @@ internal sealed class EpisodeOrderTests
     private static readonly Plan Three = new() { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] };
 
     [Test]
-    public void An_activity_has_its_first_accident_before_the_next_is_counted()
+    public void Every_activity_first_runs_to_its_end_and_has_a_fault_there()
     {
-        var given = Give("catch-up", episodes: 6).Take(6).ToList();
+        var given = Give("catch-up", episodes: 3).Take(3).ToList();
 
-        Assert.That(given.Select(episode => episode.Accidents.Length), Is.EqualTo([0, 1, 0, 1, 0, 1]));
-        Assert.That(given.CountBy(episode => episode.Activity).Select(each => each.Value), Is.EqualTo([2, 2, 2]));
+        Assert.That(given.Select(episode => episode.Activity), Is.Unique);
+
+        // The first is chosen before any cluster has shown that nodes can restart.
+        Assert.That(given.Skip(1).Select(episode => episode.Accidents.Single().Step), Is.All.EqualTo(StepId.End));
     }
 
     [Test]
-    public void Different_single_accidents_come_first_and_then_most_episodes_have_several()
+    public void No_class_leads_a_second_episode_while_others_are_untried()
     {
-        var given = Give("catch-up", episodes: 300).Where(episode => !episode.Accidents.IsEmpty).ToList();
+        var given = Give("catch-up", episodes: 20).Take(20).Where(episode => episode.HasTargets).ToList();
 
-        Assert.That(given.Take(25).Select(episode => episode.Accidents.Single().Accident), Is.Unique);
-        Assert.That(given.Count(episode => episode.Accidents.Length > 1), Is.InRange(given.Count / 2, given.Count * 3 / 4));
-        Assert.That(given.Select(episode => episode.Start.Tail).Distinct().Count(), Is.GreaterThan(10));
+        Assert.That(
+            from each in given
+            let first = each.Accidents[0]
+            select (each.Activity, first.Accident.ClassAt(first.Target!), first.Target!.Class),
+            Is.Unique);
+        Assert.That(given.Average(episode => episode.Accidents.Length), Is.GreaterThan(2));
     }
+
+    [Test]
+    public void A_conflicting_log_ends_before_at_and_past_the_snapshot()
+    {
+        var tails = Give("install-snapshot/deposed", episodes: 60).Where(episode => episode.HasTargets).Select(each => each.Start.Tail);
+
+        Assert.That(tails.Distinct().Order(), Is.EqualTo([5, 73, 109]));
+    }
+
+    [Test]
+    public void A_search_covers_all_classes_and_then_runs_random_sequences()
+    {
+        var tally = Search(Operated, Operated, "take-snapshot/follower", episodes: 120).Episodes.Tallies.Single();
+
+        Assert.That(tally.Classes.Where(each => each is { IsCovered: false, IsUnreachable: false }), Is.Empty);
+        Assert.That(tally.Classes.Count(each => each.IsCovered), Is.GreaterThan(tally.Classes.Length / 2));
+        Assert.That(tally.Combinations, Is.GreaterThan(tally.Episodes / 3));
+    }
+
+    [Test]
+    public void A_fault_whose_step_never_comes_covers_nothing()
+    {
+        var tally = new ActivityTally(Episode.Parse("catch-up/behind").Activity, new HashSet<string>());
+        tally.End(tally.CreateCounting(), Play(Operated, "catch-up/behind").Trial.Outcomes.Single(), elapsedNs: 1, new());
+        var episode = new Episode(tally.Activity, [tally.Faults[0] with { Target = tally.Steps[0] with { Occurrence = 99 } }]);
+
+        var outcome = RunPlanned(episode);
+        tally.Add(outcome);
+
+        Assert.That(outcome.WhyNot, Is.Not.Null);
+        Assert.That(tally.Classes, Is.Not.Empty.And.All.Property("IsCovered").False);
+    }
+
+    [Test]
+    public void One_episode_crashes_a_snapshot_installation_at_each_disk_call_and_its_text_does_the_same()
+    {
+        var undisturbed = Play(Operated, "install-snapshot/behind").Trial.Outcomes.Single();
+        var calls = undisturbed.Steps.Where(seen => seen.Call is not null).ToList();
+        var crashes = calls.Select(seen => new AccidentAt(Accident.Named("power-cut"), seen.Step) { Target = seen });
+
+        var outcome = RunPlanned(undisturbed.Episode with { Accidents = [.. crashes] });
+        var replay = Play(Operated, $"{outcome.Episode}").Trial.Outcomes.Single();
+
+        Assert.That(calls, Has.Count.GreaterThan(1));
+        Assert.That(outcome.Hits.Select(each => each.Target), Is.EquivalentTo(calls));
+        Assert.That(replay.Hits.Select(each => each.Step), Is.EqualTo(outcome.Hits.Select(each => each.Step)));
+    }
+
+    [TestCase("members/grow clients=1", true)]
+    [TestCase("members/grow", false)]
+    public void The_fsync_of_a_client_write_at_the_only_voter_is_a_step(string episode, bool isStep) => Assert.That(
+        Play(Operated, episode).Trial.Outcomes.Single().Steps.Any(seen => seen.Context == "a client request"), Is.EqualTo(isStep));
 
     [Test, Slow]
     public void Every_drawn_episode_is_read_from_its_text()
@@ -48,14 +105,15 @@ internal sealed class EpisodeOrderTests
     }
 
     [Test]
-    public void A_search_skips_the_pairs_that_an_earlier_one_has_tried()
+    public void A_search_begins_with_faults_that_no_earlier_one_has_tried()
     {
         var first = Pairs(tried: []);
 
         Assert.That(Pairs(tried: []), Is.Not.Empty.And.EqualTo(first));
         Assert.That(Pairs(tried: first), Is.Not.Empty.And.None.AnyOf(first));
 
-        static string[] Pairs(string[] tried) => [.. Give("catch-up", 30, tried).Where(each => each.IsPair).Select(each => $"{each}")];
+        static string[] Pairs(string[] tried) =>
+            [.. Give("catch-up", 30, tried).Where(each => each.HasTargets).Select(each => $"{each.Activity}: {each.Accidents[0]}")];
     }
 
     [Test]
@@ -95,6 +153,16 @@ internal sealed class EpisodeOrderTests
         Assert.That(passed with { CommandNs = measured.CommandNs }, Is.EqualTo(measured));
     }
 
+    private static EpisodeOutcome RunPlanned(Episode episode)
+    {
+        var plan = Three with { Episodes = [$"{episode}"] };
+        plan = plan with { Nodes = Episode.NodesFor(plan) };
+        var cluster = new MemoryCluster(Operated, plan.Nodes.Length, seed: 2);
+        var trial = new EpisodeTrial(plan, cluster, Operated.Measure(), episode);
+        cluster.Run(trial);
+        return trial.Outcomes.Single();
+    }
+
     /// <summary>The episodes of a search in which every accident hits. Only the undisturbed ones are run.</summary>
     private static List<Episode> Give(string activity, int episodes, string[]? tried = null, string? slow = null)
     {
@@ -102,14 +170,14 @@ internal sealed class EpisodeOrderTests
         var c = Play(Operated, "install-snapshot/behind second=rejoin: transfer at message 1").Trial.Conductor;
         while (given.Count < episodes && search.Next() is { } batch)
         {
-            for (var episode = batch.Episodes[0]; episode is not null; episode = search.Continue(batch, OutcomeOf(episode), c, 0))
+            for (var episode = batch.Episodes[0]; episode is not null; episode = search.Continue(batch, OutcomeOf(episode), c))
                 given.Add(episode);
         }
 
         return given;
 
-        EpisodeOutcome OutcomeOf(Episode episode) => episode.Accidents.IsEmpty
-            ? Play(Operated, $"{episode}").Trial.Outcomes.Single()
-            : new(episode, WhyNot: null) { ElapsedNs = episode.Activity.Id == slow ? 1000 : 1 };
+        EpisodeOutcome OutcomeOf(Episode episode) => episode.CountsSteps
+            ? RunPlanned(episode) with { ElapsedNs = 1 }
+            : new(episode, WhyNot: null) { Hits = episode.Accidents, ElapsedNs = episode.Activity.Id == slow ? 100_000 : 1 };
     }
 }

@@ -81,7 +81,7 @@ internal sealed class EpisodeTableTests
         var finding =
             Search(Operated with { FailsAfterInterruptedStart = true }, Operated, activity, episodes: 20).Triage.Findings.Single();
 
-        Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match($@"^{activity}: \S+ at disk \d+$"));
+        Assert.That($"{finding.Failure.Episodes.Single()}", Does.Match($@"^{activity} crash=kill: \S+ at disk \d+$"));
         Assert.That(finding.Repeated, Is.EqualTo((3, 3)));
     }
 
@@ -131,7 +131,7 @@ internal sealed class EpisodeTableTests
     }
 
     [TestCase("catch-up/behind: lost at message 39", "the activity had no message 39")]
-    [TestCase("election/deposed: writes at message 1", "writes at message 1 was not seen to hit")]
+    [TestCase("election/deposed: writes at message 1", "writes at message 1 had no observed effect")]
     public void An_episode_whose_accident_has_not_hit_is_not_valid(string episode, string why)
     {
         var (verdict, trial, _) = Play(Operated, episode);

@@ -95,7 +95,7 @@ internal sealed class LastingAccidentTests
     [Test]
     public void A_hang_misses_if_no_call_has_waited() => Assert.That(
         Play(Operated with { HasVisibleFlushes = false }, "walk/three: hang second +0").Verdict.Summary,
-        Does.Contain("no move was seen to hit"));
+        Does.Contain("no action had an observed effect"));
 
     [TestCase("new-leader", Validity.Invalid)]
     [TestCase("peer-cut-off", Validity.Valid)]
@@ -117,7 +117,7 @@ internal sealed class LastingAccidentTests
     {
         var trial = Play(Operated, $"catch-up/behind: {first} at message 1, {second} at message 1").Trial;
 
-        Assert.That(trial.Outcomes.Single().WhyNot, Is.EqualTo($"{second} at message 1 was not seen to hit"));
+        Assert.That(trial.Outcomes.Single().WhyNot, Is.EqualTo($"{second} at message 1 had no observed effect"));
     }
 
     [Test]

@@ -118,7 +118,7 @@ internal sealed class ReplayTests
     {
         var result = Replay(Plain, Known("election/deposed: writes at message 1")).Single();
 
-        Assert.That((result.Passed, result.WhyNotTriggered), Is.EqualTo((0, "writes at message 1 was not seen to hit")));
+        Assert.That((result.Passed, result.WhyNotTriggered), Is.EqualTo((0, "writes at message 1 had no observed effect")));
     }
 
     [TestCase(PowerCut, 0)]

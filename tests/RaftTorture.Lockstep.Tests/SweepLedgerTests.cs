@@ -120,15 +120,14 @@ internal sealed class SweepLedgerTests
     public void Pairs_of_earlier_nights_pass_nothing_and_are_tried_again_if_no_others_are_left()
     {
         var counted = Fuzz("catch-up/behind", Plain, trials: 1).Episodes.Tallies[0];
-        var all = counted.Accidents.SelectMany(
-            each => each.Steps.Select(step => $"{new Episode(counted.Activity, [new(each.Accident, step.Step)])}"));
+        var all = counted.Faults.Select(fault => $"{counted.Activity}: {fault}");
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1, all));
         var before = search.Ledger.Decide(countsNeeds: true);
 
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
 
         Assert.That((before, search.Ledger.Decide(countsNeeds: true)), Is.EqualTo((Validity.Unknown, Validity.Valid)));
-        Assert.That(search.Episodes.Tallies[0].TriedPairs, Is.Not.Empty);
+        Assert.That(search.Episodes.Tallies[0].Tried, Is.Not.Empty);
     }
 
     [TestCase(0.5, Validity.Valid)]

@@ -105,7 +105,7 @@ public sealed class TortureTests
         var verdict = await Torture.RunAsync(() => Raft(reportsLeader: true), plan);
 
         Assert.That(verdict, Is.Valid);
-        Assert.That(verdict.Parts.Select(part => part.Summary), Has.Some.Contains("every accident hit"));
+        Assert.That(verdict.Parts.Select(part => part.Summary), Has.Some.Contains("every fault triggered"));
     }
 
     [Test, Slow]

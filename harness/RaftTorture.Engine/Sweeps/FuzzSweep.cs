@@ -35,8 +35,7 @@ internal sealed class FuzzSweep : Sweep
 
     private string Counts =>
         $"{ValidationAnswer.Count(Episodes.Episodes, "test")}, "
-        + $"{Accidents.Sum(each => each.Tried.Count)} of {Accidents.Sum(each => each.Pairs)} single faults, "
-        + $"{Episodes.Tallies.Sum(each => each.Combinations)} combined";
+        + $"{ValidationAnswer.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";
 
     internal override IEnumerable<string> SettledIds => Triage.Findings.Where(each => each.IsDone || each.IsCrash).Select(Triage.IdOf);
 
@@ -74,8 +73,6 @@ internal sealed class FuzzSweep : Sweep
 
     private Triage Triage => Search.Triage;
 
-    private IEnumerable<AccidentTally> Accidents => Episodes.Tallies.SelectMany(tally => tally.Accidents);
-
     private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
         from tally in Episodes.Tallies
         let row = RowOf(tally, ledger)
@@ -88,9 +85,10 @@ internal sealed class FuzzSweep : Sweep
                 : row.State == FuzzState.NotTested ? tally.Obstacle
                 : null,
             Accidents = row.Accidents,
-            Pairs = tally.Accidents.Sum(each => each.Pairs),
+            Pairs = tally.Faults.Length,
+            Coverage = CoverageOf([tally]),
             Combined = tally.Combinations,
-            Tried = [.. tally.TriedPairs.Select(episode => $"{episode}")],
+            Tried = [.. tally.Tried.Select(fault => $"{tally.Activity}: {fault}")],
         };
 
     private protected override Verdict Conclude(Ledger ledger)
@@ -142,25 +140,33 @@ internal sealed class FuzzSweep : Sweep
 
     private FuzzRow RowOf(ActivityTally tally, Ledger ledger)
     {
-        var (tried, pairs) = (tally.Accidents.Sum(each => each.Tried.Count), tally.Accidents.Sum(each => each.Pairs));
-        var earlier = tally.Accidents.Sum(each => each.Earlier);
-        var counts = tally.Activity.IsWalk ? $"{tally.Combinations} {(tally.Combinations == 1 ? "walk" : "walks")}"
-            : $"{tally.Steps.Length} {(tally.Steps.Length == 1 ? "step" : "steps")}, {tally.Accidents.Length} kinds of fault"
-            + $", {tried} of {pairs} single faults{(earlier > 0 ? $" and {earlier} before" : "")}"
-            + (tally.Combinations > 0 ? $", {tally.Combinations} combined" : "");
+        var sequences = ValidationAnswer.Count(tally.Combinations, "random sequence");
+        var counts = tally.Activity.IsWalk ? sequences
+            : $"{ValidationAnswer.Count(tally.Steps.Length, "step")}, {CoverageOf([tally])}"
+            + (tally.Combinations > 0 ? $", {sequences}" : "");
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without a fault")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
             : ledger.UnresolvedOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
-                ? (FuzzState.NotTested, $"unresolved in {open.Why}")
+                ? (FuzzState.NotTested, $"inconclusive in {open.Why}")
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
             : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
             : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithObstacle(whyNot, tally.Obstacle) : WhyNotRun);
+        var hits = tally.Tried.ToLookup(each => each.Accident.Name);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
-            IsPartial = tally.Accidents.Any(each => each.HasOpenSteps && (Episodes.WhyNoBystander is null || each.Accident.MinNodes <= 3)),
-            Accidents = tally.Accidents.ToDictionary(each => each.Accident.Name, each => each.Tried.Count),
+            IsPartial = CoverageOf([tally]).Open > 0,
+            Accidents = tally.Faults.Select(each => each.Accident.Name).Distinct().ToDictionary(name => name, name => hits[name].Count()),
+        };
+    }
+
+    private static ClassCoverage CoverageOf(IEnumerable<ActivityTally> tallies)
+    {
+        var classes = tallies.SelectMany(tally => tally.Classes).ToList();
+        return new(classes.Count(each => each.IsCovered), classes.Count(each => each.IsUnreachable), classes.Count)
+        {
+            Earlier = classes.Count(each => each is { WasCoveredEarlier: true, IsCovered: false, IsUnreachable: false }),
         };
     }
 
@@ -171,7 +177,7 @@ internal sealed class FuzzSweep : Sweep
         if (abilities.WhyNoRestart is { } why)
             yield return $"restarts, because {WorldCatalog.WithoutAdviceToOmit(why)}";
         else if (abilities.WhyNoPowerCut is not null)
-            yield return "a missing fsync: a kill stood in for each power cut, which needs root, and unflushed data survive a kill";
+            yield return "a missing fsync, because power cuts need root, and unsynced data survive the kill -9 that replaced them";
         if (!abilities.OwnsClocks)
             yield return "faults at disk calls, because this machine cannot trace the nodes";
         if (Episodes.WhyNoBystander is { } size)

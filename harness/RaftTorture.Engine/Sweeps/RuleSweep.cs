@@ -28,7 +28,7 @@ internal sealed class RuleSweep : Sweep
     private protected override bool AreNamed => Plan.Rules is not null;
 
     private protected override string Tally =>
-        $"{Count(RuleState.Held)} of {Search.Tallies.Length} rules held, "
+        $"{Count(RuleState.Held)} of {Search.Tallies.Length} rules passed, "
         + $"{Count(RuleState.Broken) + Count(RuleState.FailedEarlier)} failed";
 
     internal override IEnumerable<string> SettledIds => Search.Failures.Where(Search.IsSettled).Select(each => each.Failure.Id);
@@ -69,7 +69,7 @@ internal sealed class RuleSweep : Sweep
     private RuleOutcome OutcomeOf(RuleTally tally, Ledger ledger) =>
         !(tally.Outcome?.State > RuleState.Held)
         && ledger.UnresolvedOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
-            ? new(RuleState.NotTested, $"unresolved: {open.Why}")
+            ? new(RuleState.NotTested, $"inconclusive: {open.Why}")
         : tally.Outcome is { } outcome ? outcome with { Why = RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle) }
         : new(RuleState.NotTested, WhyNotRun);
 

@@ -281,7 +281,7 @@ public abstract class Sweep
             var lines = line.Split('\n').Select(each => VisibleText.Of(each)); // They may quote a node.
             File.AppendAllText(_directory.Value.Log, $"{_watch.Elapsed.TotalSeconds,10:F3} s  {string.Join('\n', lines)}\n");
             Changed?.Invoke(Tally, Result);
-            Progress($"{_watch.Elapsed.TotalSeconds:0} s, trial {++_trials}: {Tally}");
+            Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally}");
         }
 
         void Learn(Habits habits)

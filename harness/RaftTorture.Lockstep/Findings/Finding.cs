@@ -178,8 +178,16 @@ internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> pass
             var last = all[^Math.Min(length, all.Length)..];
             if (RunsOf(last) < (all.Length == 1 ? Repeats : length == 1 ? 2 : 1))
                 yield return new(last, "");
+            foreach (var single in SingleFaults(last).Where(each => length == 1 && IsUntried(each)))
+                yield return single;
         }
     }
+
+    /// <summary>Each fault of the last episode alone, the latest first. Without the earlier ones its step has another number.</summary>
+    private IEnumerable<Candidate> SingleFaults(ImmutableArray<Episode> episodes) =>
+        from fault in episodes[^1] is { HasTargets: true, Accidents: [_, _, ..] faults } ? faults.Reverse() : []
+        let alone = fault.AtTarget()
+        select Create([.. episodes[..^1], (episodes[^1] with { Accidents = [alone] }).Tidy()], $"all but {alone}");
 
     /// <summary>Leaves out earlier episodes, then faults, then settings of the starting state. Large parts go first.</summary>
     private IEnumerable<Candidate> Smaller()
@@ -194,6 +202,8 @@ internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> pass
             }
         }
 
+        foreach (var single in SingleFaults(all))
+            yield return single;
         foreach (var (index, episode) in all.Index().Reverse().Take(FewEpisodes))
         {
             var faults = episode.Accidents;

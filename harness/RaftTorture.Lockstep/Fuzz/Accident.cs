@@ -10,6 +10,8 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <param name="Steps">The kinds of steps at which it can happen.</param>
 public sealed record Accident(string Name, StepKind Steps)
 {
+    internal const string CrashClass = "crash";
+
     /// <summary>
     /// "The node" is the one that the activity is about, and its peer is mostly the leader. The bystander is the last of four or five
     /// nodes. A move names its node.
@@ -133,6 +135,22 @@ public sealed record Accident(string Name, StepKind Steps)
 
     internal static Accident Named(string name) => All.First(accident => accident.Name == name);
 
+    /// <summary>Equal for faults with a similar effect at a step. A search tries each class before a second fault of one.</summary>
+    internal string ClassAt(SeenStep seen) => Name switch
+    {
+        // Only a large message takes several reads and writes, between which its transfer can break or stall.
+        "half-delivered" or "silent" when seen.IsLarge => Name,
+        "power-cut" or "power-cut-lost" or "all-power-cut" or "all-power-cut-lost" or "kill-power-cut" or "snapshot-power-cut" =>
+            CrashClass,
+        "torn-head" or "torn-rest" or "torn-gap" or "disk-full" or "short-write" => "partial-write",
+        "disk-error" => Name,
+        "lost" or "half-delivered" or "delayed" or "give-up" or "cut-off" or "timeouts" => "message-loss",
+        "slow-disk" or "hang" or "peer-hang" or "hold-in" or "hold-out" or "hold-both" or "silent" => "stall",
+        "peer-cut-off" or "peer-power-cut" or "peer-timeouts" or "new-leader" => "leader-change",
+        "compaction" or "left-behind" or "bystander-left-behind" => "compaction",
+        _ => "concurrent-operation",
+    };
+
     /// <summary>Whether a search tries it at a step.</summary>
     internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call))
         && (!CoversLaterSteps || seen.Step == new StepId(Message, 1));
@@ -246,14 +264,14 @@ public sealed record Accident(string Name, StepKind Steps)
         if (run.CurrentLeader is not { } leader)
         {
             c.Elapse(run.Reachable, LongestTimeout);
-            c.Say("The call hangs for an election timeout.");
+            c.Say("The call stalls for an election timeout.");
             return Seen(c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
         }
 
         var (followers, before) = (run.Reachable.Except([leader]).ToArray(), c.Clients.Writes);
         for (var part = 0; part < 2 && c.Chains.TryExtend(leader, followers, Chains.Count, elections: 0.5); part++)
             c.Elapse(run.Reachable, elections: 0.2);
-        c.Say($"The call hangs while {leader} gets {c.Clients.Writes - before} writes.");
+        c.Say($"The call stalls while {leader} receives {c.Clients.Writes - before} writes.");
         return Seen(c.Clients.Writes > before && c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
     }
 
@@ -305,7 +323,7 @@ public sealed record Accident(string Name, StepKind Steps)
             return Seen(false);
         var isDeposed = leader != run.CurrentLeader;
         var command = run.Conductor.Clients.Operate(leader, Commands.Transfer, successor);
-        run.Conductor.Say($"Meanwhile {leader} is asked to hand over to {successor}.");
+        run.Conductor.Say($"Meanwhile {leader} is asked to transfer leadership to {successor}.");
         return () => command.IsOk || isDeposed;
     }
 
@@ -333,7 +351,7 @@ public sealed record Accident(string Name, StepKind Steps)
         c.CatchUpClock(node, isPause: false);
         node.IsAway = wasAway;
         c.Clients.Read(node, c.Chains.Keys.FirstOrDefault(Clients.UnreadKey));
-        c.Say($"{node} gets as much time as the others, and a read.");
+        c.Say($"The clock of {node} catches up with the others, and it receives a read.");
         return Seen(true);
     }
 
@@ -353,7 +371,7 @@ public sealed record Accident(string Name, StepKind Steps)
 
         c.Lose([.. c.Waiting([node], c.All), .. c.Waiting(c.All, [node])]);
         node.IsAway = wasAway;
-        c.Say($"{node} hears nobody for some election timeouts, and what it sends is lost.");
+        c.Say($"{node} is isolated for several election timeouts, and its messages are lost.");
         return Seen(sent > 0);
     }
 
@@ -363,7 +381,7 @@ public sealed record Accident(string Name, StepKind Steps)
         var lost = c.Waiting(c.All, c.All);
         c.Clients.AbandonAll();
         c.Lose(lost);
-        c.Say("All that is on its way is lost, and clients and operator give up.");
+        c.Say("All messages in flight are lost, and the clients and the operator time out.");
         return Seen(lost.Length > 0);
     }
 
@@ -372,7 +390,7 @@ public sealed record Accident(string Name, StepKind Steps)
     {
         var (node, isCompacted) = (run.Bystander, (Func<bool>)(() => false));
         node.IsAway = !node.IsWiped;
-        run.Conductor.Say($"{node} is cut off until the audit.");
+        run.Conductor.Say($"{node} is cut off until the final checks.");
         run.Afterwards.Add(() => isCompacted = run.Conductor.Habits.SnapshotEntries == 0 ? Seen(true) : Compact(run, node));
         return () => isCompacted();
     }

@@ -55,19 +55,19 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = run => RecoveryActivities.Recover(run, PowerTail.Head), EndsWithRestart = true,
         },
-        new("recovery", "killed", "A follower is killed before a flush, starts, and acknowledges that entry.")
+        new("recovery", "killed", "A follower is killed before an fsync, restarts, and acknowledges that entry.")
         {
             Script = run => RecoveryActivities.Recover(run, tail: null), EndsWithRestart = true,
         },
-        new("transfer", "equal", "The leader hands over, with a read and a write open.")
+        new("transfer", "equal", "The leader transfers leadership while a read and a write are pending.")
         {
             Script = run => LeaderActivities.Transfer(run, isBehind: false), Command = Commands.Transfer,
         },
-        new("transfer", "behind", "The leader hands over to a follower that lacks entries.")
+        new("transfer", "behind", "The leader transfers leadership to a follower that lacks entries.")
         {
             Script = run => LeaderActivities.Transfer(run, isBehind: true), Command = Commands.Transfer,
         },
-        new("transfer", "no-majority", "A leader without a majority tries to hand over, and then reaches only the other follower.")
+        new("transfer", "no-majority", "A leader without a majority starts a transfer, and then reaches only the other follower.")
         {
             Script = LeaderActivities.TransferWithoutMajority, Command = Commands.Transfer, IsElection = true,
         },
@@ -100,7 +100,7 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = run => MemberActivities.Remove(run, run.Leader), Command = Commands.Remove,
         },
-        new("members", "deposed", "A deposed leader takes back a removal that nobody else has.")
+        new("members", "deposed", "A deposed leader rolls back an unreplicated removal.")
         {
             Script = MemberActivities.LoseRemoval, Command = Commands.Remove, HasConflict = true,
         },
@@ -122,7 +122,7 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = MemberActivities.Join, Command = Commands.Remove, MinNodes = 4,
         },
-        new(Walk.Name, "three", "Drawn moves on three nodes, each of which leaves something unfinished.") { Script = Walk.Run },
+        new(Walk.Name, "three", "A random fault sequence runs on three nodes.") { Script = Walk.Run },
         new(Walk.Name, "four", "The same on four nodes.") { Script = Walk.Run, MinNodes = 4 },
     ];
 

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The pairs of a step and an accident of one activity, and which of them were tried.</summary>
+/// <summary>The faults that one activity can have, and which of them were tried.</summary>
 /// <remarks>An episode is taken, and ended when its audit is over. It counts only when its whole trial has been checked.</remarks>
-/// <param name="earlier">The episodes that earlier searches have tried. They are left out.</param>
+/// <param name="earlier">The faults that earlier searches have tried, each as an episode. They come last.</param>
 internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earlier)
 {
     /// <summary>Nodes draw their own timeouts. So its steps are counted, and its first accident is tried, so often before others.</summary>
@@ -13,19 +13,26 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>After those, a starting state that is not built gets further attempts in its turns, up to so many.</summary>
     private const int MaxCountings = 30;
 
+    private readonly HashSet<AccidentAt> _tried = [];
     private int _countings, _misses, _hits, _running;
     private long _spentNs;
 
     public Activity Activity => activity;
 
     /// <summary>Those of its first undisturbed run; empty before that.</summary>
-    public ImmutableArray<StepId> Steps { get; private set; } = [];
+    public ImmutableArray<SeenStep> Steps { get; private set; } = [];
 
     /// <summary>The accidents and moves that it can have on this system.</summary>
     public ImmutableArray<Accident> Possible { get; private set; } = [];
 
-    /// <summary>One for each accident that is possible at one of its steps.</summary>
-    public ImmutableArray<AccidentTally> Accidents { get; private set; } = [];
+    /// <summary>Each possible fault at each step that suits it.</summary>
+    public ImmutableArray<AccidentAt> Faults { get; private set; } = [];
+
+    /// <summary>Those of the <see cref="Faults"/> that were seen to hit.</summary>
+    public IEnumerable<AccidentAt> Tried => Faults.Where(_tried.Contains);
+
+    /// <summary>In the order of their first steps.</summary>
+    public ImmutableArray<CoverageClass> Classes { get; private set; } = [];
 
     /// <summary>Why its last episode was not tried; null if none has failed to.</summary>
     public string? WhyNot { get; private set; }
@@ -38,20 +45,16 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>Its episodes that were seen to hit, and those that have failed.</summary>
     public int Episodes { get; private set; }
 
-    /// <summary>Those of them that were drawn: walks, or episodes with several accidents.</summary>
+    /// <summary>Those of them that were random fault sequences.</summary>
     public int Combinations { get; private set; }
 
     public int Failures { get; private set; }
 
-    /// <summary>How many episodes with accidents it was given.</summary>
+    /// <summary>How many episodes it was given.</summary>
     public int Turns { get; private set; }
 
-    /// <summary>The time of its episodes, with a guess for those that run. The one that has counted its steps is left out.</summary>
+    /// <summary>The time of its episodes, with a guess for those that run.</summary>
     public long SpentNs => _spentNs + (_running * _spentNs / Math.Max(1, Turns - _running));
-
-    /// <summary>The episodes of the pairs that were seen to hit.</summary>
-    public IEnumerable<Episode> TriedPairs =>
-        Accidents.SelectMany(each => each.Tried.Select(step => new Episode(activity, [new(each.Accident, step)])));
 
     /// <summary>Whether it lacks its steps or its first accident, none of its episodes runs, and only a few have missed.</summary>
     public bool IsWaiting => _running == 0 && (Steps.IsEmpty ? MayBeCounted : _hits == 0 && _misses + Failures < UrgentAttempts);
@@ -60,7 +63,19 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public bool WantsCounting => IsUncounted && _running == 0 && _countings < MaxCountings;
 
-    private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < 2;
+    private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < 3;
+
+    /// <summary>Makes the episode that counts the steps. Clients may keep an activity from ending, so a third attempt has none.</summary>
+    /// <param name="lastFault">To inject when the activity is complete, unless an attempt has failed; null for none.</param>
+    public Episode CreateCounting(Accident? lastFault = null) =>
+        new(activity, lastFault is null || Failures > 0 ? [] : [new(lastFault, StepId.End)])
+        {
+            CountsSteps = true,
+            Start = _countings + Failures < 2 ? StartingState.WithClients(activity) : StartingState.Default,
+        };
+
+    /// <summary>Whether this search or an earlier one has seen a fault hit at its step.</summary>
+    public bool WasTried(AccidentAt fault) => _tried.Contains(fault) || (earlier.Count > 0 && earlier.Contains($"{activity}: {fault}"));
 
     /// <summary>Notes what it needs, unless it has been built.</summary>
     public void Exclude(string need)
@@ -71,27 +86,33 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public void Take(Episode episode)
     {
-        _running++;
-        Turns += episode.Accidents.IsEmpty ? 0 : 1;
-        SingleOf(episode)?.Take(episode.Accidents[0].Step);
+        (_running, Turns) = (_running + 1, Turns + 1);
+        foreach (var each in ClassesOf(episode, episode.Accidents))
+            each.Turns++;
     }
 
     /// <param name="outcome">Null if it has failed, or was cut short.</param>
-    public void End(Episode episode, EpisodeOutcome? outcome, long elapsedNs)
+    public void End(Episode episode, EpisodeOutcome? outcome, long elapsedNs, Habits habits)
     {
-        _running--;
-        if (episode.Accidents.IsEmpty && outcome is { WhyNot: null })
-        {
-            if (Steps.IsEmpty)
-                Learn(outcome);
+        (_running, _spentNs) = (_running - 1, _spentNs + elapsedNs);
+        if (outcome is null)
             return;
+        _hits += outcome.WhyNot is null && !episode.Accidents.IsEmpty ? 1 : 0;
+        if (!episode.CountsSteps)
+        {
+            _misses += outcome.WhyNot is null ? 0 : 1;
+            NoteMisses(episode, outcome);
         }
-
-        _spentNs += elapsedNs;
-        if (outcome is { WhyNot: null })
-            _hits++;
-        else if (outcome is not null)
-            Miss(outcome);
+        else if (outcome.WhyNot is not null)
+        {
+            _countings++;
+            if (outcome.IsNeed)
+                Exclude(outcome.WhyNot);
+        }
+        else if (Steps.IsEmpty)
+        {
+            Learn(outcome, habits);
+        }
     }
 
     /// <summary>Counts an episode without a finding.</summary>
@@ -99,7 +120,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     {
         WhyNot = IsUntestable ? WhyNot : outcome.WhyNot ?? WhyNot;
         if (outcome.WhyNot is null)
-            Count(outcome.Episode);
+            Count(outcome.Episode, outcome.Hits);
         else
             Obstacle = outcome.Obstacle ?? Obstacle;
     }
@@ -107,97 +128,92 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>Counts an episode that has ended in a finding.</summary>
     public void AddFailure(Episode episode)
     {
-        Count(episode);
+        Count(episode, episode.Accidents);
         Failures++;
     }
 
-    private void Miss(EpisodeOutcome outcome)
+    /// <summary>Only the first fault can miss. A later one may have lost its step to the faults before it, and keeps its turn.</summary>
+    private void NoteMisses(Episode episode, EpisodeOutcome outcome)
     {
-        if (outcome.Episode.Accidents is [var first, ..])
+        var hit = ClassesOf(episode, outcome.WhyNot is null ? outcome.Hits : []).ToHashSet();
+        foreach (var (index, each) in ClassesOf(episode, episode.Accidents).Index().Where(each => !hit.Contains(each.Item)))
         {
-            SingleOf(outcome.Episode)?.Miss(first.Step);
-            _misses++;
-            ReopenIfStuck();
-            return;
+            if (index == 0)
+                each.Misses++;
+            else
+                (each.Turns, each.WasSkipped) = (each.Turns - 1, true);
         }
-
-        _countings++;
-        if (outcome.IsNeed)
-            Exclude(outcome.WhyNot!);
     }
 
-    private void Count(Episode episode)
+    private void Count(Episode episode, IEnumerable<AccidentAt> hits)
     {
         Episodes++;
-        if (SingleOf(episode) is { } single)
-            single.Tried.Add(episode.Accidents[0].Step);
-        else if (!episode.Accidents.IsEmpty)
-            Combinations++;
+        Combinations += episode is { HasTargets: false, CountsSteps: false, Accidents: [_, ..] } ? 1 : 0;
+        if (episode.CountsSteps)
+            hits = hits.Select(each => each with { Target = Steps.LastOrDefault() });
+        _tried.UnionWith(hits.Select(each => each.AtTarget()));
+        foreach (var each in ClassesOf(episode, hits))
+            (each.IsCovered, each.Turns) = (true, Math.Max(1, each.Turns));
     }
 
-    private AccidentTally? SingleOf(Episode episode) =>
-        episode.IsPair ? Accidents.FirstOrDefault(each => each.Accident == episode.Accidents[0].Accident) : null;
+    private IEnumerable<CoverageClass> ClassesOf(Episode episode, IEnumerable<AccidentAt> faults) =>
+        from fault in faults
+        where fault.Target is not null
+        let key = (fault.Accident.ClassAt(fault.Target!), fault.Target!.Class)
+        from each in Classes
+        where (each.Fault, each.Step) == key && each.Start.Settings.SequenceEqual(episode.Start.Settings)
+        select each;
 
-    private void Learn(EpisodeOutcome undisturbed)
+    private void Learn(EpisodeOutcome counting, Habits habits)
     {
-        (Steps, Possible, IsUntestable) = ([.. undisturbed.Steps.Select(each => each.Step)], undisturbed.Accidents, false);
-        Accidents =
+        (Steps, Possible, IsUntestable) = (counting.Steps, counting.Accidents, false);
+        Faults =
         [
-            .. from accident in activity.IsWalk ? [] : Possible
-               let steps = undisturbed.Steps.Where(accident.Suits).ToList()
-               where steps.Count > 0
-               select new AccidentTally(accident, steps, seen => WasTried(new(activity, [new(accident, seen.Step)]))),
+            .. from seen in activity.IsWalk ? [] : Steps
+               from accident in Possible
+               where accident.Suits(seen)
+               select new AccidentAt(accident, seen.Step) { Target = seen },
         ];
-        ReopenIfStuck();
-
-        bool WasTried(Episode pair) => earlier.Contains($"{pair}");
-    }
-
-    /// <summary>Only an accident of this search passes the activity, and earlier ones may have left it only the pairs that miss.</summary>
-    private void ReopenIfStuck()
-    {
-        if (_hits > 0 || (_misses < 2 && Accidents.Any(each => each.HasOpenSteps && each.Accident.MinNodes <= activity.MinNodes)))
-            return;
-        foreach (var accident in Accidents)
-            accident.ReopenEarlier();
+        Classes =
+        [
+            .. from start in counting.Episode.Start.AndBoundaries(activity, habits)
+               from same in Faults.GroupBy(each => (Fault: each.Accident.ClassAt(each.Target!), Step: each.Target!.Class))
+               where same.Any(each => each.Accident.MinNodes <= activity.MinNodes)
+               let turns = start.HasDefaultData ? same.Count(WasTried) : 0
+               select new CoverageClass(same.Key.Fault, same.Key.Step, start, [.. same]) { Turns = turns, WasCoveredEarlier = turns > 0 },
+        ];
     }
 }
 
-/// <summary>The steps of one activity at which one accident is to be tried.</summary>
-/// <param name="isDone">Whether an earlier search has tried a step.</param>
-internal sealed class AccidentTally(Accident accident, List<SeenStep> steps, Predicate<SeenStep> isDone)
+/// <summary>A class of faults at a class of steps, in one activity from one starting state. The search covers each once first.</summary>
+internal sealed class CoverageClass(string fault, string step, StartingState start, AccidentAt[] instances)
 {
-    private readonly List<SeenStep> _open = steps.FindAll(step => !isDone(step)), _earlier = steps.FindAll(isDone);
-    private readonly HashSet<StepId> _missed = [];
+    /// <summary>The steps of an activity vary a little, so a class that has missed gets a second attempt.</summary>
+    private const int MaxMisses = 2;
 
-    public Accident Accident => accident;
+    public string Fault => fault;
 
-    public IReadOnlyList<SeenStep> Steps => steps;
+    public string Step => step;
 
-    public int Pairs => steps.Count;
+    public StartingState Start => start;
 
-    /// <summary>How many of them are left out, because earlier searches have tried them.</summary>
-    public int Earlier => _earlier.Count;
+    public IReadOnlyList<AccidentAt> Instances => instances;
 
-    public IReadOnlyList<SeenStep> Open => _open;
+    /// <summary>How often it was planned, without the times at which an earlier fault of the episode was in its way.</summary>
+    public int Turns { get; set; }
 
-    /// <summary>Where it was seen to hit.</summary>
-    public HashSet<StepId> Tried { get; } = [];
+    /// <summary>How often it was the first fault of an episode, and was not seen to hit.</summary>
+    public int Misses { get; set; }
 
-    public bool HasOpenSteps => _open.Count > 0;
+    /// <summary>Whether it has ever failed to hit as a later fault of an episode.</summary>
+    public bool WasSkipped { get; set; }
 
-    public void Take(StepId step) => _open.RemoveAll(each => each.Step == step);
+    /// <summary>Whether one of its faults was seen to hit in an episode that was checked to its end.</summary>
+    public bool IsCovered { get; set; }
 
-    public void ReopenEarlier()
-    {
-        _open.AddRange(_earlier);
-        _earlier.Clear();
-    }
+    /// <summary>Whether an earlier search has seen one of them hit. That is not stored for the starts at boundaries.</summary>
+    public bool WasCoveredEarlier { get; init; }
 
-    /// <summary>The steps of an activity vary a little, so a pair that has missed gets a second attempt.</summary>
-    public void Miss(StepId step)
-    {
-        if (_missed.Add(step))
-            _open.AddRange(steps.Where(each => each.Step == step));
-    }
+    /// <summary>Whether its faults do not fire, so that more time would hardly cover it.</summary>
+    public bool IsUnreachable => !IsCovered && Misses >= MaxMisses;
 }

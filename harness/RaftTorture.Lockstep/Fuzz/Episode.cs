@@ -21,8 +21,11 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
 
     internal StartingState Start { get; init; } = StartingState.Default;
 
-    /// <summary>Whether it is one accident at one step, from the default start.</summary>
-    internal bool IsPair => Accidents is [{ Role: null }] && Start.Settings.IsEmpty;
+    /// <summary>Whether a search has planned its faults by the class of their steps. See <see cref="PendingFaults"/>.</summary>
+    internal bool HasTargets => Accidents is [{ Target: not null }, ..];
+
+    /// <summary>Whether a search learns the steps of the activity from it. No fault comes before the end then.</summary>
+    internal bool CountsSteps { get; init; }
 
     internal int MinNodes => Accidents.Select(each => each.Accident.MinNodes).Append(Activity.MinNodes).Max();
 
@@ -71,11 +74,11 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
         AccidentAt ParseAccident(string words)
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
-                throw Refusal($"'{words.Trim()}' is not an accident at 'message N', 'repeat N', 'disk N', 'sync-write N' or 'end', "
+                throw Refusal($"'{words.Trim()}' is not a fault at 'message N', 'repeat N', 'disk N', 'sync-write N' or 'end', "
                     + $"as in '{Example}'");
             var accidents = Accident.All.Where(each => each.Steps != StepKind.Move).ToList();
             var accident = accidents.Find(each => each.Name == name)
-                ?? throw Refusal($"unknown accident '{name}': choose from {string.Join(", ", accidents)}");
+                ?? throw Refusal($"unknown fault '{name}': choose from {string.Join(", ", accidents)}");
             if (activity.IsRecovery && !accident.Suits(activity))
                 throw Refusal($"{name} cannot happen at a start: choose from {string.Join(", ", accidents.Where(e => e.Suits(activity)))}");
             return accident.Steps.HasFlag(step.Kind) ? new(accident, step) : throw Refusal($"{name} cannot happen at {step}");
@@ -152,7 +155,13 @@ public sealed record AccidentAt(Accident Accident, StepId Step)
     /// <summary>For a move: one of <see cref="Walk.Roles"/>. Otherwise null.</summary>
     public string? Role { get; init; }
 
+    /// <summary>The step of the undisturbed activity that a search aims it at; otherwise null. It is no part of the text.</summary>
+    internal SeenStep? Target { get; init; }
+
     public override string ToString() => Role is null ? $"{Accident} at {Step}" : $"{Accident} {Role} {Step}";
+
+    /// <summary>The same fault with the number that its step has if no other fault comes before it.</summary>
+    internal AccidentAt AtTarget() => this with { Step = Target?.Step ?? Step };
 }
 
 /// <summary>A step of an activity. Each kind is counted by itself, from 1, because disk calls vary less than messages.</summary>

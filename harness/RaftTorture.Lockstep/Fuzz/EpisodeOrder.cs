@@ -5,33 +5,47 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Chooses the next episode of a search.</summary>
 /// <remarks>
-/// The activity that has had the least time is next. Its first turn counts its steps. Then it gets single accidents, and later mostly
-/// drawn episodes. No activity and no accident has a weight.
+/// Each activity first runs to its end, which counts its steps. Then the activities share the time by how many untried
+/// <see cref="CoverageClass"/>es they have. Setup and final checks cost more than a fault, so an episode tries several classes.
 /// </remarks>
 internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, SeededRandom random)
 {
-    /// <summary>An activity gets only single accidents until it has had each of them, or this share of the time has passed.</summary>
-    private const double SingleShare = 1.0 / 3;
+    /// <summary>More faults would seldom be reached, and would take too long to shrink.</summary>
+    private const int MaxFaults = 12;
 
-    /// <summary>After that, one turn in so many goes to a single accident, so that all of them are tried in the end.</summary>
-    private const int SingleOneIn = 4;
+    /// <summary>Crashes that have missed only so many steps wait for their turn like any other class.</summary>
+    private const int FewSteps = 3;
 
-    /// <summary>How often an accident was given alone: in the activities of a name, and at a class of their steps.</summary>
-    private readonly Dictionary<(Accident Accident, string Activity, string? StepClass), int> _turns = [];
+    /// <summary>One turn in so many is a random fault sequence. Once an activity's classes are covered, all the other turns are.</summary>
+    private const int RandomOneIn = 8;
+
+    /// <summary>Each activity weighs as if it had this many further untried classes, so that a short one gets turns too.</summary>
+    private const int MinWeight = 4;
+
+    private static readonly Accident PowerCut = Accident.Named("power-cut");
 
     private readonly Dictionary<Accident, (int Episodes, int Failures)> _results = [];
     private SeededRandom _random = random;
 
+    /// <summary>The turns of each class of faults and steps, in all activities of one name.</summary>
+    private Dictionary<(string Activity, string Fault, string Step), int> _turns = [];
+
     /// <returns>Null if no episode fits.</returns>
     public Episode? Choose(EpisodeSlot slot)
     {
+        _turns = tallies.SelectMany(tally => tally.Classes.Where(each => each.Turns > 0).Select(each => (tally.Activity.Name, Class: each)))
+            .AggregateBy(each => (each.Name, each.Class.Fault, each.Class.Step), 0, (sum, each) => sum + each.Class.Turns).ToDictionary();
+        var weights = tallies.Where(tally => !tally.Classes.IsEmpty)
+            .ToDictionary(tally => tally, tally => MinWeight + tally.Classes.Sum(each => Novelty(tally, each)));
+        var average = weights.Values.DefaultIfEmpty(1).Average();
+
         // Some things need a new cluster, and the verdict waits for one accident in each activity.
         var ranked =
             from tally in tallies
             where slot.Fits(tally.Activity)
             orderby tally is { IsWaiting: true, Activity.IsFirstStart: true } && slot.Habits.IsMeasured descending,
                 tally.IsWaiting && slot.Learns(tally.Activity.Command) descending,
-                tally.IsWaiting descending, tally.SpentNs, tally.Steps.IsEmpty
+                tally.IsWaiting descending, tally.SpentNs / weights.GetValueOrDefault(tally, average)
             select tally;
         return ranked.Select(tally => Choose(tally, slot)).FirstOrDefault(episode => episode is not null);
     }
@@ -46,66 +60,85 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         }
     }
 
+    /// <summary>It is 1 for an untried class, and falls with its turns from this starting state and from similar ones.</summary>
+    private double Novelty(ActivityTally tally, CoverageClass each) =>
+        1 / Math.Pow(1 + each.Turns, 2) / (1 + _turns.GetValueOrDefault((tally.Activity.Name, each.Fault, each.Step)));
+
     private Episode? Choose(ActivityTally tally, EpisodeSlot slot)
     {
         var activity = tally.Activity;
         var hasSize = slot.HasSize(activity.MinNodes);
         if (tally.Steps.IsEmpty)
-            return hasSize && tally.WantsCounting ? new(activity, []) : null;
+            return hasSize && tally.WantsCounting ? tally.CreateCounting(MayCrashWhileCounting(activity, slot) ? PowerCut : null) : null;
         var possible = tally.Possible.Where(each => slot.Allows(each.Command) && !IsAvoided(each)).ToList();
         if (activity.IsWalk)
             return hasSize ? WithStart(activity, Walk.Draw(activity, possible, 6 + _random.Below(10), ref _random), slot) : null;
 
-        var fitting = tally.Accidents.Where(each => possible.Contains(each.Accident))
-            .Where(each => slot.HasSize(Math.Max(activity.MinNodes, each.Accident.MinNodes))).ToList();
+        var fitting = possible.Where(each => slot.HasSize(Math.Max(activity.MinNodes, each.MinNodes))).Select(e => e.Name).ToHashSet();
+        var classes = tally.Classes.Where(each => each.Instances.Any(Fits)).ToList();
+        var open = classes.FindAll(each => each is { IsCovered: false, IsUnreachable: false });
 
         // An accident completes a start, which leaves no step for a second one.
-        var wantsSingle = activity.IsRecovery || tally.IsWaiting || (tally.Turns + 1) % SingleOneIn == 0
-            || (slot.ElapsedShare < SingleShare && fitting.Exists(each => each.HasOpenSteps && TurnsOf(each, activity) == 0));
-        return wantsSingle && fitting.FindAll(each => each.HasOpenSteps) is [_, ..] open ? ChooseSingle(tally, open, slot)
-            : fitting is [] || activity.IsRecovery ? null
-            : WithStart(activity, DrawSeveral(tally, fitting, possible), slot);
+        if (classes is [] || (activity.IsRecovery && open is [] && classes.TrueForAll(each => each.Turns >= each.Instances.Count)))
+            return null;
+        var isRandom = !activity.IsRecovery && !tally.IsWaiting && (_random.Below(RandomOneIn) == 0) == (open.Count > 0);
+        if (!isRandom)
+            return Cover(tally, open is [] ? classes : open, Fits, possible);
+        var first = _random.Pick([.. _random.Pick(classes).Instances.Where(Fits).Take(2)]) with { Target = null };
+        var episode = WithStart(activity, [first, .. Walk.Draw(activity, possible, 1 + _random.Below(4), ref _random)], slot);
+        return episode with { Start = new([.. tally.Classes[0].Start.Settings, .. episode.Start.Settings]) };
+
+        bool Fits(AccidentAt fault) => fitting.Contains(fault.Accident.Name);
     }
+
+    /// <summary>A membership change and a first start must work without a fault before a failure after one can be blamed.</summary>
+    private bool MayCrashWhileCounting(Activity activity, EpisodeSlot slot) =>
+        activity is { IsWalk: false, IsFirstStart: false, Command: not Commands.Remove }
+        && slot.Abilities is { } abilities && PowerCut.IsPossible(abilities) && !IsAvoided(PowerCut);
 
     /// <summary>A failure costs a cluster. So an accident is left out about as often as its episodes have failed.</summary>
     private bool IsAvoided(Accident accident) =>
         _results.TryGetValue(accident, out var seen) && seen.Failures > 0 && _random.Below(seen.Episodes + 1) < seen.Failures;
 
-    /// <summary>The accident that the activity has had least from any start, at the class of steps that it has had least.</summary>
-    private Episode ChooseSingle(ActivityTally tally, List<AccidentTally> open, EpisodeSlot slot)
+    /// <summary>Plans the newest class, and then one fault at each class of steps that comes later.</summary>
+    private Episode Cover(ActivityTally tally, List<CoverageClass> classes, Func<AccidentAt, bool> fits, List<Accident> possible)
     {
-        var activity = tally.Activity;
+        var lead = ChooseLead(tally, classes);
+        List<AccidentAt> faults = [ChooseInstance(tally, lead, fits)];
+        var (first, nodes) = (faults[0].Accident, Math.Max(tally.Activity.MinNodes, faults[0].Accident.MinNodes));
+        var laterSteps = tally.Classes.Where(each => each.Start == lead.Start && !tally.Activity.IsRecovery).GroupBy(each => each.Step)
+            .SkipWhile(same => same.Key != lead.Step).Skip(1).ToList();
+        foreach (var step in laterSteps.TakeWhile(_ => faults.Count < MaxFaults && !faults[^1].Accident.Lasts))
+        {
+            var next = _random.Shuffle(step.Where(each => !each.IsUnreachable && each.Instances.Any(CanFollow)))
+                .MaxBy(each => (each.Turns == 0 && each.Fault == lead.Fault, Novelty(tally, each)));
+            if (next is not null)
+                faults.Add(ChooseInstance(tally, next, CanFollow));
+        }
 
-        // The verdict waits for a first hit, and those that need large values or a removed node often miss.
-        var single = _random.Shuffle(open).MinBy(each =>
-            (tally.IsWaiting && each.Accident.Prepare is not null, !slot.Learns(each.Accident.Command), TurnsOf(each, activity)))!;
+        return new(tally.Activity, [.. faults]) { Start = lead.Start };
 
-        // An activity does its work at its first disk call and in its largest burst. A recovery relies on its files only at its end.
-        var step = TurnsOf(single, activity) == 0 && (single.Accident.NeedsBurst || single.Accident.Steps.HasFlag(StepKind.Disk))
-            ? single.Open.MaxBy(each => (activity.IsRecovery && each.Step == StepId.End, each.Call is not null, each.Bytes))!
-            : _random.Shuffle(single.Open).MinBy(each => TurnsOf(single, activity, each.Class))!;
-        foreach (var stepClass in new[] { null, step.Class })
-            _turns[(single.Accident, activity.Name, stepClass)] = TurnsOf(single, activity, stepClass) + 1;
-        return new(activity, [new(single.Accident, step.Step)]);
+        bool CanFollow(AccidentAt fault) => fault.Accident is { HitsWrites: false } accident && accident.MinNodes <= nodes
+            && (accident.Prepare is null || accident.Prepare == first.Prepare) && possible.Contains(accident);
     }
 
-    private int TurnsOf(AccidentTally single, Activity activity, string? stepClass = null) =>
-        _turns.GetValueOrDefault((single.Accident, activity.Name, stepClass));
-
-    /// <summary>Draws an accident at a step. Moves follow it, or one time in four an accident at another step.</summary>
-    private AccidentAt[] DrawSeveral(ActivityTally tally, List<AccidentTally> fitting, List<Accident> possible)
+    /// <summary>Chooses the class of the first fault. An early step leaves the most steps for further faults.</summary>
+    private CoverageClass ChooseLead(ActivityTally tally, List<CoverageClass> classes)
     {
-        var first = DrawAtStep(fitting);
-        return _random.Below(4) == 0 && DrawAtStep(fitting) is var second && second.Step != first.Step
-            ? [.. new[] { first, second }.OrderBy(each => tally.Steps.IndexOf(each.Step))]
-            : [first, .. Walk.Draw(tally.Activity, possible, 1 + _random.Below(4), ref _random)];
+        var early = classes.FindAll(each => tally.Activity.IsRecovery || each.Instances[0].Step != StepId.End);
+        var groups = _random.Shuffle((early is [] ? classes : early).GroupBy(each => (each.Fault, each.Start)));
+
+        // An activity starts over after a crash. So crashes come first, because one episode covers them at all its steps.
+        var crashes = groups.Where(same => same.Key.Fault == Accident.CrashClass)
+            .Select(same => same.Where(each => each.Turns == 0).ToList())
+            .FirstOrDefault(open => open.Exists(each => !each.WasSkipped) || open.Count > FewSteps);
+        return crashes?[0] ?? groups.SelectMany(same => same).MaxBy(each => Novelty(tally, each))!;
     }
 
-    private AccidentAt DrawAtStep(List<AccidentTally> accidents)
-    {
-        var drawn = _random.Pick(accidents);
-        return new(drawn.Accident, _random.Pick(drawn.Steps).Step);
-    }
+    /// <summary>Prefers an untried fault. The first large message of an activity mostly carries its snapshot or its entries.</summary>
+    private AccidentAt ChooseInstance(ActivityTally tally, CoverageClass each, Func<AccidentAt, bool> fits) =>
+        _random.Shuffle(each.Instances.Where(fits)).MinBy(fault =>
+            (tally.WasTried(fault), each.Misses > 0 || fault.Target!.IsLarge ? fault.Target!.Occurrence : 0))!;
 
     private Episode WithStart(Activity activity, AccidentAt[] accidents, EpisodeSlot slot)
     {
@@ -119,9 +152,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 /// <param name="Nodes">How many the episode must need, so that it is repeated on as many; null for any number.</param>
 /// <param name="Abilities">Null until a trial has had a cluster.</param>
 /// <param name="Running">The episodes of the other trials.</param>
-/// <param name="ElapsedShare">The share of the time limit that has passed.</param>
-internal sealed record EpisodeSlot(
-    int? Nodes, Habits Habits, LockstepAbilities? Abilities, IReadOnlyList<Episode> Running, double ElapsedShare)
+internal sealed record EpisodeSlot(int? Nodes, Habits Habits, LockstepAbilities? Abilities, IReadOnlyList<Episode> Running)
 {
     public bool IsFirst { get; init; } = true;
 

@@ -16,7 +16,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     private static readonly StepId DiskStep = new(StepKind.Disk, 0);
 
-    private readonly List<AccidentAt> _due = [.. episode.Accidents];
+    private readonly PendingFaults _due = new(episode);
+    private readonly List<AccidentAt> _injected = [];
     private readonly List<(AccidentAt Accident, Func<bool> HasHit)> _struck = [];
 
     /// <summary>The bursts since the last one with entries. A repetition gets no message number, or heartbeats would shift those.</summary>
@@ -28,9 +29,21 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private bool _isStriking, _isStarting, _countsMessages;
     private int _diskCalls;
 
+    /// <summary>The clock of each node at the end of the last fault.</summary>
+    private long[] _lastFaultNs = [];
+
     public Conductor Conductor => c;
 
     public Episode Episode => episode;
+
+    /// <summary>The episode whose text reproduces this run: the faults that were injected, with the numbers of their steps.</summary>
+    public Episode AsRun =>
+        episode.HasTargets ? episode with { Accidents = _injected is [] ? [episode.Accidents[0]] : [.. _injected] } : episode;
+
+    /// <summary>The faults that were seen to hit. Some show that only after the final checks.</summary>
+    public IEnumerable<AccidentAt> Hits => _struck.Where(each => each.HasHit()).Select(each => each.Accident);
+
+    public ClientLoad Load => field ??= new(this);
 
     public Activity Activity => episode.Activity;
 
@@ -92,15 +105,22 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public bool IsDisturbed => _struck.Count > 0;
 
+    /// <summary>Whether a fault may have changed the course of the activity. One that follows the counting of steps has not.</summary>
+    public bool IsInterrupted => IsDisturbed && !episode.CountsSteps;
+
     /// <summary>The steps so far.</summary>
     public List<SeenStep> Steps { get; } = [];
 
     /// <summary>Whether all accidents have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
-    private bool IsOver => _due.Count == 0 && IsDisturbed && !HasDelayed && Afterwards.Count == 0 && BeforeEachMessage is null;
+    private bool IsOver =>
+        IsDisturbed && (_due.IsEmpty || HasStalled) && !HasDelayed && Afterwards.Count == 0 && BeforeEachMessage is null;
+
+    /// <summary>Whether no further target has come for an election timeout. The last fault may have ended the activity.</summary>
+    private bool HasStalled => episode.HasTargets
+        && c.All.Zip(_lastFaultNs).Any(each => each.First.ClockNs - each.Second > Habits.LongestTimeout * c.Habits.ElectionNs);
 
     /// <summary>Writes wait only just before an accident that hits them. A node may write to a log whenever it is asked anything.</summary>
-    private DiskHold Hold =>
-        _due.Exists(each => each.Accident.HitsWrites && each.Step == NextStep(DiskStep)) ? DiskHold.CallsAndWrites : DiskHold.AllCalls;
+    private DiskHold Hold => _due.HitsWriteAt(NextStep(DiskStep)) ? DiskHold.CallsAndWrites : DiskHold.AllCalls;
 
     /// <summary>The conductor, and the nodes in their roles at the start.</summary>
     public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
@@ -122,6 +142,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         c.Watcher = this;
         try
         {
+            Load.SendRound();
             move(() => IsOver || isDone());
         }
         finally
@@ -132,9 +153,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         HoldDisk(DiskHold.None);
         var isComplete = !IsOver && isDone();
         if (isComplete)
-            Reach(StepId.End, 0, "That is complete");
+            Reach(StepId.End, 0, "The activity completes");
         var error = c.Clients.LastCommand == earlierCommand ? "" : Clients.ErrorOf(c.Clients.LastCommand);
-        NotBuiltException.Require(isComplete || IsDisturbed, $"This was not seen to happen: {beginning}{error}");
+        NotBuiltException.Require(isComplete || IsDisturbed, $"This did not complete: {beginning}{error}");
         if (_beginning is not null)
             c.Say($"{_beginning}.");
         if (HasDelayed)
@@ -176,7 +197,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     /// <summary>States what shows that the activity was the intended one. After an accident nothing is expected.</summary>
     /// <exception cref="NotBuiltException">It was not seen.</exception>
-    public void Observe(bool isSeen, string otherwise) => NotBuiltException.Require(isSeen || IsDisturbed, otherwise);
+    public void Observe(bool isSeen, string otherwise) => NotBuiltException.Require(isSeen || IsInterrupted, otherwise);
 
     /// <inheritdoc cref="Conductor.Restart"/>
     public NodeStop Restart(Member node, PowerTail? tail)
@@ -185,11 +206,11 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         return c.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
-    /// <summary>Null if every step came, and every accident was seen to hit. In an episode with moves, one hit is enough.</summary>
-    public string? WhyMissed() =>
-        _due.Find(each => each.Role is null) is { } due ? $"the activity had no {due.Step}"
-        : episode.Accidents.Any(each => each.Role is not null) ? (_struck.Exists(each => each.HasHit()) ? null : "no move was seen to hit")
-        : _struck.Find(each => !each.HasHit()).Accident is { } missed ? $"{missed} was not seen to hit"
+    /// <summary>Null if every step came, and every accident was seen to hit. With moves or with targets, one hit is enough.</summary>
+    public string? WhyMissed() => episode.HasTargets && Hits.Any() ? null
+        : _due.First is { } due && !(episode.HasTargets && IsDisturbed) ? $"the activity had no {due.Step}"
+        : episode.Accidents.Any(each => each.Role is not null) ? (Hits.Any() ? null : "no action had an observed effect")
+        : _struck.Find(each => !each.HasHit()).Accident is { } missed ? $"{missed} had no observed effect"
         : null;
 
     public void BeforeDelivery(Burst burst)
@@ -202,9 +223,12 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         var (isNew, followsDisk) = (_smallBursts.Add((burst.From, burst.To, burst.Bytes)), _silentLinks.Remove((burst.From, burst.To)));
         if ((isNew || followsDisk) && NextStep(new(StepKind.Message, 0) { IsRepeat = !isNew }) is { } step)
         {
+            Load.BeforeMessage();
+            if (!c.Cluster.Nodes.Held.Contains(burst))
+                return; // A request has led to a disk call, and the fault at that call has ended the connection.
             Burst = burst;
             BeforeEachMessage?.Invoke();
-            Reach(step, burst.Bytes, $"{burst.Bytes:N0} bytes are on their way from {burst.From} to {burst.To}");
+            Reach(step, burst.Bytes, $"{burst.Bytes:N0} bytes are in flight from {burst.From} to {burst.To}");
         }
     }
 
@@ -225,7 +249,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
             if (StepOf(call) is { } step)
             {
-                if (_isStarting && _due.Exists(each => each.Step == step))
+                if (_isStarting && _due.IsDueAt(Describe(step, call: call)))
                     return false;
                 if (!step.IsSyncWrite)
                     _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
@@ -257,36 +281,28 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         ? series with { Number = count + 1 }
         : null;
 
+    private SeenStep Describe(StepId step, int bytes = 0, DiskCall? call = null) =>
+        new SeenStep(step, bytes, call) { IsIncoming = step.Kind == StepKind.Message && Burst!.To == Node.Name }
+            .After(Steps, Load.IsSending, _injected.LastOrDefault()?.Step);
+
     private void Reach(StepId step, int bytes, string moment, DiskCall? call = null)
     {
-        Steps.Add(new(step, bytes, call) { IsIncoming = step.Kind == StepKind.Message && Burst!.To == Node.Name });
+        Steps.Add(Describe(step, bytes, call));
 
         // A leader that is elected again must be seen to have stepped down, or its claim is doubtful and the activity has no end.
         if (step.Kind == StepKind.Message && !IsDisturbed)
             _ = (Node.Report, Peer.Report);
-        if (TakeDue(step) is not [_, ..] due)
+        if (_due.Take(Steps[^1]) is not [_, ..] due)
             return;
         c.Say($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} ({step}).");
         (_beginning, _isStriking) = (null, true);
         HoldDisk(DiskHold.WaitingCalls);
+        _injected.AddRange(due);
         StrikeAll(due);
+        _lastFaultNs = Array.ConvertAll(c.All, node => node.ClockNs);
         if (step.Kind != StepKind.End)
             HoldDisk(IsOver ? DiskHold.WaitingCalls : Hold);
         _isStriking = false;
-    }
-
-    /// <summary>Takes the accidents of a step, each with the moves after it. Moves before any accident come at the first step.</summary>
-    private List<AccidentAt> TakeDue(StepId step)
-    {
-        var (all, due, isDue) = (_due.ToList(), new List<AccidentAt>(), true);
-        _due.Clear();
-        foreach (var each in all)
-        {
-            isDue = each.Role is null ? each.Step == step : isDue;
-            (isDue ? due : _due).Add(each);
-        }
-
-        return due;
     }
 
     private void StrikeAll(List<AccidentAt> due)
@@ -325,18 +341,4 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (LateBursts.Length > 0)
             c.Say($"After further writes, the delayed bytes arrive at {LateBursts[0].To}.");
     }
-}
-
-/// <summary>A step that an activity has reached.</summary>
-/// <param name="Bytes">The size of its burst, or else 0.</param>
-/// <param name="Call">Null unless it is a disk call.</param>
-internal sealed record SeenStep(StepId Step, int Bytes = 0, DiskCall? Call = null)
-{
-    /// <summary>For a message: whether it goes to the node of the activity.</summary>
-    public bool IsIncoming { get; init; }
-
-    /// <summary>Equal for steps that look alike: one call on one kind of file, or bursts of one direction and magnitude.</summary>
-    public string Class => field ??= Call is null ? $"{Step with { Number = 0 }} {IsIncoming} {int.Log2(Bytes) / 2}" : ClassOf(Call);
-
-    private static string ClassOf(DiskCall call) => $"{call.Name} {string.Concat(call.File.Where(each => !char.IsAsciiHexDigit(each)))}";
 }

@@ -49,32 +49,31 @@ internal sealed class EpisodeSearch
     public LockstepAbilities? Abilities { get; private set; }
 
     /// <summary>Begins a trial.</summary>
-    /// <param name="elapsedShare">The share of the time limit that has passed.</param>
     /// <returns>Null if nothing can be tested.</returns>
-    public EpisodeBatch? Next(double elapsedShare = 0)
+    public EpisodeBatch? Next()
     {
         var isLargeWaiting = Tallies.Any(tally => tally is { IsWaiting: true, Activity.MinNodes: > Episode.NodeCount });
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
         int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
 
         // A job without work would end for good, although steps are still being counted.
-        var first = sizes.Select(nodes => _order.Choose(SlotFor(nodes, elapsedShare))).FirstOrDefault(episode => episode is not null)
-            ?? Tallies.Where(tally => tally.MayBeCounted).Select(tally => new Episode(tally.Activity, [])).FirstOrDefault();
-        return first is null ? null : Give(new([]) { IsOpen = true }, first);
+        var first = sizes.Select(nodes => _order.Choose(SlotFor(nodes))).FirstOrDefault(episode => episode is not null)
+            ?? Tallies.Where(tally => tally.MayBeCounted).Select(tally => tally.CreateCounting()).FirstOrDefault();
+        return first is null ? null : Give(new([]) { IsOpen = true, Planned = first }, first);
     }
 
     /// <summary>Begins a trial of only this episode.</summary>
-    public EpisodeBatch Repeat(Episode episode) => Give(new([]), episode);
+    public EpisodeBatch Repeat(Episode episode) => Give(new([]) { Planned = episode }, episode);
 
     /// <summary>Ends the last episode of an open trial, and gives it another.</summary>
     /// <returns>Null if the trial is to end.</returns>
-    public Episode? Continue(EpisodeBatch batch, EpisodeOutcome last, Conductor c, double elapsedShare, bool mayGoOn = true)
+    public Episode? Continue(EpisodeBatch batch, EpisodeOutcome last, Conductor c, bool mayGoOn = true)
     {
-        End(batch, last, last.ElapsedNs);
         c.Habits = Learn(c);
+        End(batch, last, last.ElapsedNs);
         var nodes = HasFixedSize && WhyNoBystander is null ? (int?)null : batch.Episodes[0].MinNodes;
         var mayRemove = !c.All.Any(node => node.WasOnlyVoter);
-        var slot = SlotFor(nodes, elapsedShare) with { IsFirst = false, IsFresh = !c.WasDisturbed, MayRemove = mayRemove };
+        var slot = SlotFor(nodes) with { IsFirst = false, IsFresh = !c.WasDisturbed, MayRemove = mayRemove };
         var count = batch.Episodes.Length;
         var mustEnd = count % EpisodeTrial.EpisodesOfRound == 0
             && (count == EpisodesOfTrial || nodes > Episode.NodeCount || Tallies.Any(WaitsForCluster));
@@ -125,8 +124,7 @@ internal sealed class EpisodeSearch
 
     public void CountEpisodes(int count) => Episodes += count;
 
-    private EpisodeSlot SlotFor(int? nodes, double elapsedShare) =>
-        new(nodes, _habits, Abilities, _running.ConvertAll(batch => batch.Episodes[^1]), elapsedShare);
+    private EpisodeSlot SlotFor(int? nodes) => new(nodes, _habits, Abilities, _running.ConvertAll(batch => batch.Episodes[^1]));
 
     private EpisodeBatch Give(EpisodeBatch batch, Episode episode)
     {
@@ -141,8 +139,8 @@ internal sealed class EpisodeSearch
     {
         var episode = batch.Episodes[^1];
         _running.Remove(batch);
-        TallyOf(episode).End(episode, outcome, elapsedNs);
-        _order.Note(episode, hasFailed: outcome is null);
+        TallyOf(episode).End(episode, outcome, elapsedNs, _habits);
+        _order.Note(outcome?.Episode ?? episode, hasFailed: outcome is null);
     }
 
     /// <summary>A system may not run on four nodes. Each further attempt would cost a cluster.</summary>
@@ -166,6 +164,9 @@ internal sealed class EpisodeSearch
 internal sealed class EpisodeBatch(ImmutableArray<Episode> episodes)
 {
     public ImmutableArray<Episode> Episodes { get; set; } = episodes;
+
+    /// <summary>The first episode if the search has planned it; null if the episodes are run from their text.</summary>
+    public Episode? Planned { get; init; }
 
     /// <summary>Whether the trial asks for further ones.</summary>
     public bool IsOpen { get; init; }

@@ -6,7 +6,8 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Runs the episodes of a plan on one cluster, with an audit after each, until one of them fails.</summary>
 /// <remarks>Unlike rules, it goes on cutting the power after a node did not start: that must be repeated and shrunk.</remarks>
-internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits known)
+/// <param name="planned">In a search: the episode of the plan, with what its text does not say.</param>
+internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits known, Episode? planned = null)
     : SteppedTrial(plan, cluster, known with { FailsAfterPowerCut = false })
 {
     /// <summary>After each so many episodes the followers must serve without the leader. A search ends its trials there.</summary>
@@ -15,8 +16,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     /// <summary>A finding of a longer trial is run again by itself.</summary>
     private const int MaxEpisodesWithLogLines = 4;
 
-    private readonly Episode[] _episodes = [.. (plan.Episodes ?? []).Select(Episode.Parse)];
-    private EpisodeRun? _firstStart;
+    private readonly Episode[] _episodes = planned is not null ? [planned] : [.. (plan.Episodes ?? []).Select(Episode.Parse)];
+    private EpisodeRun? _firstStart, _last;
 
     /// <summary>In a search: takes the outcome of each episode, and gives the next one or null. The plan has only the first.</summary>
     public Func<EpisodeOutcome, Episode?>? AskForNext { get; init; }
@@ -32,6 +33,13 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     public override bool KeepsLogLines => AskForNext is null && _episodes.Length <= MaxEpisodesWithLogLines;
 
     public override string? WhyUntestable() => _episodes.All(each => WhyUntestable(each) is not null) ? WhyUntestable(_episodes[0]) : null;
+
+    /// <summary>Replaces each episode that has begun by what it has injected.</summary>
+    public ImmutableArray<Episode> AsRun(ImmutableArray<Episode> given) =>
+    [
+        .. given.Select((episode, n) => !episode.HasTargets || planned is null ? episode
+            : Outcomes.ElementAtOrDefault(n)?.Episode ?? (ReferenceEquals(_last?.Episode, episode) ? _last.AsRun : episode)),
+    ];
 
     protected override Action? StartLast =>
         _episodes is [{ Activity.IsFirstStart: true } first, ..] && WhyUntestable(first) is null ? () => PlayFirstStart(first) : null;
@@ -54,7 +62,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         }
 
         Situation = Outcomes.Find(outcome => outcome.WhyNot is not null) is not { WhyNot: { } why } first
-            ? new(IsSetUp: true, "every accident hit, and no audit found anything")
+            ? new(IsSetUp: true, "every fault triggered, and the final checks passed")
             : first.IsNeed ? Untestable(why) : NotSetUp(why);
     }
 
@@ -67,28 +75,30 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         if (Attempt(() => LearnCommands(episode)) is { } unlearned)
             return (new EpisodeOutcome(episode, unlearned.Message) { IsNeed = unlearned.IsNeed }, false);
 
-        var run = episode.Activity.IsFirstStart ? _firstStart! : Begin(episode);
+        var run = _last = episode.Activity.IsFirstStart ? _firstStart! : Begin(episode);
         var startNs = c.Cluster.ElapsedNs;
         run.Members.DemandsChanges = AskForNext is null || !episode.Accidents.IsEmpty;
         var failed = run == _firstStart ? null : Attempt(() => Build(run));
         var whyFailed = failed is { IsNeed: false } ? failed.Message + c.Clients.LastError : failed?.Message;
         (c.Chains.HasLargeValues, c.Chains.LastBytes) = (false, 0);
-        if (failed is null && episode is { Accidents: [], Activity.IsWalk: false } && !run.Steps.Exists(each => each.Call is not null))
+        var isWhole = failed is null && (episode.Accidents.IsEmpty || episode.CountsSteps) && !episode.Activity.IsWalk;
+        if (isWhole && !run.Steps.Exists(each => each.Call is not null))
             c.Checks.Waive(Waivers.DiskFaultMissed, $"no fsync, rename or unlink was seen in {episode.Activity.Name}");
         string? gap = null;
         var isHopeless = failed is not null && run.Members.IsOpen && !(c.WasDisturbed && run.Members.DemandsChanges);
         if ((isHopeless ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
         {
             c.WhyUnresolved ??= run.IsDisturbed && stuck is { IsNeed: false, IsExcused: false } ? stuck.Message : null;
-            return (new EpisodeOutcome(episode, (failed ?? stuck).Message) { CheckOutcomes = [.. c.Checks.Outcomes] }, false);
+            return (new EpisodeOutcome(run.AsRun, (failed ?? stuck).Message) { CheckOutcomes = [.. c.Checks.Outcomes] }, false);
         }
 
-        var whyNot = whyFailed ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the audit, {gap}"))
+        var whyNot = whyFailed ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the final checks, {gap}"))
             ?? c.WhyUnresolved;
-        return (new EpisodeOutcome(episode, whyNot)
+        return (new EpisodeOutcome(run.AsRun, whyNot)
         {
             IsNeed = failed is { IsNeed: true },
             Steps = [.. run.Steps],
+            Hits = [.. run.Hits],
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
             Accidents = [.. Accident.All.Where(IsPossible)],
             CheckOutcomes = [.. c.Checks.Outcomes],
@@ -114,7 +124,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     {
         var c = Conductor;
         c.BeginScenario();
-        Build(_firstStart = new EpisodeRun(c, episode, [.. c.All]));
+        Build(_last = _firstStart = new EpisodeRun(c, episode, [.. c.All]));
         c.Cluster.Record(new LockstepMove(MoveKind.Audit));
     }
 
@@ -132,7 +142,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
             : episode.Start.Pasts.Select(each => each.Past).FirstOrDefault(past => !past.IsPossible(c.Abilities)) is { } past
                 ? $"{past} needs restarts or a command under 'operator' that this system lacks"
             : hasFailed && !episode.Accidents.IsEmpty && episode.UsedCommands.Contains(Commands.Remove)
-                ? "needs changes of members, which have failed without any fault"
+                ? "needs membership changes, which failed without any fault"
             : null);
     }
 
@@ -201,6 +211,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         if (run.CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.5);
         c.Checks.Publish(new ClusterEvent.ActivityEnded());
+        run.Load.Stop();
         if (run.Members.IsOpen)
         {
             if (c.LetGo())
@@ -210,8 +221,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         }
 
         // A digest may be one of the log, and miss a wrong state. So each activity is once followed by reads of all nodes.
-        var gap = Audit.Run(c, isShort: true, trustsDigests: !run.Episode.Accidents.IsEmpty);
-        foreach (var command in run.Episode.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
+        var gap = Audit.Run(c, isShort: true, trustsDigests: run.Episode is { Accidents: [_, ..], CountsSteps: false });
+        foreach (var command in run.AsRun.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
             CommandCheck.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
 
         // An election costs as much as a short episode, and what keeps the followers from one lasts until the end of the trial.
@@ -244,6 +255,9 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 
     /// <inheritdoc cref="EpisodeRun.Steps"/>
     public ImmutableArray<SeenStep> Steps { get; init; } = [];
+
+    /// <inheritdoc cref="EpisodeRun.Hits"/>
+    public ImmutableArray<AccidentAt> Hits { get; init; } = [];
 
     /// <summary>The real time that it took with its audit; 0 if that is not known.</summary>
     public long ElapsedNs { get; init; }

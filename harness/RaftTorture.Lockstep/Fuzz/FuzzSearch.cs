@@ -83,7 +83,7 @@ internal sealed class FuzzSearch(
         }
 
         var isRepeat = _repeats.TryDequeue(out var again);
-        var batch = isRepeat ? episodes.Repeat(again!) : MaySearch(elapsedShare) ? episodes.Next(elapsedShare) : null;
+        var batch = isRepeat ? episodes.Repeat(again!) : MaySearch(elapsedShare) ? episodes.Next() : null;
         return batch is null ? null : Create(isRepeat ? "repeat" : "search", batch, ended => EndSearch(batch, ended));
     }
 
@@ -98,7 +98,7 @@ internal sealed class FuzzSearch(
         if (end.Verdict.Parts.FirstOrDefault(IsDoubt) is { } doubt)
             outcomes = outcomes.ConvertAll(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary });
         if (trial?.WhyUnresolved(end) is { } why)
-            return [.. outcomes.Take(begun - 1), new(batch.Episodes[begun - 1], why) { IsUnresolved = true }];
+            return [.. outcomes.Take(begun - 1), new(trial.AsRun(batch.Episodes)[begun - 1], why) { IsUnresolved = true }];
         if (end.WhyStopped is not null || outcomes.Count == begun)
             return outcomes;
         var situation = RuleOutcome.From(end.Verdict, end.Result, rule: null);
@@ -109,6 +109,13 @@ internal sealed class FuzzSearch(
         static bool IsDoubt(Verdict part) =>
             part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) };
     }
+
+    /// <summary>The steps of a repeat may have other numbers. It resolves its episode only if it has injected all the faults.</summary>
+    private static EpisodeOutcome AsRepeatOf(Episode episode, EpisodeOutcome repeat) => repeat with
+    {
+        Episode = episode,
+        WhyNot = repeat.WhyNot ?? (repeat.Episode.Accidents.Length < episode.Accidents.Length ? "not all of its faults had a step" : null),
+    };
 
     /// <summary>Explaining comes before searching, so no new episode begins while a failure waits for a replay.</summary>
     private bool MaySearch(double elapsedShare)
@@ -132,12 +139,14 @@ internal sealed class FuzzSearch(
         var (stalls, trial) = (_stalls.ToArray(), (EpisodeTrial?)null);
         return new SweepTrial(name, own, CreateTrial, Add)
         {
-            CompletePlan = begun => begun with { Episodes = PlanOf(batch.Episodes).Episodes },
+            CompletePlan = begun => begun with { Episodes = PlanOf(AsRun()).Episodes },
         };
+
+        ImmutableArray<Episode> AsRun() => trial?.AsRun(batch.Episodes) ?? batch.Episodes;
 
         SteppedTrial CreateTrial(ILockstepCluster cluster, Habits known)
         {
-            trial = new EpisodeTrial(own, cluster, known) { AskForNext = batch.IsOpen ? AskForNext : null };
+            trial = new EpisodeTrial(own, cluster, known, batch.Planned) { AskForNext = batch.IsOpen ? AskForNext : null };
             trial.Conductor.KnownStalls = stalls;
             Enter(_ => trial.Conductor.Habits = episodes.Learn(trial.Conductor));
             return trial;
@@ -148,7 +157,7 @@ internal sealed class FuzzSearch(
             Episode? next = null;
             Enter(share =>
             {
-                next = episodes.Continue(batch, last, trial!.Conductor, share, mayGoOn: MaySearch(share));
+                next = episodes.Continue(batch, last, trial!.Conductor, mayGoOn: MaySearch(share));
                 trial.Conductor.KnownStalls = [.. _stalls];
             });
             return next;
@@ -156,7 +165,7 @@ internal sealed class FuzzSearch(
 
         string Add(TrialEnd end)
         {
-            var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict, end.Result), batch.Episodes[..Math.Max(1, trial?.Begun ?? 0)]);
+            var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict, end.Result), AsRun()[..Math.Max(1, trial?.Begun ?? 0)]);
             var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Obstacle = obstacle });
             EpisodeFailure[] failures =
             [
@@ -180,13 +189,13 @@ internal sealed class FuzzSearch(
         }
 
         static string Describe(EpisodeOutcome outcome) =>
-            outcome.WhyNot ?? $"{outcome.Steps.Length} steps in {outcome.ElapsedNs / 1e9:0.0} s";
+            outcome.WhyNot ?? $"{outcome.Hits.Length} faults hit, {outcome.Steps.Length} steps in {outcome.ElapsedNs / 1e9:0.0} s";
     }
 
     private void EndSearch(EpisodeBatch batch, EndedTrial ended)
     {
         foreach (var outcome in ended.Outcomes)
-            Record(outcome, ended.Name);
+            Record(batch.IsOpen ? outcome : AsRepeatOf(batch.Episodes[0], outcome), ended.Name);
         foreach (var failure in ended.Failures)
             Record(failure);
         episodes.Add(batch, ended.Outcomes, ended.Failures.FirstOrDefault()?.Episodes, ended.IsCutShort, ended.End.Seconds);

@@ -44,7 +44,7 @@ internal static class LastingAccidents
         c.HoldFlushes(node, isAtCall ? DiskHold.WaitingCalls : DiskHold.Flushes);
         if (call is not null && !isAtCall)
             c.Step(() => c.Cluster.Nodes.ReleaseDiskCall(node.Name)); // It only submits the write, which hangs in another call.
-        c.Say(isAtCall ? "From now on that call hangs." : $"From now on the flushes of {node} hang.");
+        c.Say(isAtCall ? "From now on that call is stalled." : $"From now on every fsync of {node} is stalled.");
         return () => node.HungCalls > before;
     }
 
@@ -62,7 +62,7 @@ internal static class LastingAccidents
     {
         var wasHeld = run.Conductor.LetGo();
         if (wasHeld)
-            run.Conductor.Say("Nothing is cut off or held back any more.");
+            run.Conductor.Say("All faults are healed.");
         return () => wasHeld;
     }
 

@@ -13,7 +13,7 @@ internal static class LeaderActivities
             c.Lose([leader], [successor]);
         else
             c.EqualizeLogs(leader);
-        run.Count(successor, leader, $"{leader} gets a read and a write, and hands over to {successor}", IsDone, until =>
+        run.Count(successor, leader, $"{leader} receives requests, and transfers leadership to {successor}", IsDone, until =>
         {
             c.Clients.Read(leader, key);
             c.Clients.Write(leader, key);
@@ -37,7 +37,7 @@ internal static class LeaderActivities
         c.Elapse([leader], ((double)(c.Habits.StepDownNs ?? 0) / c.Habits.ElectionNs) - 0.75);
         c.Clients.Operate(leader, Commands.Transfer, successor);
         c.Elapse([leader], c.Habits.ElectionsFor(Commands.Transfer));
-        c.Say($"{leader} hears nobody for a while, and is asked to hand over to {successor}. All that it sends is lost.");
+        c.Say($"{leader} is isolated, and is asked to transfer leadership to {successor}. Its messages are lost.");
         CutOff(run, successor);
         c.Lose([leader], c.All);
         var received = leader.CountFrom(follower);
@@ -81,7 +81,7 @@ internal static class LeaderActivities
         key = Commit(run, successor, c.Others(old, successor)).Operation.Key;
         c.CatchUpClock(old, isPause: false);
         open.AddRange([c.Clients.Read(old, key), .. c.Write(old)]);
-        c.Say($"{old} gets as much time as the others, then a read of {key} and another write.");
+        c.Say($"The clock of {old} catches up with the others. It then receives a read of {key} and another write.");
         HearOfSuccessor(run);
         c.Elapse(c.All, elections: 0.5, () => !open.Exists(request => request.IsOpen));
     }

@@ -42,11 +42,11 @@ internal static class LogActivities
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
 
         // The bytes that the node has received show a snapshot only with the default sizes.
-        if (!run.Start.Settings.IsEmpty)
+        if (!run.Start.HasDefaultData)
             return;
 
         // A node that takes snapshots by itself needs more or fewer entries for the next one, depending on its last.
-        if (!lag.IsSnapshot && !run.IsDisturbed)
+        if (!lag.IsSnapshot && !run.IsInterrupted)
             c.Habits = c.Habits with { SnapshotEntries = Math.Min(2 * count, Lag.ManyWrites) };
         run.Observe(lag.IsSnapshot, $"{count} writes caused no visible snapshot");
     }
@@ -72,7 +72,7 @@ internal static class LogActivities
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
         var (isDone, move) = CatchingUp(run, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
-        run.Observe(lag.IsSnapshot || !run.Start.Settings.IsEmpty, $"{count} writes caused no visible snapshot");
+        run.Observe(lag.IsSnapshot || !run.Start.HasDefaultData, $"{count} writes caused no visible snapshot");
     }
 
     /// <summary>Lets a follower fall behind the leader's snapshot, and catch up, before an episode.</summary>
@@ -94,6 +94,14 @@ internal static class LogActivities
             c.Elapse(c.All, elections: 1, () => !(node.Applied < leader.Applied) || c.Habits.AppliedLags);
             c.Say($"{leader} commits {count} writes.");
             Require(taken == earlier || TryCompact(c, node, c.Others(node)), $"{node} took no snapshot");
+        }
+
+        // A node that has just taken a snapshot by itself has nothing to put into another one.
+        if (node.Snapshot >= node.Applied)
+        {
+            c.Chains.Extend(leader, c.Others(leader), Chains.Count);
+            c.Elapse(c.All, elections: 1, () => node.Applied > node.Snapshot);
+            c.Say($"{leader} commits {Chains.Count} more writes.");
         }
 
         var (before, command) = (node.Snapshot, (Request?)null);
@@ -121,7 +129,7 @@ internal static class LogActivities
             [node, .. peers], c.Habits.ElectionsFor(Commands.Snapshot),
             () => command is { IsOpen: false, IsOk: false } || CommandMoves.HasSnapshot(node, command, before));
         var isTaken = command is { IsOk: true } && !CommandMoves.HasNoSnapshots(c);
-        c.Say(isTaken ? $"{node} takes a snapshot." : $"{node} gets the time to take a snapshot.");
+        c.Say(isTaken ? $"{node} takes a snapshot." : $"{node} has time to take a snapshot.");
         return command is null || isTaken;
     }
 
@@ -161,7 +169,7 @@ internal static class LogActivities
         for (var time = 0; time < times; time++)
             c.TimeOut(node);
         c.Lose([node], c.All);
-        c.Say($"{node} hears nobody for some election timeouts, and what it sends is lost.");
+        c.Say($"{node} is isolated for several election timeouts, and its messages are lost.");
     }
 
     private static Lag FallBehindAndCatchUp(EpisodeRun run, Member leader, Member node, int count)

@@ -488,7 +488,7 @@ internal sealed class MemberChanges(Conductor c)
         if (c.Habits.CommandNs.GetValueOrDefault(Commands.Transfer, 0) is not null && c.Abilities.CanTransfer && replacement.Attempts <= 3
             && rest.FirstOrDefault(node => node is { IsPresent: true, IsLeaving: false }) is { } successor)
         {
-            c.Say($"{leader} still leads, and is asked to hand over to {successor}.");
+            c.Say($"{leader} still leads, and is asked to transfer leadership to {successor}.");
             c.Clients.Operate(leader, Commands.Transfer, successor);
             c.Elapse(Talkers, c.Habits.ElectionsFor(Commands.Transfer), () => successor.Leads);
             return;

@@ -40,7 +40,7 @@ internal static class OverlappingAccidents
         c.Lose([leader], [behind]);
         var received = behind.CountFrom(leader);
         c.Drive(leader, [.. run.Reachable.Except([leader])], () => behind.Applied >= leader.Applied, LongestTimeout);
-        c.Say($"All that {leader} has sent to {behind} is lost. Then it gets the time to send its snapshot.");
+        c.Say($"All that {leader} has sent to {behind} is lost. Then it has time to send its snapshot.");
         return received() > 0 && !(leader.Snapshot <= before);
     }
 

@@ -39,8 +39,8 @@ internal static class RecoveryActivities
             c.Checks.Waive(Waivers.DiskFaultMissed,
                 $"a torn write needs {(c.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");
 
-        run.CountStart(node, leader, $"{node} starts again", Resend);
-        if (!write.IsOk && !run.IsDisturbed)
+        run.CountStart(node, leader, $"{node} restarts", Resend);
+        if (!write.IsOk && !run.IsInterrupted)
             c.Checks.Waive(Waivers.DiskFaultMissed, "the write that waited for the restart of a node was not acknowledged");
         if (!write.IsOk || !run.IsDisturbed)
             return;

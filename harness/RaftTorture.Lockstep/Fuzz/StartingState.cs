@@ -10,6 +10,11 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The setting that limits the crashes of an episode. Only weakening sets it, and no search draws it.</summary>
     public const string Crash = "crash";
 
+    /// <summary>The setting for the rounds of a <see cref="ClientLoad"/>.</summary>
+    private const string Load = "clients";
+
+    private const int MaxEntries = 2000;
+
     public static readonly StartingState Default = new([]);
 
     /// <summary>The values of <see cref="Crash"/>, in the order of <see cref="CrashLimit"/>.</summary>
@@ -20,12 +25,15 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
 
     private static readonly Quantity[] Quantities =
     [
-        new("lag", Min: 0, MaxDrawn: 200, Max: 2000, activity => activity is { IsRecovery: false, Id: not "transfer/no-majority" }),
-        new("tail", Min: 1, MaxDrawn: 300, Max: 2000, activity => activity is { HasConflict: true, Name: not "failover" }),
+        new("lag", Min: 0, MaxDrawn: 200, MaxEntries, activity => activity is { IsRecovery: false, Id: not "transfer/no-majority" }),
+        new("tail", Min: 1, MaxDrawn: 300, MaxEntries, activity => activity is { HasConflict: true, Name: not "failover" }),
         new("terms", Min: 1, MaxDrawn: 3, Max: 20, activity => activity.IsCatchUp),
         new("ahead", Min: 1, MaxDrawn: 3, Max: 20, activity => activity.IsCatchUp || activity.Id == "election/higher-term"),
         new("values", Min: 100, MaxDrawn: Clients.TearingBytes, Max: 60_000, activity => !activity.IsRecovery),
         new("buffer", Min: 4096, MaxDrawn: 16_384, Max: LinkFaults.OrdinaryBufferBytes, activity => !activity.IsRecovery),
+
+        // A recovery has its own write in flight, and further ones would hide its loss.
+        new(Load, Min: 1, MaxDrawn: 0, Max: 20, activity => activity is { IsRecovery: false, IsWalk: false, Id: not "failover/idle" }),
     ];
 
     /// <summary>The writes that a node lacks, or that come before the activity. Each number is null for the activity's default.</summary>
@@ -46,6 +54,11 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <inheritdoc cref="LinkFaults.BufferBytes"/>
     public int? BufferBytes => Number("buffer");
 
+    public int ClientRounds => Number(Load) ?? 0;
+
+    /// <summary>Whether logs, values and nodes are as in the default start of the activity.</summary>
+    public bool HasDefaultData => Settings.All(each => each.Name == Load);
+
     public CrashLimit WorstCrash => Text(Crash) is { } limit ? (CrashLimit)Array.IndexOf(CrashLimits, limit) : CrashLimit.Any;
 
     /// <summary>What the nodes go through before the episode, each with the index of its role.</summary>
@@ -55,11 +68,14 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
         from name in setting.Value.Split('+')
         select (Array.IndexOf(Roles, setting.Name), Past.All.First(past => past.Name == name));
 
+    /// <summary>The default start with active clients, if the activity can have them.</summary>
+    public static StartingState WithClients(Activity activity) => Default.With(Load, "2").For(activity);
+
     /// <summary>Draws about half of the numbers, each order of magnitude equally often. One start in four gives a node a past.</summary>
     public static StartingState Draw(Activity activity, bool hasTerms, IReadOnlyList<Past> possible, ref SeededRandom random)
     {
         var settings = new List<(string, string)>();
-        foreach (var each in Quantities.Where(each => each.Applies(activity) && (hasTerms || each.Name != "ahead")))
+        foreach (var each in Quantities.Where(each => each.MaxDrawn > 0 && each.Applies(activity) && (hasTerms || each.Name != "ahead")))
         {
             var number = (int)((each.Min + 1) * Math.Pow((each.MaxDrawn + 2.0) / (each.Min + 1), random.Fraction())) - 1;
             if (random.Below(2) == 0)
@@ -101,6 +117,20 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
 
     /// <summary>Without the settings that an activity does not have.</summary>
     public StartingState For(Activity activity) => new(Settings.RemoveAll(each => !NamesFor(activity).Contains(each.Name)));
+
+    /// <summary>This start, and those at the boundaries of a snapshot installation, where implementations take another branch.</summary>
+    public StartingState[] AndBoundaries(Activity activity, Habits habits)
+    {
+        // The snapshot has the new leader's first entry, and the writes with their decoys.
+        var entries = 1 + (((habits.SnapshotEntries ?? 0) + Chains.Count - 1) / Chains.Count * (Chains.Count + 1));
+        return activity.Id switch
+        {
+            "install-snapshot/behind" => [this, With("lag", "0")],
+            "install-snapshot/deposed" => [this, With("tail", $"{entries}"), With("tail", $"{Math.Min(entries * 3 / 2, MaxEntries)}")],
+            "install-snapshot/large" => [this, With("buffer", "16384")],
+            _ => [this],
+        };
+    }
 
     public StartingState With(string name, string value) => new(Without(name).Settings.Add((name, value)));
 

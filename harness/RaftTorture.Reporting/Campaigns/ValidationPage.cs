@@ -153,10 +153,14 @@ internal static class ValidationPage
         Html Hits(TestedItem item) =>
             Html.Of($"<tr><th scope=\"row\">{item.Name}</th>{Share(item)}{accidents.Select(e => Cell(item, e))}</tr>\n");
 
-        // A mark would read as passed, also after a few of the pairs.
-        static Html Share(TestedItem item) => item is { Validity: Validity.Valid, Pairs: > 0 } && item.Tried.Count < item.Pairs
-            ? Html.Of($"<td class=\"muted\">{ValidationText.Percent(item.Tried.Count, item.Pairs)}&nbsp;%</td>")
-            : Result(item);
+        // A check mark would read as complete, also after a few of the classes. Earlier versions have counted single faults.
+        static Html Share(TestedItem item)
+        {
+            var (done, all) = item.Coverage is { } classes ? (classes.All - classes.Open, classes.All) : (item.Tried.Count, item.Pairs);
+            return item.Validity == Validity.Valid && done < all
+                ? Html.Of($"<td class=\"muted\">{ValidationText.Percent(done, all)}&nbsp;%</td>")
+                : Result(item);
+        }
 
         static Html Cell(TestedItem item, string accident) =>
             item.Accidents.TryGetValue(accident, out var hits) ? Html.Of($"<td>{hits}</td>") : Html.Of($"<td></td>");

@@ -32,10 +32,10 @@ public static class ValidationText
             yield return (Method.Rules, $"{Passed(answer.Rules)} Raft rules passed{Failed(answer.Rules, "failed")}");
         if (answer.Activities.Count > 0)
         {
-            var ((tried, all), combined) = (answer.Pairs, Count(answer.Combined, "combination"));
+            var ((tried, all), combined) = (answer.Pairs, Count(answer.Combined, "random sequence"));
             var reached = answer.Activities.Count(item => item.Validity != Validity.Unknown);
             var share = all == 0 ? "no fault tried"
-                : $"{tried:N0} of {Count(all, "single fault")} ({Percent(tried, all)} %) and {combined} tried";
+                : $"{(answer.Classes.All > 0 ? $"{answer.Classes}; " : "")}{Count(tried, "distinct fault")} and {combined} tried";
             var activities = $"{reached} of {answer.Activities.Count} activities reached{Failed(answer.Activities, "failed")}";
             yield return (Method.Fuzz, $"{share}; {activities}");
         }

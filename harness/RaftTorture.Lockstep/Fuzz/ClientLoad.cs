@@ -1,0 +1,58 @@
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Keeps reads and writes in flight at the leader and at a follower during an activity. Nothing waits for their answers.</summary>
+internal sealed class ClientLoad(EpisodeRun run)
+{
+    /// <summary>A round causes about this many messages. More frequent rounds would crowd out the steps of the activity.</summary>
+    private const int MessagesPerRound = 6;
+
+    private readonly Conductor _c = run.Conductor;
+    private readonly List<Request> _requests = [];
+    private string? _key;
+    private int _rounds, _messages;
+
+    /// <summary>Whether a node is taking a request, so that this request has caused its disk calls.</summary>
+    public bool IsSending { get; private set; }
+
+    public void BeforeMessage()
+    {
+        if (++_messages % MessagesPerRound == 0)
+            SendRound();
+    }
+
+    public void SendRound()
+    {
+        if (_rounds++ >= run.Start.ClientRounds)
+            return;
+        var members = new[] { run.Subject, run.Peer }.Union(run.Reachable).Where(IsMember).ToList();
+        var nodes = members.DistinctBy(node => node.ClaimsToLead).OrderBy(node => !node.ClaimsToLead).ToList();
+        if (nodes is [])
+            return;
+        _key ??= _c.Clients.NewKey(isAudited: true);
+        _c.Say($"Clients send requests for {_key} to {Member.Names(nodes)}, and do not wait for the answers.");
+        IsSending = true;
+        foreach (var node in nodes.Where(IsMember))
+        {
+            foreach (var key in _c.Chains.Keys.TakeLast(1).Prepend(_key).Where(_ => MayRead()))
+                _requests.Add(_c.Clients.Read(node, key));
+            _requests.Add(_c.Clients.Write(node, _key));
+        }
+
+        IsSending = false;
+    }
+
+    /// <summary>The clients time out, so that the final checks do not wait for requests that a fault has lost.</summary>
+    public void Stop() => _c.Clients.Abandon(_requests);
+
+    /// <summary>A node that is leaving or joining may answer anything.</summary>
+    private bool IsMember(Member node) =>
+        node is { IsPresent: true, IsLeaving: false, IsBeingReplaced: false, Membership: Membership.Voter } && node != run.Absent;
+
+    /// <summary>The clock of a deposed leader may be behind the others, and its lease would then cause a stale read.</summary>
+    private bool MayRead() => _c.Others().Where(node => node.ClaimsToLead).ToList() switch
+    {
+        [] => true,
+        [var leader] => _c.HasTerms ? _c.Others().All(node => node.Term <= leader.Term) : !run.IsDisturbed,
+        _ => false,
+    };
+}

@@ -1,0 +1,56 @@
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>A step that an activity has reached.</summary>
+/// <param name="Bytes">The size of its burst, or else 0.</param>
+/// <param name="Call">Null unless it is a disk call.</param>
+internal sealed record SeenStep(StepId Step, int Bytes = 0, DiskCall? Call = null)
+{
+    /// <summary>A large message has this many times the size of the smallest one.</summary>
+    private const int LargeFactor = 6;
+
+    private readonly string _file = WithoutNumbers(Call?.File ?? "");
+
+    /// <summary>For a message: whether it goes to the node of the activity.</summary>
+    public bool IsIncoming { get; init; }
+
+    /// <summary>For a message: whether it is much larger than a heartbeat, so that it probably has a snapshot or many entries.</summary>
+    public bool IsLarge { get; private init; }
+
+    /// <summary>What has led to the step, such as the previous disk call. The same call has another purpose after another one.</summary>
+    public string Context { get; private init; } = "";
+
+    /// <summary>How many earlier steps of its episode have the same <see cref="Class"/>.</summary>
+    public int Occurrence { get; init; }
+
+    /// <summary>What happens at the step: one call on one kind of file, or a small or large message in one direction.</summary>
+    public string Action => Step.Kind switch
+    {
+        StepKind.Disk => $"{Call!.Name} {_file}",
+        StepKind.Message => $"{(IsLarge ? "large" : "small")} message {(IsIncoming ? "in" : "out")}",
+        _ => $"{Step}",
+    };
+
+    public string Class => Context == "" ? Action : $"{Action} after {Context}";
+
+    /// <summary>Gives the step its class.</summary>
+    /// <param name="earlier">The steps of its episode so far.</param>
+    /// <param name="isForClient">Whether the node is taking a client's request.</param>
+    /// <param name="lastFault">The step of the last fault. What follows it does not continue that step's work.</param>
+    public SeenStep After(List<SeenStep> earlier, bool isForClient, StepId? lastFault)
+    {
+        var isLarge = Bytes >= Clients.LargeBytes || earlier.Exists(each => each.Bytes > 0 && Bytes >= LargeFactor * each.Bytes);
+        var context = (Call, earlier.LastOrDefault()) switch
+        {
+            (not null, _) when isForClient => "a client request",
+            ({ Kind: not DiskCallKind.Name }, { Call.Kind: DiskCallKind.Name } rename) when rename.Step != lastFault => rename.Action,
+            _ when Bytes > 0 && !isLarge && earlier.Exists(each => each.Call is not null) => "a disk call",
+            _ => "",
+        };
+        var seen = this with { IsLarge = isLarge, Context = context };
+        return seen with { Occurrence = earlier.Count(each => each.Action == seen.Action && each.Context == context) };
+    }
+
+    /// <summary>File names have indexes, times and random ids, in decimal or hexadecimal digits.</summary>
+    private static string WithoutNumbers(string file) => string.Join('.', file.Split('.', '/', '-', '_')
+        .Select(word => word.Any(char.IsAsciiDigit) || (word.Length > 3 && word.All(char.IsAsciiHexDigit)) ? "#" : word));
+}
