@@ -151,13 +151,14 @@ public class RetestTests : ValidationFixture
             (Validity.Invalid, FindingTrend.New, FindingTrend.NotTried)));
     }
 
-    [TestCase(0, RetestStatus.NotTriggered)]
-    [TestCase(1, RetestStatus.Fixed)]
-    public void Only_a_replay_that_has_failed_before_can_show_a_fix(int failures, RetestStatus status)
+    [TestCase(0, false, RetestStatus.NotTriggered)]
+    [TestCase(0, true, RetestStatus.NotTriggered)]
+    [TestCase(1, false, RetestStatus.Fixed)]
+    public void Only_a_replay_that_has_failed_before_can_show_a_fix(int failures, bool isSaved, RetestStatus status)
     {
         var known = new KnownFinding("netns", "my.yaml", Lost.Id, 1) { Method = Method.Fuzz, Rate = new(failures, 3), PassesLeft = 17 };
 
-        Assert.That(Retest.Decide(known, new(Lost.Id, Passed: 17), seen: null).Status, Is.EqualTo(status));
+        Assert.That(Retest.Decide(known with { IsSaved = isSaved }, new(Lost.Id, Passed: 17), seen: null).Status, Is.EqualTo(status));
     }
 
     [Test]

@@ -25,6 +25,8 @@ public sealed class ValidationCases(
     /// <summary>Later sweeps take these measurements. A resumed validation may be on another machine, and measures again.</summary>
     private volatile Habits? _habits;
 
+    private volatile string? _rulesReport;
+
     /// <summary>The search, and the rules or as many runs as fit beside it. Fewer while the runs are late.</summary>
     public JobPool Jobs { get; } = new(Math.Min(maxJobs ?? int.MaxValue, 1 + MachineCapacity.Read().RunsBesideLockstep), _ => { });
 
@@ -52,7 +54,13 @@ public sealed class ValidationCases(
         }
 
         var (watch, files) = (Stopwatch.StartNew(), RunDirectory.CreateNext(directory.In("runs"), RealCases.NameOf(each)));
-        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs) { Habits = _habits, IsRetest = directory.Identity.Plan.IsRetest });
+        _rulesReport = each.Method == Method.Rules ? MethodRun.ReportPath(files) : _rulesReport;
+        MethodRun.Prepare(files, plan, new MethodRequest(each, maxJobs)
+        {
+            Habits = _habits,
+            IsRetest = directory.Identity.Plan.IsRetest,
+            RulesReport = each.Method == Method.Fuzz ? _rulesReport : null,
+        });
         _running[each.Number] = files;
         var problem = await startAsync(plan, files, interrupt);
         _running.TryRemove(each.Number, out _);

@@ -37,7 +37,7 @@ public sealed class MethodRun
 
     /// <returns>Null if the directory is that of a plain run.</returns>
     public static MethodRun? Open(RunDirectory files) =>
-        Read<MethodRequest>(files, RequestFile) is { } request ? new(files, request) : null;
+        Read<MethodRequest>(Path.Combine(files.Path, RequestFile)) is { } request ? new(files, request) : null;
 
     /// <summary>Prepares a directory for <see cref="Open"/>.</summary>
     internal static void Prepare(RunDirectory files, Plan plan, MethodRequest request)
@@ -47,7 +47,9 @@ public sealed class MethodRun
     }
 
     /// <summary>The result so far; null if there is none yet. Its paths are relative to the directory.</summary>
-    internal static MethodReport? ReadReport(RunDirectory files) => Read<MethodReport>(files, ReportFile);
+    internal static MethodReport? ReadReport(RunDirectory files) => Read<MethodReport>(ReportPath(files));
+
+    internal static string ReportPath(RunDirectory files) => Path.Combine(files.Path, ReportFile);
 
     /// <summary>Runs the method. A plan that is refused and a cluster that does not start are results too.</summary>
     /// <param name="template">Has the plan of the directory, and the system.</param>
@@ -115,13 +117,11 @@ public sealed class MethodRun
             run.Parts.FirstOrDefault(part => part is { Checker: LivenessVerdict.ProgressName, Validity: Validity.Unknown })?.Summary;
     }
 
-    private static T? Read<T>(RunDirectory files, string name) where T : class =>
-        Path.Combine(files.Path, name) is var path && File.Exists(path)
-            ? JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), RunJson.Line)
-            : null;
+    private static T? Read<T>(string path) where T : class =>
+        File.Exists(path) ? JsonSerializer.Deserialize<T>(File.ReadAllBytes(path), RunJson.Line) : null;
 
     private void Write(MethodReport report) =>
-        AtomicFile.Write(Path.Combine(_files.Path, ReportFile), JsonSerializer.Serialize(report, RunJson.Line));
+        AtomicFile.Write(ReportPath(_files), JsonSerializer.Serialize(report, RunJson.Line));
 
     private CaseResult NoStart(Verdict verdict) =>
         LeftOut(Case, $"the cluster does not start in lockstep: {verdict.Summary}", isUnusable: true);
@@ -131,6 +131,8 @@ public sealed class MethodRun
         var sweep = Sweep.For(template, isInValidation: true);
         (sweep.Jobs, sweep.Earlier, sweep.Habits) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
         sweep.Jobs ??= Case is { Method: Method.Rules, Known: null } ? MachineCapacity.Read().RuleClustersBesideSearch : null;
+        if (_request.RulesReport is { } rules)
+            sweep.SharesCores = () => Read<MethodReport>(rules) is not { Progress: null };
         sweep.Replays = Case.Known is null ? null : [.. Case.Replays.Select(known => known.ToReplay(_request.IsRetest))];
         sweep.Changed = (counts, soFar) =>
             Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts, SettledIds = [.. sweep.SettledIds] });
@@ -241,6 +243,9 @@ internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
     public Habits? Habits { get; init; }
 
     public bool IsRetest { get; init; }
+
+    /// <summary>For a search: the result file of the last sweep of rules, which has priority until it ends; otherwise null.</summary>
+    public string? RulesReport { get; init; }
 }
 
 /// <summary>The file that a method leaves.</summary>

@@ -53,6 +53,9 @@ public abstract class Sweep
     /// <summary>Receives the counts and the result so far after each trial, so that an end of this process loses no finding.</summary>
     internal Action<string, MethodResult>? Changed { get; set; }
 
+    /// <summary>Whether another sweep needs the cores more. Half of the jobs begin only when it no longer does.</summary>
+    internal Func<bool> SharesCores { get; set; } = () => false;
+
     /// <summary>The episodes that earlier searches have tried, and the ids of the findings that they have explained.</summary>
     internal (IReadOnlyList<string> Tried, IReadOnlyList<string> Explained) Earlier { get; set; } = ([], []);
 
@@ -140,7 +143,7 @@ public abstract class Sweep
         var jobs = Math.Min(Jobs ?? MachineCapacity.Read().LockstepClusters, SubnetPool.Size);
         var first = Task.Run(WorkAsync, CancellationToken.None);
         var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : jobs - 1;
-        await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(_ => Task.Run(WorkAsync, CancellationToken.None))]);
+        await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(job => Task.Run(() => JoinAsync(job), CancellationToken.None))]);
         if (!Habits.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         (IsCutShort, WhyNotRun) = stop.IsCancellationRequested || Search.IsOutOfTime
@@ -151,6 +154,13 @@ public abstract class Sweep
         string WhyStopped() => interrupt.IsCancellationRequested ? "interrupted"
             : IsStopped ? "stopped at the first finding"
             : "the time limit was reached";
+
+        async Task JoinAsync(int job)
+        {
+            while (job >= others / 2 && SharesCores() && !first.IsCompleted)
+                await Task.WhenAny(first, Task.Delay(TimeSpan.FromSeconds(1), CancellationToken.None));
+            await WorkAsync();
+        }
 
         async Task WorkAsync()
         {

@@ -112,6 +112,9 @@ public sealed record Accident(string Name, StepKind Steps)
     /// <summary>Whether it is one of the <see cref="LastingAccidents"/>.</summary>
     internal bool Lasts { get; private init; }
 
+    /// <summary>Whether its effect stays until the final checks. A search adds no fault after it, which could cure or block that.</summary>
+    internal bool ComesLast => Lasts || Name is "give-up" or "bystander-left-behind";
+
     /// <summary>What must happen before the activity; null for nothing.</summary>
     internal Action<EpisodeRun>? Prepare { get; private init; }
 

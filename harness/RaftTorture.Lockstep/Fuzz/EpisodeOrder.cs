@@ -108,7 +108,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var (first, nodes) = (faults[0].Accident, Math.Max(tally.Activity.MinNodes, faults[0].Accident.MinNodes));
         var laterSteps = tally.Classes.Where(each => each.Start == lead.Start && !tally.Activity.IsRecovery).GroupBy(each => each.Step)
             .SkipWhile(same => same.Key != lead.Step).Skip(1).ToList();
-        foreach (var step in laterSteps.TakeWhile(_ => faults.Count < MaxFaults && !faults[^1].Accident.Lasts))
+        foreach (var step in laterSteps.TakeWhile(_ => faults.Count < MaxFaults && !faults[^1].Accident.ComesLast))
         {
             var next = _random.Shuffle(step.Where(each => !each.IsUnreachable && each.Instances.Any(CanFollow)))
                 .MaxBy(each => (each.Turns == 0 && each.Fault == lead.Fault, Novelty(tally, each)));

@@ -34,11 +34,10 @@ internal sealed class PendingFaults(Episode episode)
         return due;
     }
 
-    /// <summary>A lasting fault is the last one, because a further one could cure what it is meant to show.</summary>
     private AccidentAt TakeMatch(int index, SeenStep seen)
     {
         var fault = _faults[index];
-        _faults.RemoveAll(each => each == fault || fault.Accident.Lasts || each.Accident.HitsWrites);
+        _faults.RemoveAll(each => each == fault || fault.Accident.ComesLast || each.Accident.HitsWrites);
         return fault with { Step = seen.Step };
     }
 
