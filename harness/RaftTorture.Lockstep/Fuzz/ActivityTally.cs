@@ -66,9 +66,9 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private bool IsUncounted => Steps.IsEmpty && !IsUntestable && Failures < 3;
 
     /// <summary>Makes the episode that counts the steps. Clients may keep an activity from ending, so a third attempt has none.</summary>
-    /// <param name="lastFault">To inject when the activity is complete, unless an attempt has failed; null for none.</param>
+    /// <param name="lastFault">To inject when the activity is complete, in the first attempt only; null for none.</param>
     public Episode CreateCounting(Accident? lastFault = null) =>
-        new(activity, lastFault is null || Failures > 0 ? [] : [new(lastFault, StepId.End)])
+        new(activity, lastFault is null || _countings + Failures > 0 ? [] : [new(lastFault, StepId.End)])
         {
             CountsSteps = true,
             Start = _countings + Failures < 2 ? StartingState.WithClients(activity) : StartingState.Default,

@@ -84,7 +84,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var isRandom = !activity.IsRecovery && !tally.IsWaiting && (_random.Below(RandomOneIn) == 0) == (open.Count > 0);
         if (!isRandom)
             return Cover(tally, open is [] ? classes : open, Fits, possible);
-        var first = _random.Pick([.. _random.Pick(classes).Instances.Where(Fits).Take(2)]) with { Target = null };
+
+        // A fault with moves waits for a step number, and the early numbers vary least.
+        var first = _random.Shuffle(_random.Pick(classes).Instances.Where(Fits)).MinBy(each => each.Step.Number)! with { Target = null };
         var episode = WithStart(activity, [first, .. Walk.Draw(activity, possible, 1 + _random.Below(4), ref _random)], slot);
         return episode with { Start = new([.. tally.Classes[0].Start.Settings, .. episode.Start.Settings]) };
 
