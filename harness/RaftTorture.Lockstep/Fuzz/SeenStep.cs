@@ -39,10 +39,12 @@ internal sealed record SeenStep(StepId Step, int Bytes = 0, DiskCall? Call = nul
     public SeenStep After(List<SeenStep> earlier, bool isForClient, StepId? lastFault)
     {
         var isLarge = Bytes >= Clients.LargeBytes || earlier.Exists(each => each.Bytes > 0 && Bytes >= LargeFactor * each.Bytes);
+        var sinceDisk = Enumerable.Reverse(earlier).TakeWhile(each => each.Call is null && each.Step != lastFault);
         var context = (Call, earlier.LastOrDefault()) switch
         {
             (not null, _) when isForClient => "a client request",
             ({ Kind: not DiskCallKind.Name }, { Call.Kind: DiskCallKind.Name } rename) when rename.Step != lastFault => rename.Action,
+            _ when isLarge && sinceDisk.Any(each => each.IsLarge && each.IsIncoming == IsIncoming) => "an earlier chunk",
             _ when Bytes > 0 && !isLarge && earlier.Exists(each => each.Call is not null) => "a disk call",
             _ => "",
         };

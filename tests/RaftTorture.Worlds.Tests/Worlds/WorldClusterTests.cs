@@ -65,7 +65,7 @@ public sealed class WorldClusterTests
         await using var story = await WorldStory.StartAsync();
         Signal.Kill.SendTo(story.World.Lives[1].Pid);
         await Eventually.IsTrue(() => story.Cluster.UnexpectedExits.Count == 1, "the exit is noticed");
-        Assert.That(story.Cluster.UnexpectedExits[0].Sentence, Does.Contain("by itself with code 137").And.Contain("fake node n"));
+        Assert.That(story.Cluster.UnexpectedExits[0].Sentence, Does.Contain("unexpectedly with code 137").And.Contain("fake node n"));
     }
 
     [Test]
