@@ -110,7 +110,7 @@ public sealed record CampaignPlan
     public CampaignPlan WithSaved(IReadOnlyList<KnownFinding> saved) => saved.Count == 0 ? this
         : this with { Defaults = (Defaults ?? new()) with { Known = [.. saved.UnionBy(Known ?? [], finding => finding.Signature)] } };
 
-    /// <summary>The plan with the pairs that its searches leave out. Unchanged if it names its first seed.</summary>
+    /// <summary>The plan with the faults that its searches try last. Unchanged if it names its first seed.</summary>
     internal CampaignPlan ContinueAfter(IReadOnlyList<string>? tried) =>
         _firstSeed is null && tried is not null ? this with { Defaults = (Defaults ?? new()) with { Tried = tried } } : this;
 

@@ -69,7 +69,7 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
     /// <summary>Of an activity: how many pairs of a step and an accident it has; 0 if that is not known.</summary>
     public int Pairs { get; init; }
 
-    /// <summary>Of an activity: the episodes of those that were seen to hit. Later searches leave them out.</summary>
+    /// <summary>Of an activity: the episodes of those that were seen to hit. Later searches try them last.</summary>
     public IReadOnlyList<string> Tried { get; init; } = [];
 
     /// <summary>Of an activity: how many drawn episodes with several accidents were seen to hit. There is no end to those.</summary>
