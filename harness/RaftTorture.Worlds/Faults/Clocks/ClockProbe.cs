@@ -10,7 +10,8 @@ internal sealed record ClockReading(double AtMs, double TookMs, ClockRange Ahead
 
 /// <summary>Reads the clock of a node repeatedly.</summary>
 /// <param name="readAsync">Returns the node's clock, or null if it does not answer.</param>
-internal sealed class ClockProbe(Func<CancellationToken, Task<DateTimeOffset?>> readAsync)
+/// <param name="time">The source of the harness's wall clock; null for the system's.</param>
+internal sealed class ClockProbe(Func<CancellationToken, Task<DateTimeOffset?>> readAsync, TimeProvider? time = null)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(7);
 
@@ -30,7 +31,9 @@ internal sealed class ClockProbe(Func<CancellationToken, Task<DateTimeOffset?>> 
 
     private async Task<ClockReading?> ReadAsync(CancellationToken cancellation)
     {
-        var (asked, askedMs) = (DateTimeOffset.UtcNow, NowMs);
+        // The stopwatch starts first. If this thread is preempted between the two calls, the range then widens instead of shifting.
+        var askedMs = NowMs;
+        var asked = (time ?? TimeProvider.System).GetUtcNow();
         if (await readAsync(cancellation) is not { } clock)
             return null;
         var tookMs = NowMs - askedMs;

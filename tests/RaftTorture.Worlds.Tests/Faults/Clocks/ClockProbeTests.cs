@@ -1,0 +1,28 @@
+using RaftTorture.TestKit;
+using RaftTorture.Worlds.Faults.Clocks;
+
+namespace RaftTorture.Worlds.Tests.Faults.Clocks;
+
+public sealed class ClockProbeTests
+{
+    [Test]
+    public async Task A_correct_clock_is_not_ahead_because_the_harness_was_preempted()
+    {
+        var probe = new ClockProbe(_ => Task.FromResult<DateTimeOffset?>(DateTimeOffset.UtcNow), new PreemptedTime());
+
+        var reading = await probe.ReadAsync(Hang.Limit, CancellationToken.None).FirstAsync();
+
+        Assert.That(reading.Ahead.Meets(ClockRange.Around(0, roomMs: 1)), Is.True, $"{reading.Ahead}");
+    }
+
+    /// <summary>Stalls its caller just after it has read the wall clock.</summary>
+    private sealed class PreemptedTime : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow()
+        {
+            var now = base.GetUtcNow();
+            Thread.Sleep(50);
+            return now;
+        }
+    }
+}
