@@ -68,6 +68,19 @@ internal sealed class EpisodeOrderTests
         Assert.That(tally.Classes, Is.Not.Empty.And.All.Property("IsCovered").False);
     }
 
+    [TestCase("catch-up/behind: lost at message 1", 1)]
+    [TestCase("catch-up/behind: lost at message 99", 0)]
+    public void A_failed_episode_covers_its_class_only_if_it_has_injected_the_fault(string episode, int covered)
+    {
+        var tally = new ActivityTally(Episode.Parse(episode).Activity, new HashSet<string>());
+        var counting = tally.CreateCounting();
+        tally.End(counting, RunPlanned(counting), elapsedNs: 1, new());
+
+        tally.AddFailure(new(tally.Activity, [tally.Faults[0]]) { Start = counting.Start }, Play(Operated, episode).Trial.LastHadFault);
+
+        Assert.That(tally.Classes.Count(each => each.IsCovered), Is.EqualTo(covered));
+    }
+
     [Test]
     public void One_episode_crashes_a_snapshot_installation_at_each_disk_call_and_its_text_does_the_same()
     {

@@ -126,9 +126,10 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     }
 
     /// <summary>Counts an episode that has ended in a finding.</summary>
-    public void AddFailure(Episode episode)
+    /// <param name="hadFault">False if it failed before its first fault, so that it covers nothing.</param>
+    public void AddFailure(Episode episode, bool hadFault)
     {
-        Count(episode, episode.Accidents);
+        Count(episode, hadFault ? episode.Accidents : []);
         Failures++;
     }
 

@@ -119,7 +119,7 @@ internal sealed class EpisodeSearch
         foreach (var outcome in outcomes.Take(passed))
             TallyOf(outcome.Episode).Add(outcome);
         if (failed is [.., var last])
-            TallyOf(last).AddFailure(last);
+            TallyOf(last).AddFailure(last, batch.LastHadFault);
     }
 
     public void CountEpisodes(int count) => Episodes += count;
@@ -167,6 +167,9 @@ internal sealed class EpisodeBatch(ImmutableArray<Episode> episodes)
 
     /// <summary>The first episode if the search has planned it; null if the episodes are run from their text.</summary>
     public Episode? Planned { get; init; }
+
+    /// <summary>Whether the last episode got as far as injecting a fault. It is set when the cluster has stopped.</summary>
+    public bool LastHadFault { get; set; }
 
     /// <summary>Whether the trial asks for further ones.</summary>
     public bool IsOpen { get; init; }

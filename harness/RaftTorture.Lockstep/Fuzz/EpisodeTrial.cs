@@ -28,6 +28,9 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     /// <summary>How many episodes have begun. If it is one more than the outcomes, the trial has ended in the last.</summary>
     public int Begun { get; private set; }
 
+    /// <summary>Whether the episode that began last has injected a fault.</summary>
+    public bool LastHadFault => _last is { IsDisturbed: true };
+
     public override IEnumerable<TrialOutcome> CheckOutcomes => Outcomes.SelectMany(each => each.CheckOutcomes).Union(base.CheckOutcomes);
 
     public override bool KeepsLogLines => AskForNext is null && _episodes.Length <= MaxEpisodesWithLogLines;
@@ -49,7 +52,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         (Conductor.RunsEpisodes, Conductor.IsSearching) = (true, AskForNext is not null);
         for (var episode = _episodes.FirstOrDefault(); episode is not null;)
         {
-            (Begun, HasBegun) = (Begun + 1, true);
+            (Begun, HasBegun, _last) = (Begun + 1, true, episode.Activity.IsFirstStart ? _firstStart : null);
             var (outcome, isUsable) = Play(episode);
             if (LeaderReadCheck.HasViolation(Conductor))
             {

@@ -173,6 +173,7 @@ internal sealed class FuzzSearch(
                     .Select(each => new EpisodeFailure(begun, each, name) { SnapshotThreshold = own.SnapshotThreshold }),
             ];
             RecordChecks(trial, begun);
+            batch.LastHadFault = trial is { LastHadFault: true };
             record(new(name, end, outcomes, failures, trial?.Conductor.Abilities));
             if (failures is [_, ..])
             {
