@@ -18,7 +18,7 @@ public class DiskMistakeTests : SweepFixture
     [TestCase(Flush, FlushTwice, 2, "calls fsync on 'raft.jsonl', which fails with EIO")]
     [TestCase(
         Flush, "os.rename(self.path, self.path + '.new'); os.fsync(self.file); os.rename(self.path + '.new', self.path)", 0,
-        "the rename of 'raft.jsonl.new' to 'raft.jsonl' was not flushed")]
+        "the rename of 'raft.jsonl.new' to 'raft.jsonl' was not fsynced")]
     public Task A_mistake_breaks_durable_entry_and_the_story_names_the_call(string right, string wrong, int trial, string story) =>
         AssertAsync(
             TortureRun.StartRules([], "--system", TinyRaft((right, wrong)), "--rule", "durable-entry", "--trial", $"{trial}"), 1, story);
@@ -26,7 +26,7 @@ public class DiskMistakeTests : SweepFixture
     [TestCase("self.file.truncate(whole)", "pass", "catch-up/behind: torn-head at disk 1", "a write to 'raft.jsonl' is torn")]
     [TestCase(Open, "open(self.path, 'ab', 0)", "catch-up/behind: short-write at disk 1", "writes only its first pages")]
     [TestCase("os._exit(1)", "pass", "catch-up/behind: disk-error at disk 1", "fails with EIO")]
-    [TestCase("os.fdatasync(self.file)", "pass", "recovery/killed: power-cut at end", "a write to 'raft.jsonl' was not flushed")]
+    [TestCase("os.fdatasync(self.file)", "pass", "recovery/killed: power-cut at end", "a write to 'raft.jsonl' was not fsynced")]
     [TestCase("whole = 0", WriteId, "recovery/first-start: disk-full at disk 1", "calls write on 'id', which fails with ENOSPC")]
     public Task A_mistake_fails_an_episode_and_the_story_names_the_call(string right, string wrong, string episode, string story) =>
         AssertAsync(TortureRun.StartFuzz([], "--system", TinyRaft((right, wrong)), "--episode", episode), 1, story);

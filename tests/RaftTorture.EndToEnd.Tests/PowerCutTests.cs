@@ -27,7 +27,7 @@ public class PowerCutTests
 
         Assert.That(exitCode, Is.EqualTo(1), output + error);
         Assert.That(run.Part("linearizable"), Is.EqualTo("invalid"));
-        Assert.That(Evidence(run, "cut-power"), Has.All.Contains("lost 4096 unflushed bytes").And.All.Contains("kept 512 flushed"));
+        Assert.That(Evidence(run, "cut-power"), Has.All.Contains("lost 4096 unsynced bytes").And.All.Contains("kept 512 fsynced"));
     }
 
     [Test, Slow]
@@ -48,7 +48,7 @@ public class PowerCutTests
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.Zero, output + error);
-        Assert.That(Evidence(run, "cut-power"), Is.Not.Empty.And.All.Contains("lost 4096 unflushed bytes"));
+        Assert.That(Evidence(run, "cut-power"), Is.Not.Empty.And.All.Contains("lost 4096 unsynced bytes"));
     }
 
     private static string[] Evidence(TortureRun run, string f) =>

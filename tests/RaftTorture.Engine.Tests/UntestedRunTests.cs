@@ -103,7 +103,7 @@ public sealed class UntestedRunTests
 
         Assert.That(validity, Is.EqualTo(expected), output);
         Assert.That(output, Does.Contain("1 of 1 strikes: 0 invalid, 0 unknown"));
-        Assert.That(output.Contains("no flush was seen under load"), Is.EqualTo(expected == Validity.Unknown));
+        Assert.That(output.Contains("no fsync was seen under load"), Is.EqualTo(expected == Validity.Unknown));
     }
 
     [Test]

@@ -48,7 +48,7 @@ internal sealed class EpisodeTableTests
         var trials = Enumerable.Range(1, 200).Select(seed => Play(system, habits, [walk], (ulong)seed)).ToList();
 
         Assert.That(trials.Where(each => each.Verdict.Validity != Validity.Valid).Select(each => each.Verdict.Summary), Is.Empty);
-        Assert.That(trials.Select(each => each.Story), Is.All.Some.Contains("n1 n2 n3. Each majority of the voters is asked"));
+        Assert.That(trials.Select(each => each.Story), Is.All.Some.Contains("n1 n2 n3. A write is tried with each majority"));
     }
 
     [TestCaseSource(nameof(EachAccident))]
@@ -222,7 +222,7 @@ internal sealed class EpisodeTableTests
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         var after = story.SkipWhile(sentence => !sentence.EndsWith("(message 1).", StringComparison.Ordinal));
-        Assert.That(after.First(sentence => sentence.Contains("lists the voters")), Does.Not.Contain("n1 n2 n3"));
+        Assert.That(after.First(sentence => sentence.Contains("has voters")), Does.Not.Contain("n1 n2 n3"));
     }
 
     [Test]

@@ -165,7 +165,7 @@ internal sealed class LastingAccidentTests
         var (verdict, _, story) = Play(Operated with { HasLease = true }, episode);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
-        Assert.That(story.SkipWhile(each => !each.Contains("loses power")), Has.Some.Match(@"lists the voters n\d(,| and)"));
+        Assert.That(story.SkipWhile(each => !each.Contains("loses power")), Has.Some.Match(@"has voters n\d(,| and)"));
     }
 
     [Test]

@@ -74,7 +74,7 @@ public partial class CampaignPageTests
 
         var page = CampaignPage.Render(CampaignSummary.Of(Plan, Shard.Whole, new([Valid(0, 0), Valid(1, 1), Valid(2, 2)], [], [])), []);
 
-        Assert.That(page, Does.Contain("3 runs built 1 of 2 situations").And.Contain("<td>blackout</td><td>3</td>"));
+        Assert.That(page, Does.Contain("3 runs set up 1 of 2 situations").And.Contain("<td>blackout</td><td>3</td>"));
         Assert.That(page, Does.Contain("needs root").And.Not.Contain("too slow"));
     }
 

@@ -139,7 +139,7 @@ public class IncidentTests
 
         Assert.That(run.Incidents, Is.Empty);
         foreach (var text in new[] { HtmlReport.Render(run), Terminal(run), RunMarkdown.Render(run) })
-            Assert.That(text, Does.Contain("built 1 of 2 situations").And.Contain("durable-entry").And.Contain("run it as root"));
+            Assert.That(text, Does.Contain("set up 1 of 2 situations").And.Contain("durable-entry").And.Contain("run it as root"));
         Assert.That(VerdictWords.LastLine(run), Is.EqualTo("Everything looks good!"));
     }
 

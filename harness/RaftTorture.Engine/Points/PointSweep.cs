@@ -127,11 +127,11 @@ public sealed class PointSweep
     private static string? WhyNoFlush(IReadOnlyList<ActivityPoints> steps)
     {
         if (steps.All(step => step.Points.IsEmpty))
-            return "no point was seen: the nodes flush, rename, create and delete no file in their data directories";
+            return "no point was seen: the nodes do not fsync, rename, create or delete any file in their data directories";
         var underLoad = steps.Where(step => step.Step == ClusterActivity.Load).SelectMany(step => step.Points);
         return underLoad.Any(each => each.Point.Action == SystemCallKind.Flush)
             ? null
-            : "no flush was seen under load: the nodes do not flush writes to their data directories, or use calls that are not watched";
+            : "no fsync was seen under load: the nodes do not fsync writes to their data directories, or use calls that are not watched";
     }
 
     private static bool IsFinished(string directory, Plan plan) =>

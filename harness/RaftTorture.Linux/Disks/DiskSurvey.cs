@@ -94,7 +94,7 @@ internal sealed class DiskSurvey
         RestoreSpared();
         List<string> all = [.. DescribeNames(_before.ConvertAll(each => each.Entry), after), .. writes.OfType<string>()];
         if (all.Count > MaxClauses)
-            all = [.. all[..(MaxClauses - 1)], $"{all.Count - MaxClauses + 1} more changes were not flushed"];
+            all = [.. all[..(MaxClauses - 1)], $"{all.Count - MaxClauses + 1} more changes were not fsynced"];
         return new([.. all], isTorn);
     }
 
@@ -121,13 +121,13 @@ internal sealed class DiskSurvey
         foreach (var entry in undone.Where(IsOutermost))
         {
             yield return backById[entry.Id].FirstOrDefault() is { } old
-                ? $"the rename of '{old.Name}' to '{entry.Name}' was not flushed"
-                : $"the creation of '{entry.Name}' was not flushed";
+                ? $"the rename of '{old.Name}' to '{entry.Name}' was not fsynced"
+                : $"the creation of '{entry.Name}' was not fsynced";
         }
 
         var deleted = back.ExceptBy(undone.Select(each => each.Id), each => each.Id).ExceptBy(undone.Select(e => e.Name), e => e.Name);
         foreach (var entry in deleted.Where(IsOutermost))
-            yield return $"the unlink of '{entry.Name}' was not flushed";
+            yield return $"the unlink of '{entry.Name}' was not fsynced";
 
         bool IsOutermost(Entry entry) => !changed.Contains(Path.GetDirectoryName(entry.Name)!);
     }
@@ -138,13 +138,13 @@ internal sealed class DiskSurvey
     {
         var (name, first, lost) = (before.Name, areKept.IndexOf(false), areKept.Count(isKept => !isKept));
         var rest = bytes == before.Bytes ? "the file keeps its length, with zeros or old bytes there"
-            : bytes == 0 ? "the file is empty (with the mount option noauto_da_alloc, ext4 does not flush a file that replaces another)"
+            : bytes == 0 ? "the file is empty (with the mount option noauto_da_alloc, ext4 does not sync a file that replaces another)"
             : $"the file has {bytes:N0} of its {before.Bytes:N0} bytes";
         var pages = lost == 1 ? $"page {first + 1} of {areKept.Count} is lost"
-            : $"{lost} of {areKept.Count} pages are lost, from page {first + 1}";
-        return bytes > before.Bytes ? $"the truncation of '{name}' was not flushed"
+            : $"{lost} of {areKept.Count} pages are lost, starting at page {first + 1}";
+        return bytes > before.Bytes ? $"the truncation of '{name}' was not fsynced"
             : lost > 0 && lost < areKept.Count ? $"a write to '{name}' is torn: {pages}, and {rest}"
-            : lost > 0 || bytes < before.Bytes ? $"a write to '{name}' was not flushed, and {rest}"
+            : lost > 0 || bytes < before.Bytes ? $"a write to '{name}' was not fsynced, and {rest}"
             : null;
     }
 

@@ -50,7 +50,7 @@ internal sealed record PlaceWitness(string Path, int Bytes) : KernelRequest<Witn
     {
         var directory = filesystem.OwnDirectory;
         var flushed = MarkDisk.ReadHash(filesystem)
-            ?? throw new KernelException($"the flushed witness of {filesystem.Root} cannot be read");
+            ?? throw new KernelException($"the fsynced marker file of {filesystem.Root} cannot be read");
         Directory.CreateDirectory(directory);
         File.Delete(System.IO.Path.Combine(directory, Unflushed)); // A file that survived an earlier power cut would be misleading.
         var unflushed = RandomNumberGenerator.GetBytes(Bytes);

@@ -158,7 +158,9 @@ internal sealed class PointWatch(
         {
             Share(strike);
             LoseFlush(call);
-            return strike.Effect == PointFaultKind.Lose ? "failed with EIO, and so did all flushes after it" : "never returned, nor did any flush after it";
+            return strike.Effect == PointFaultKind.Lose
+                ? "failed with EIO, and so did every later fsync"
+                : "never returned, nor did any later fsync";
         }
 
         switch (strike.Effect)

@@ -159,7 +159,7 @@ internal sealed record Habits
         StepDownNs is { } ns ? $"a leader without a majority steps down after {ns / 1e6:0} ms" : null,
         ReconnectNs > ElectionNs ? $"{ReconnectNs / 1e6:0} ms to reconnect (a shorter delay would let more rules be tested)" : null,
         StatusLagNs > 0 ? $"a status that is up to {StatusLagNs / 1e6:0} ms old" : null,
-        HasPreVotes ? "pre-votes" : null,
+        HasPreVotes ? "PreVote is enabled" : null,
     }.OfType<string>());
 
     public int Ticks(double elections) => (int)Math.Ceiling(elections * ElectionNs / TickNs);

@@ -16,11 +16,11 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>All activities. To add one, write its script and list it.</summary>
     public static ImmutableArray<Activity> All { get; } =
     [
-        new("install-snapshot", "behind", "A follower catches up by a snapshot.")
+        new("install-snapshot", "behind", "A follower catches up from a snapshot.")
         {
             Script = run => LogActivities.InstallSnapshot(run, snapshots: 1),
         },
-        new("install-snapshot", "deposed", "A deposed leader with conflicting entries catches up by a snapshot.")
+        new("install-snapshot", "deposed", "A deposed leader with conflicting entries catches up from a snapshot.")
         {
             Script = run => LogActivities.InstallSnapshot(run, snapshots: 1), HasConflict = true,
         },
@@ -28,7 +28,7 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = run => LogActivities.InstallSnapshot(run, snapshots: 3),
         },
-        new("install-snapshot", "large", "A follower catches up by a snapshot of 600 kB.") { Script = LogActivities.InstallLargeSnapshot },
+        new("install-snapshot", "large", "A follower catches up from a 600 kB snapshot.") { Script = LogActivities.InstallLargeSnapshot },
         new("take-snapshot", "follower", "A follower takes a snapshot, compacts its log, and restarts.")
         {
             Script = run => LogActivities.TakeSnapshot(run, run.Second, earlier: 0), Command = Commands.Snapshot, EndsWithRestart = true,
@@ -47,11 +47,11 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = run => LogActivities.CatchUp(run, Chains.Count), HasConflict = true,
         },
-        new("recovery", "first-start", "A founding member starts for the first time.")
+        new("recovery", "first-start", "A member of the initial cluster starts for the first time.")
         {
             Script = RecoveryActivities.FirstStart, EndsWithRestart = true, IsFirstStart = true,
         },
-        new("recovery", "torn", "A follower starts after a torn write, and takes that entry again.")
+        new("recovery", "torn", "A follower restarts after a torn write, and receives that entry again.")
         {
             Script = run => RecoveryActivities.Recover(run, PowerTail.Head), EndsWithRestart = true,
         },
@@ -79,20 +79,23 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = LeaderActivities.ElectWithLongerLog, IsElection = true, HasConflict = true,
         },
-        new("failover", "unsent", "A leader with open reads and writes hears of its successor, which lacks those writes.")
+        new("failover", "unsent", "A leader with pending reads and writes learns of its successor, which lacks those writes.")
         {
             Script = run => LeaderActivities.Failover(run, isReplicated: false), HasConflict = true,
         },
-        new("failover", "replicated", "A leader with open reads and writes hears of its successor, which has those writes.")
+        new("failover", "replicated", "A leader with pending reads and writes learns of its successor, which has those writes.")
         {
             Script = run => LeaderActivities.Failover(run, isReplicated: true), HasConflict = true,
         },
-        new("failover", "idle", "A leader without open requests hears of its successor.") { Script = LeaderActivities.FailoverWhileIdle },
+        new("failover", "idle", "A leader with no pending requests learns of its successor.")
+        {
+            Script = LeaderActivities.FailoverWhileIdle,
+        },
         new("members", "remove", "A follower is removed.")
         {
             Script = run => MemberActivities.Remove(run, run.Third), Command = Commands.Remove,
         },
-        new("members", "leader-removes", "The same, with the steps of the leader.")
+        new("members", "leader-removes", "A follower is removed, with faults injected at the leader's steps.")
         {
             Script = run => MemberActivities.Remove(run, run.Third, watchesLeader: true), Command = Commands.Remove,
         },
@@ -110,7 +113,7 @@ public sealed record Activity(string Name, string Start, string Description)
         {
             Script = MemberActivities.Shrink, Command = Commands.Remove, HasOneVoter = true,
         },
-        new("members", "grow", "A node joins the only voter.")
+        new("members", "grow", "A node joins a single-node cluster.")
         {
             Script = MemberActivities.Grow, Command = Commands.Remove, HasOneVoter = true,
         },
@@ -123,7 +126,7 @@ public sealed record Activity(string Name, string Start, string Description)
             Script = MemberActivities.Join, Command = Commands.Remove, MinNodes = 4,
         },
         new(Walk.Name, "three", "A random fault sequence runs on three nodes.") { Script = Walk.Run },
-        new(Walk.Name, "four", "The same on four nodes.") { Script = Walk.Run, MinNodes = 4 },
+        new(Walk.Name, "four", "A random fault sequence runs on four nodes.") { Script = Walk.Run, MinNodes = 4 },
     ];
 
     public static IEnumerable<string> Names => All.Select(activity => activity.Name).Distinct();

@@ -29,7 +29,7 @@ internal sealed class ClientLoad(EpisodeRun run)
         if (nodes is [])
             return;
         _key ??= _c.Clients.NewKey(isAudited: true);
-        _c.Say($"Clients send requests for {_key} to {Member.Names(nodes)}, and do not wait for the answers.");
+        _c.Say($"Clients send requests for key {_key} to {Member.Names(nodes)} without waiting for the responses.");
         IsSending = true;
         foreach (var node in nodes.Where(IsMember))
         {

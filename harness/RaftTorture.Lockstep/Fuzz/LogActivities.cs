@@ -26,7 +26,7 @@ internal static class LogActivities
         count = Math.Max(1, run.Start.Lag ?? count);
         c.Chains.Extend(leader, c.Others(leader, behind), count);
         c.Lose([leader, behind], [leader, behind]);
-        c.Say($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. What it sends to {behind} is lost.");
+        c.Say($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. Its messages to {behind} are lost.");
         var (isDone, move) = CatchingUp(run, leader, behind);
         run.Count(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
     }
@@ -39,7 +39,7 @@ internal static class LogActivities
         var (leader, behind) = Separate(run);
         var lag = BuildLag(c, leader, behind, count, snapshots, run.Start.Lag);
         var (isDone, move) = CatchingUp(run, leader, behind);
-        run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
+        run.Count(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
 
         // The bytes that the node has received show a snapshot only with the default sizes.
         if (!run.Start.HasDefaultData)
@@ -71,7 +71,7 @@ internal static class LogActivities
             TryCompact(c, node, c.Others(node, behind));
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
         var (isDone, move) = CatchingUp(run, leader, behind);
-        run.Count(behind, leader, $"{leader} brings {behind} up to date by a snapshot", isDone, move);
+        run.Count(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
         run.Observe(lag.IsSnapshot || !run.Start.HasDefaultData, $"{count} writes caused no visible snapshot");
     }
 
@@ -179,7 +179,7 @@ internal static class LogActivities
         var (isDone, move) = CatchingUp(run, leader, node);
         move(isDone);
         Require(isDone(), $"{node} did not catch up on {count} writes");
-        c.Say($"{node} catches up{(lag.IsSnapshot ? " by a snapshot" : "")}.");
+        c.Say($"{node} catches up{(lag.IsSnapshot ? " from a snapshot" : "")}.");
         return lag;
     }
 
@@ -197,7 +197,7 @@ internal static class LogActivities
 
         c.Chains.Extend(leader, rest, after ?? Chains.Count);
         var lag = Lag.Begin(c, leader, rest, behind, count * snapshots, ValueBytes);
-        c.Say($"{leader} commits {after ?? Chains.Count} more writes. All that it has sent to {behind} is lost.");
+        c.Say($"{leader} commits {after ?? Chains.Count} more writes. All its messages to {behind} so far are lost.");
         return lag;
     }
 

@@ -202,7 +202,7 @@ internal sealed class MemberChanges(Conductor c)
             return;
         }
 
-        c.Say($"{leader} lists the {list}. Each majority of the voters is asked for a write.");
+        c.Say($"The configuration on {leader} has {list}. A write is tried with each majority of the voters.");
 
         // A system may complete a change by itself, long after the request.
         var change = Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) ? new OpenChange(IsListed, Completes) : null;
@@ -376,7 +376,7 @@ internal sealed class MemberChanges(Conductor c)
         NotBuiltException.Require(
             replacement is { Stage: not Stage.Removing } or { Attempts: > 0 }, $"{node} is not listed, although nobody removed it");
         var list = c.Cluster.AskMembers(leader.Name)!;
-        c.Say($"{leader} lists the {list}, and acknowledges a write.");
+        c.Say($"The configuration on {leader} has {list}, and {leader} acknowledges a write.");
         replacement.Evidence = $"{leader} has acknowledged a write while it listed the {list}";
         MemberListCheck.Compare(c, [.. Talkers.Where(each => each.IsPresent && !each.IsLeaving)]);
         if (replacement.Stage == Stage.Removing)

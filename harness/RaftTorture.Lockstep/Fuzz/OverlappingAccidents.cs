@@ -23,7 +23,7 @@ internal static class OverlappingAccidents
             return false;
         var write = c.Write(old)[0];
         c.Drive(old, voters, () => !write.IsOpen || !old.Leads, elections: 0.3);
-        c.Say($"{old} gets a write of {write.Operation.Key}, and talks to {Names(voters)} again (answer: {Clients.AnswerOf(write)}).");
+        c.Say($"{old} gets a write to {write.Operation.Key}, and can reach {Names(voters)} again (response: {Clients.AnswerOf(write)}).");
         return true;
     }
 

@@ -34,7 +34,7 @@ internal static class RecoveryActivities
         run.LargeKeys.Add(key);
         c.Elapse([leader, .. followers], elections: 0.3, () => !write.IsOpen || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
         var flush = c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call ? $" {node} is about to call {call}." : "";
-        c.Say($"{leader} gets a write of {key}, and reaches only {Member.Names(followers)}.{flush}");
+        c.Say($"{leader} receives a write to {key}, and can reach only {Member.Names(followers)}.{flush}");
         if (!c.Stop(node, tail).IsTorn && tail is not null && c.WorstCrash == CrashLimit.Any)
             c.Checks.Waive(Waivers.DiskFaultMissed,
                 $"a torn write needs {(c.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");

@@ -360,7 +360,7 @@ internal static class VoteScenarios
         var isHeard = isAsked && (isAnswered || (isWilling && candidate.Term == term + 1));
         var refusal = isAnswered ? "answered" : "ignored";
         trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
-        trial.Control(isWilling, $"{voter} elects it for a later term, with no further wait");
+        trial.Control(isWilling, $"{voter} votes for {candidate} right away in a later term");
         if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
             c.Habits = c.Habits with { VoterWaitNs = voter.TickedNs - sinceNs };
         return false;

@@ -60,7 +60,7 @@ public static class HtmlReport
                 ? Html.Empty
                 : Html.Of($"""<a href="#facts">Figures</a> <a href="#charts">Charts</a> <a href="#availability">Availability</a> """),
             "facts" => isTrial ? FactsSection.RenderTrial(summary) : FactsSection.Render(summary),
-            "story-link" => record.Moves.IsEmpty ? Html.Empty : Html.Of($"""<a href="#story">Story</a> """),
+            "story-link" => record.Moves.IsEmpty ? Html.Empty : Html.Of($"""<a href="#story">Steps</a> """),
             "story" => StorySection.Render(record),
             "checkers" => CheckersSection.Render(summary),
             "logs-link" => logs.Count == 0 ? Html.Empty : Html.Of($"""<a href="#logs">Node logs</a> """),

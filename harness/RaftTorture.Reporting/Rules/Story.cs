@@ -34,7 +34,7 @@ public static class Story
         var (moves, stage, hasDecisive) = (new List<LockstepMove>(), (MoveKind?)null, false);
         var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
         if (starts.Count > MaxEpisodes)
-            yield return new($"{starts.Count - 1} earlier episodes pass on this cluster.", []);
+            yield return new($"{starts.Count - 1} earlier tests pass on this cluster (their steps are not shown).", []);
         var violation = record.Verdict.Violations().FirstOrDefault();
         var late = violation is not null && WrongAnswer.Of(violation) is var wrong && IsLate(wrong, record) ? wrong : null;
         foreach (var move in record.Moves.Skip(starts.Count > MaxEpisodes ? starts[^1] : 0))
@@ -84,7 +84,7 @@ public static class Story
             yield return new($"By then {answer.Node} has {IncidentStory.Answered(new(asked, answer))}.", []);
         }
         else if (stage == MoveKind.Audit
-            && moves.Where(IsRead).Select(read => $"{read.Node} {read.Text![prefix.Length..]}").ToList() is [_, ..] answers)
+            && moves.Where(IsRead).Select(read => $"{read.Text![prefix.Length..]} from {read.Node}").ToList() is [_, ..] answers)
         {
             yield return new($"The reads of {violation!.FirstImpossible.Key} return: {string.Join(", ", answers)}.", [.. moves]);
             moves.Clear();

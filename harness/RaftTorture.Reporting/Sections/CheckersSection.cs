@@ -70,7 +70,7 @@ public static class CheckersSection
     private static Html Evidence(Verdict verdict) => verdict.Violation is null
         ? EvidenceTable.Render(verdict.Evidence)
         : Html.Of(
-            $"""<details class="order"><summary>Events, with whole values</summary>{EvidenceTable.Render(verdict.Evidence)}</details>""");
+            $"""<details class="order"><summary>Events, with full values</summary>{EvidenceTable.Render(verdict.Evidence)}</details>""");
 
     private static Html Folded(int count, Validity worst, IEnumerable<Html> parts) => Html.Of(
         $"""

@@ -27,7 +27,7 @@ public static class FactsSection
     public static Html RenderTrial(RunSummary summary) => Html.Of(
         $"""
         <section id="facts">
-          <h2>Repeat this trial</h2>
+          <h2>Repeat this test</h2>
           <pre class="command" tabindex="0"><code>{RepeatCommand.For(summary.Record)}</code></pre>
           {Environment(summary)}
         </section>

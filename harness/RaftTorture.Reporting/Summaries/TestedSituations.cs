@@ -17,7 +17,7 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
     public bool IsEmpty => situations.Count == 0;
 
     /// <summary>Earlier versions recorded only which situations began.</summary>
-    private string Verb => situations.Any(each => each.Built is null) ? "began" : "built";
+    private string Verb => situations.Any(each => each.Built is null) ? "began" : "set up";
 
     private string[] TestedRules => [.. Rule.All.Select(rule => rule.Name).Intersect(_built.SelectMany(each => each.Rules))];
 
@@ -44,7 +44,7 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
             receipt => receipt is { Kind: FaultKind.Kill or FaultKind.Power, IsHeal: false, Confirmed: true } && receipt.StartNs < healNs);
     }
 
-    /// <summary>Such as "built 9 of 24 situations (12 with repetitions), which test 8 of 21 rules of Raft".</summary>
+    /// <summary>Such as "set up 9 of 24 situations (12 with repetitions), which test 8 of 21 rules of Raft".</summary>
     public string Sentence() => $"{Verb} {_built.Length} of {situations.Count} situations"
         + (_built.Sum(Count) > _built.Length ? $" ({_built.Sum(Count):N0} with repetitions)" : "")
         + $", which test {TestedRules.Length} of {Rule.All.Length} rules of Raft";
@@ -54,7 +54,7 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
     [
         .. _built.Length == 0 ? [] : new[] { (Verb, string.Join(", ", _built.Select(each => $"{each.Name} ×{Count(each)}"))) },
         .. TestedRules.Length == 0 ? [] : new[] { ("rules tested", string.Join(", ", TestedRules)) },
-        .. Missing().Select((missing, i) => (i == 0 ? "not built" : "nor", $"{missing.Names}: {missing.Why}")),
+        .. Missing().Select((missing, i) => (i == 0 ? "not set up" : "nor", $"{missing.Names}: {missing.Why}")),
         .. OtherRules() is { } others ? new[] { ("other rules", others) } : [],
     ];
 
@@ -64,7 +64,7 @@ internal sealed class TestedSituations(IReadOnlyList<SituationCoverage> situatio
         <div class="columns situations">
           <table><thead><tr><th>situation</th><th>{Verb}</th><th>tests the rules</th></tr></thead>
             <tbody>{_built.Select(Row)}</tbody></table>
-          <table><thead><tr><th>not built</th><th>why, and how to get it</th></tr></thead>
+          <table><thead><tr><th>not set up</th><th>why, and what to do</th></tr></thead>
             <tbody>{Missing().Select(missing => Html.Of($"<tr><td>{missing.Names}</td><td>{missing.Why}</td></tr>"))}</tbody></table>
         </div>
         {(namesOtherRules && OtherRules() is { } others ? Html.Of($"<p class=\"untested\">The rules {others}.</p>") : Html.Empty)}

@@ -124,15 +124,16 @@ internal static partial class DescriptionWriter
     private static string? CommentOn(ProposedRule rule, Exchange[] seen, bool wasDeposed) => rule.Then switch
     {
         _ when !seen[0].IsWrite => null,
-        Meaning.Ok when !wasDeposed => "Not proved, because no leader could be deposed. Confirm that this answer follows the commit.",
+        Meaning.Ok when !wasDeposed => "Unverified, because no leader could be deposed. Confirm that this is sent only after the commit.",
         Meaning.Ok when seen.Any(each => each is { Moment: Moment.Deposed, HadEffect: false }) =>
-            "A leader that was cut off answered so too, and that write was lost. If this answer means success, that is a bug.",
+            "A partitioned leader also sent this response, and that write was lost. If it means success, that is a bug.",
         Meaning.Fail =>
-            "No open write got this answer here. Confirm that it always comes before the node writes anything, or delete the rule.",
-        Meaning.Info when seen.Any(each => each.HadEffect) => "A write with this answer may have been stored all the same.",
+            "Seen only for rejected writes. Confirm that a node never sends this after appending the write, or delete the next line.",
+        Meaning.Info when seen.Any(each => each.HadEffect) => "A write that gets this response may still take effect.",
         Meaning.Info when wasDeposed =>
-            "A leader also answered so to a write that was open when it lost its majority. Such a write may still be committed.",
-        Meaning.Info => "Unknown, because no leader could be deposed with a write open. Write 'fail' if it never answers so to that.",
+            "A leader also sent this for a write that was pending when it lost its majority. Such a write may still be committed.",
+        Meaning.Info =>
+            "Unknown, because no leader could be deposed during a write. Use 'fail' if a write with this response can never commit.",
         _ => null,
     };
 

@@ -113,12 +113,12 @@ internal sealed class PowerCut(IKernel kernel, IWorldNode node, INodeDisk disk, 
     private FaultEffect Compare(WitnessReading placed, WitnessReading left, double cycleMs)
     {
         if (left.Flushed != placed.Flushed)
-            return new FaultEffect(false, $"{node.Id}: the flushed witness is lost: its disk loses more than a power cut explains");
+            return new FaultEffect(false, $"{node.Id}: the fsynced marker file is lost: the disk lost more than a power cut explains");
         if (left.Unflushed == placed.Unflushed)
-            return new FaultEffect(false, $"{node.Id}: {WitnessBytes} unflushed bytes of the witness are still there: power was not cut");
+            return new FaultEffect(false, $"{node.Id}: {WitnessBytes} unsynced bytes of a marker file survived: power was not cut");
         var rest = left.Unflushed is null ? "" : $" (a file of {left.UnflushedBytes} bytes is left, without them)";
         return new FaultEffect(
-            true, $"{node.Id} lost {WitnessBytes} unflushed bytes of the witness{rest}, kept {MarkDisk.Bytes} flushed; "
+            true, $"{node.Id} lost {WitnessBytes} unsynced bytes of a marker file{rest}, kept {MarkDisk.Bytes} fsynced; "
             + $"{string.Concat(Losses.Clauses.Select(clause => $"{clause}; "))}cycle {cycleMs:0} ms without the node's start")
         {
             TookMs = cycleMs,

@@ -19,25 +19,25 @@ public sealed partial class PowerCutStateTests
 {
     private const string Append = "write(f, b'n' * 50)", AppendPages = "write(f, b'n' * 16000)";
 
-    [TestCase("rename('a', 'b')", Lost, "a=100o", "the rename of 'a' to 'b' was not flushed")]
+    [TestCase("rename('a', 'b')", Lost, "a=100o", "the rename of 'a' to 'b' was not fsynced")]
     [TestCase("rename('a', 'b')", Torn, "b=100o", null)]
     [TestCase("rename('a', 'b'); fsync(open('.', 0))", Lost, "b=100o", null)]
-    [TestCase("unlink('a')", Lost, "a=100o", "the unlink of 'a' was not flushed")]
+    [TestCase("unlink('a')", Lost, "a=100o", "the unlink of 'a' was not fsynced")]
     [TestCase("unlink('a')", Torn, "", null)]
-    [TestCase("open('b', O_CREAT)", Lost, "a=100o", "the creation of 'b' was not flushed")]
+    [TestCase("open('b', O_CREAT)", Lost, "a=100o", "the creation of 'b' was not fsynced")]
     [TestCase("open('b', O_CREAT)", Torn, "a=100o b=", null)]
-    [TestCase("mkdir('d'); open('d/b', O_CREAT)", Lost, "a=100o", "the creation of 'd' was not flushed")]
-    [TestCase("ftruncate(f, 10)", Lost, "a=100o", "the truncation of 'a' was not flushed")]
+    [TestCase("mkdir('d'); open('d/b', O_CREAT)", Lost, "a=100o", "the creation of 'd' was not fsynced")]
+    [TestCase("ftruncate(f, 10)", Lost, "a=100o", "the truncation of 'a' was not fsynced")]
     [TestCase("ftruncate(f, 10)", Torn, "a=10o", null)]
     [TestCase($"{Append}; CDLL(None).sync_file_range(f, 0, 0, 7)", Lost, "a=100o", "the file has 100 of its 150 bytes")]
     [TestCase($"{Append}; CDLL(None).sync_file_range(f, 0, 0, 7)", Torn, "a=100o+50n", null)]
-    [TestCase(Append, Lost, "a=100o", "a write to 'a' was not flushed")]
+    [TestCase(Append, Lost, "a=100o", "a write to 'a' was not fsynced")]
     [TestCase(Append, Torn, "a=100o+50_", "keeps its length, with zeros")]
-    [TestCase("pwrite(f, b'n' * 50, 0)", Lost, "a=100o", "a write to 'a' was not flushed")]
-    [TestCase("pwrite(f, b'n' * 50, 0)", Torn, "a=100o", "a write to 'a' was not flushed")]
+    [TestCase("pwrite(f, b'n' * 50, 0)", Lost, "a=100o", "a write to 'a' was not fsynced")]
+    [TestCase("pwrite(f, b'n' * 50, 0)", Torn, "a=100o", "a write to 'a' was not fsynced")]
     [TestCase("write(open('b', O_CREAT | O_RDWR), b'n'); rename('b', 'a')", Torn, "a=", "noauto_da_alloc")]
     [TestCase("write(open('trace.ndjson', O_CREAT | O_RDWR), b't'); rename('a', 'b')", Lost, "a=100o trace.ndjson=1t", "the rename")]
-    [TestCase(Append, Head, "a=100o+50_", "was not flushed", Description = "one page cannot tear")]
+    [TestCase(Append, Head, "a=100o+50_", "was not fsynced", Description = "one page cannot tear")]
     public async Task Only_what_the_node_has_flushed_is_certain_to_stay(string change, PowerTail tail, string files, string? loss)
     {
         await using var rig = await StartAsync(change);
@@ -49,7 +49,7 @@ public sealed partial class PowerCutStateTests
         Assert.That(effect.HasTornWrite, Is.False);
     }
 
-    [TestCase(AppendPages, Head, "a=100o+8092n", "2 of 4 pages are lost, from page 3")]
+    [TestCase(AppendPages, Head, "a=100o+8092n", "2 of 4 pages are lost, starting at page 3")]
     [TestCase(AppendPages, Rest, "a=100o+3996_+12004n", "page 1 of 4 is lost")]
     [TestCase(AppendPages, Gap, "a=100o+3996n+4096_+7908n", "page 2 of 4 is lost")]
     [TestCase($"{AppendPages}; fsync(f); pwrite(f, b'x' * 8192, 4096)", Head, "a=100o+3996n+4096x+7908n", "page 2 of 2 is lost")]

@@ -21,7 +21,7 @@ public sealed class PowerInjectorTests
         await File.WriteAllTextAsync(rig.PathOf("unflushed"), "acknowledged too early");
         var effect = await ApplyAsync(rig, new Fault.CutPower(["n1"], tail));
         Assert.That(effect.Confirmed, Is.True, effect.Evidence);
-        Assert.That(effect.Evidence, Does.Contain("lost 4096 unflushed bytes").And.Contain("kept 512 flushed"));
+        Assert.That(effect.Evidence, Does.Contain("lost 4096 unsynced bytes").And.Contain("kept 512 fsynced"));
         Assert.That(rig.Node.Process!.IsAlive, Is.False);
         Assert.That(File.Exists(rig.PathOf("unflushed")) ? await File.ReadAllTextAsync(rig.PathOf("unflushed")) : "", Is.Empty);
     }
@@ -73,7 +73,7 @@ public sealed class PowerInjectorTests
 
         var effect = await new PowerInjector(kernel, rig.Node.Alone, rig.DiskOf, rig).ApplyAsync(new Fault.CutPower(["n1"]), default);
 
-        Assert.That(effect, Has.Property("Confirmed").False.And.Property("Evidence").Contains("the flushed witness is lost"));
+        Assert.That(effect, Has.Property("Confirmed").False.And.Property("Evidence").Contains("the fsynced marker file is lost"));
     }
 
     [Test]
@@ -82,7 +82,7 @@ public sealed class PowerInjectorTests
         await using var rig = await DiskRig.StartAsync(typeof(ShutDownFilesystem));
         var effect = await ApplyAsync(rig, new Fault.CutPower(["n1"]));
         Assert.That(effect.Confirmed, Is.False, effect.Evidence);
-        Assert.That(effect.Evidence, Does.Contain("are still there: power was not cut"));
+        Assert.That(effect.Evidence, Does.Contain("marker file survived: power was not cut"));
     }
 
     [Test]
