@@ -104,7 +104,7 @@ internal sealed class RuleTableTests
     [TestCase("durable-vote")]
     [TestCase("durable-entry")]
     public void A_node_may_stop_working_after_a_failed_flush(string rule) =>
-        AssertOutcome(Test(rule, Plain with { HaltsAfterDiskError = true }), RuleState.Held, "failed flush");
+        AssertOutcome(Test(rule, Plain with { HaltsAfterDiskError = true }), RuleState.Held, "failed fsync");
 
     [Test]
     public void A_vote_whose_flush_cannot_fail_is_held_with_that_check_named_as_skipped()
@@ -271,7 +271,7 @@ internal sealed class RuleTableTests
             tally.Add(choice, choice.Number % 2 == 0 ? new(RuleState.Held, "seen") : new(RuleState.NotTested, "n2 did not win"));
         }
 
-        AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. Passed: a shorter log");
+        AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. These cases passed: a shorter log");
     }
 
     [TestCase(false, 60)]

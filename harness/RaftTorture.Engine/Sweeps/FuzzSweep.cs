@@ -145,7 +145,7 @@ internal sealed class FuzzSweep : Sweep
             : $"{ValidationAnswer.Count(tally.Steps.Length, "step")}, {CoverageOf([tally])}"
             + (tally.Combinations > 0 ? $", {sequences}" : "");
         var (state, why) =
-            tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it fails without a fault")
+            tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it failed before faults could be tried at its steps")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
             : ledger.UnresolvedOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
                 ? (FuzzState.NotTested, $"inconclusive in {open.Why}")

@@ -200,7 +200,7 @@ public abstract class Sweep
         var ledger = Search.Ledger;
         var verdict = Conclude(ledger);
         var skipped = ledger.SkippedChecks()
-            .Select(each => $"{each.Check.Check}, {ValidationAnswer.Count(each.Count, "time")}, because {each.Check.Why}");
+            .Select(each => $"{ValidationAnswer.Count(each.Count, "test")} did not check {each.Check.Check}, because {each.Check.Why}");
         KeyValuePair<string, string>[] facts =
         [
             .. skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : Array.Empty<KeyValuePair<string, string>>(),

@@ -28,8 +28,9 @@ internal sealed class ClientLoad(EpisodeRun run)
         var nodes = members.DistinctBy(node => node.ClaimsToLead).OrderBy(node => !node.ClaimsToLead).ToList();
         if (nodes is [])
             return;
+        var requests = _key is null ? "requests" : "more requests";
         _key ??= _c.Clients.NewKey(isAudited: true);
-        _c.Say($"Clients send requests for key {_key} to {Member.Names(nodes)} without waiting for the responses.");
+        _c.Say($"Clients send {requests} for key {_key} to {Member.Names(nodes)} without waiting for the responses.");
         IsSending = true;
         foreach (var node in nodes.Where(IsMember))
         {

@@ -220,6 +220,18 @@ public sealed record Rule(string Name, string Statement, string Source)
     public static Rule? FindExit(string name) =>
         Array.Find([Restart, Crash], each => each.Name == name.Split('-')[0]) is { } rule ? rule with { Name = name } : null;
 
+    /// <summary>Gives a case the name that reports use. Stored ledgers contain the <see cref="Cases"/>, so those cannot change.</summary>
+    internal static string DescribeCase(string key) => key switch
+    {
+        "a term of which it knows only by its vote" => "the node has only voted in the newer term",
+        "a term of which it has entries" => "the node has entries from the newer term",
+        "the newest connection first" => "the newest connection is delivered first",
+        "another connection first" => "an older connection is delivered first",
+        "when the commit is the first that it hears" => "the successor's first message already commits its entry",
+        "also after a restart, if nodes can restart" => "after a restart, if nodes can restart",
+        _ => key.Replace("flush", "fsync", StringComparison.Ordinal),
+    };
+
     /// <summary>The rule of a plan that is one trial; null for any other plan.</summary>
     public static Rule? OfTrial(Plan plan) => plan is { Trial: not null, Rules: [var name] } ? Find(name) : null;
 

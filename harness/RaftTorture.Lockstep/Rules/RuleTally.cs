@@ -213,21 +213,21 @@ internal sealed class RuleTally(Rule rule)
     private RuleOutcome? WithoutFailure()
     {
         var cases = _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case!)
-            .Select(same => (Name: same.Key, Outcome: BestOf([.. same.Select(variant => variant.Outcome)])))
+            .Select(same => (Name: Rule.DescribeCase(same.Key), Outcome: BestOf([.. same.Select(variant => variant.Outcome)])))
             .ToList();
         if (cases.All(each => each.Outcome is null))
             return null;
         if (cases.All(each => each.Outcome?.State == RuleState.Held))
         {
             var names = cases.Skip(1).Where(each => !each.Outcome!.IsCaseSkipped).Select(each => each.Name).ToList();
-            var others = names is [] ? "" : $". Also passed: {string.Join("; ", names)}";
+            var others = names is [] ? "" : $". These cases passed too: {string.Join("; ", names)}";
             return cases[0].Outcome! with { Why = cases[0].Outcome!.Why + others };
         }
 
         var (name, worst) = cases.MinBy(each => each.Outcome?.State ?? RuleState.NotTested);
         var held = cases.Where(each => each.Outcome is { State: RuleState.Held, IsCaseSkipped: false }).Select(each => each.Name).ToList();
         worst ??= new RuleOutcome(RuleState.NotTested, "no test of it was run");
-        return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. Passed: {string.Join("; ", held)}" };
+        return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. These cases passed: {string.Join("; ", held)}" };
 
         // A guess that was not built may be the right one, although another guess has found something missing.
         // A design may prevent the situation only at some sizes, so that must be seen in every guess.

@@ -98,7 +98,8 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             NotBuiltException.Require(_observations.Count > 0 && hasControl, "the scenario has no observation, or no control");
             var isKilled = rule.RestartsNodes && !Conductor.CutsPower;
             var kill = isKilled ? ". The power cut was replaced by kill -9, which cannot expose a missing fsync" : "";
-            var evidence = $"{string.Join("; ", _observations)}. Control: {string.Join("; ", _controls.DefaultIfEmpty("none"))}{kill}";
+            var controls = string.Join("; ", _controls.DefaultIfEmpty("none"));
+            var evidence = $"{string.Join("; ", _observations)}. Control experiment: {controls}{kill}";
             return new(IsSetUp: true, evidence);
         }
         catch (NotBuiltException failed)

@@ -50,10 +50,10 @@ public sealed class CoverageTests
     }
 
     [TestCase("netns", "deposed leader", "the run ended before its turn: increase --time-limit, or run more seeds with --test-count")]
-    [TestCase("netns", "paused leader", "needs the family pause: add it to --nemesis")]
-    [TestCase("netns", "transfers", "needs the family transfer: add 'transfer' under 'operator' in the target file")]
-    [TestCase("netns", "disk", "needs the family disk: no loop device: run as root")]
-    [TestCase("local", "disk", "needs the family disk: use --world netns, as root")]
+    [TestCase("netns", "paused leader", "needs pause faults: add it to --nemesis")]
+    [TestCase("netns", "transfers", "needs transfer faults: add 'transfer' under 'operator' in the target file")]
+    [TestCase("netns", "disk", "needs disk faults: no loop device: run as root")]
+    [TestCase("local", "disk", "needs disk faults: use --world netns, as root")]
     public void A_run_without_time_says_how_to_get_each_situation(string world, string situation, string whyNot)
     {
         var rows = new ObedientCluster(Default with { World = world, Nemesis = ["paced", "partition"], TimeLimitSeconds = 0 }).Run();

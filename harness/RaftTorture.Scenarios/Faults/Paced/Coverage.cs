@@ -68,7 +68,9 @@ public static class Coverage
                 : WorldCatalog.WithoutAdviceToOmit(lack);
 
             // Reports list the situations with one reason together.
-            return $"needs the family {(situation.Name == kind.Word() && why == add ? "of that name" : kind.Word())}: {why}";
+            return situation.Name == kind.Word() && why == add
+                ? $"this kind of fault was not enabled: {why}"
+                : $"needs {kind.Word()} faults: {why}";
         }
     }
 }
