@@ -271,7 +271,8 @@ internal sealed class RuleTableTests
             tally.Add(choice, choice.Number % 2 == 0 ? new(RuleState.Held, "seen") : new(RuleState.NotTested, "n2 did not win"));
         }
 
-        AssertOutcome(tally.Outcome!, RuleState.NotTested, "a longer but older log: n2 did not win. These cases passed: a shorter log");
+        AssertOutcome(
+            tally.Outcome!, RuleState.NotTested, "n2 did not win (case: a longer but older log). These cases passed: a shorter log");
     }
 
     [TestCase(false, 60)]

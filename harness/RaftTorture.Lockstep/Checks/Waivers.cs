@@ -68,7 +68,7 @@ internal static class Waivers
         }),
         VotersChanging = Add(new("voters-changing", AvailabilityCheck.Definition, "the set of voters was changing") { Abandons = true }),
         PartialPartition = Add(new(
-            "partial-partition", AvailabilityCheck.Definition, "that needs pre-votes, a leader that steps down, and a fixed set of voters")
+            "partial-partition", AvailabilityCheck.Definition, "that needs PreVote, CheckQuorum and a fixed set of voters")
         {
             Question = "whether all nodes together accept writes while one link is blocked",
         }),

@@ -227,7 +227,8 @@ internal sealed class RuleTally(Rule rule)
         var (name, worst) = cases.MinBy(each => each.Outcome?.State ?? RuleState.NotTested);
         var held = cases.Where(each => each.Outcome is { State: RuleState.Held, IsCaseSkipped: false }).Select(each => each.Name).ToList();
         worst ??= new RuleOutcome(RuleState.NotTested, "no test of it was run");
-        return held.Count == 0 ? worst : worst with { Why = $"{name}: {worst.Why}. These cases passed: {string.Join("; ", held)}" };
+        return held.Count == 0 ? worst
+            : worst with { Why = $"{worst.Why} (case: {name}). These cases passed: {string.Join("; ", held)}" };
 
         // A guess that was not built may be the right one, although another guess has found something missing.
         // A design may prevent the situation only at some sizes, so that must be seen in every guess.
