@@ -174,8 +174,9 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     private static Gap Create(string title, Item[] items, string? besides)
     {
         var counts = items.CountBy(item => item.Kind).Select(kind => ValidationAnswer.Count(kind.Value, kind.Key.One, kind.Key.Many));
-        string?[] gains = [items.Length == 0 ? null : string.Join(" and ", counts), besides];
-        return new(title, string.Join(" and ", gains.OfType<string>()), [.. items.Select(item => item.Name)]);
+        string[] gains = besides is null ? [.. counts] : [.. counts, besides];
+        var gain = gains is [_, .., var last] ? $"{string.Join(", ", gains[..^1])} and {last}" : string.Concat(gains);
+        return new(title, gain, [.. items.Select(item => item.Name)]);
     }
 
     private static IEnumerable<Item> Untested(ValidationAnswer answer) =>

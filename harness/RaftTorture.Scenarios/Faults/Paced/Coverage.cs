@@ -69,7 +69,7 @@ public static class Coverage
 
             // Reports list the situations with one reason together.
             return situation.Name == kind.Word() && why == add
-                ? $"this kind of fault was not enabled: {why}"
+                ? $"needs this kind of fault: {why}"
                 : $"needs {kind.Word()} faults: {why}";
         }
     }
