@@ -28,7 +28,7 @@ public sealed class CommitsAlone : RaftRules
     {
         Id = "C03",
         Source = "a common misreading: the answer before the commit",
-        Bug = "A leader commits and answers after its own flush alone.",
+        Bug = "A leader commits and answers after its own fsync alone.",
         Breaks = Property.Durability,
         Exposure = "A leader that fails under load.",
         Hooks = new ReplicaHooks { Rules = new CommitsAlone() },
@@ -44,11 +44,11 @@ public sealed class CountsItselfUnflushed : RaftRules
     {
         Id = "C05",
         Source = "etcd #14370",
-        Bug = "A leader counts itself before its own flush has returned.",
+        Bug = "A leader counts itself before its own fsync has returned.",
         Breaks = Property.Durability,
         Exposure = "The power fails between the two.",
         Hooks = new ReplicaHooks { Rules = new CountsItselfUnflushed() },
-        Equivalent = "the node flushes a batch before it processes the next one, so its disk has the entry before a reply can arrive.",
+        Equivalent = "the node fsyncs a batch before it processes the next one, so its disk has the entry before a reply can arrive.",
     };
 
     public override LogIndex OwnMatch(LogIndex persisted, LogIndex last) => last;

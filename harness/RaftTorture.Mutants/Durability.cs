@@ -12,7 +12,7 @@ public static class NeverFlushes
     {
         Id = "D01",
         Source = "Jepsen: NATS 2.12.1; etcd #14140",
-        Bug = "The node acknowledges before it flushes.",
+        Bug = "The node acknowledges before it fsyncs.",
         Breaks = Property.Durability,
         Exposure = "The power fails.",
         Hooks = new ReplicaHooks { WrapDisk = static disk => new FlushOverrideDisk(disk, static _ => { }) },
@@ -28,7 +28,7 @@ public static class RenamesUnflushedSnapshot
     {
         Id = "D02",
         Source = "JRaft 8dc7729",
-        Bug = "A snapshot file is renamed before its content is flushed.",
+        Bug = "A snapshot file is renamed before its content is fsynced.",
         Breaks = Property.Durability,
         Exposure = "The power fails after a snapshot was taken.",
         Hooks = new ReplicaHooks { WrapDisk = static disk => new LazyDisk(disk) },
@@ -77,9 +77,9 @@ public static class IgnoresFlushErrors
     {
         Id = "D07",
         Source = "Rebello et al., ATC 2020: Can Applications Recover from fsync Failures?",
-        Bug = "The node treats a failed flush as successful.",
+        Bug = "The node treats a failed fsync as successful.",
         Breaks = Property.Durability,
-        Exposure = "A failed flush, and later a power cut.",
+        Exposure = "A failed fsync, and later a power cut.",
         Hooks = new ReplicaHooks { WrapDisk = static disk => new FlushOverrideDisk(disk, Flush) },
     };
 
@@ -136,7 +136,7 @@ public static class SendsBeforeItPersists
     {
         Id = "D13",
         Source = "invented for this catalog: no known case",
-        Bug = "The node sends messages before the flush that they depend on.",
+        Bug = "The node sends messages before the fsync that they depend on.",
         Breaks = Property.Durability,
         Exposure = "The power fails between the two.",
         Hooks = new ReplicaHooks { Effects = Break },

@@ -65,7 +65,7 @@ public class FuzzTests : SweepFixture
         var (exitCode, output, error) = await run.EndAsync();
 
         Assert.That(exitCode, Is.Zero, output + error);
-        Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (disk 1)").And.Contain("is killed and restarts"));
+        Assert.That(output, Does.Contain("is about to call fsync on 'raft.jsonl' (step 'disk 1')").And.Contain("is killed and restarts"));
         Assert.That(TortureRun.ProcessesWith(Folder), Is.Empty);
     }
 

@@ -96,7 +96,7 @@ public sealed class ServerHabitTests
         Assert.That(run.Part("processes"), Is.EqualTo("invalid"));
         Assert.That(
             run.Results().GetProperty("verdict").GetProperty("summary").GetString(),
-            Does.StartWith("n1 does not start again with its data").And.Contain("unexpected end of the log"));
+            Does.StartWith("n1 failed to restart from its own data").And.Contain("unexpected end of the log"));
     }
 
     [Test]

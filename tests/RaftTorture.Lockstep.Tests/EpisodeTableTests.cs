@@ -59,7 +59,7 @@ internal sealed class EpisodeTableTests
         var (verdict, trial, story) = Play(Operated, $"install-snapshot/behind: {accident} at {step}");
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), trial.Outcomes.SingleOrDefault()?.WhyNot ?? verdict.Summary);
-        var after = story.SkipWhile(sentence => !sentence.EndsWith($"({step}).", StringComparison.Ordinal)).Skip(1);
+        var after = story.SkipWhile(sentence => !sentence.Contains($"'{step}'", StringComparison.Ordinal)).Skip(1);
         Assert.That(after.First(), Does.Not.StartWith("All traffic"));
     }
 
@@ -221,8 +221,19 @@ internal sealed class EpisodeTableTests
         var (verdict, _, story) = Play(Operated with { RefusedRemovals = 4 }, "members/remove: lost at message 1", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
-        var after = story.SkipWhile(sentence => !sentence.EndsWith("(message 1).", StringComparison.Ordinal));
+        var after = story.SkipWhile(sentence => !sentence.Contains("'message 1'", StringComparison.Ordinal));
         Assert.That(after.First(sentence => sentence.Contains("has voters")), Does.Not.Contain("n1 n2 n3"));
+    }
+
+    [Test]
+    public void The_timeline_of_a_membership_change_has_each_request_once_however_often_it_is_refused()
+    {
+        var (_, _, story) = Play(Operated with { RefusedRemovals = 4 }, "members/join", Operated);
+
+        // Before the episode, the harness replaces a node twice to see that membership changes work.
+        string[] replacement = ["remove", "add", "promote"];
+        var commands = story.SelectMany(sentence => sentence.Split(' ')).Where(replacement.Contains);
+        Assert.That(commands, Is.EqualTo([.. replacement, .. replacement, .. replacement]));
     }
 
     [Test]
@@ -333,7 +344,7 @@ internal sealed class EpisodeTableTests
 
         Assert.That(steps.TakeWhile(each => each != repeat), Has.Some.Property("Bytes").EqualTo(repeat.Bytes));
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
-        Assert.That(story, Has.Some.EndsWith("(repeat 1)."));
+        Assert.That(story, Has.Some.Contains("'repeat 1'"));
     }
 
     [TestCase(true, "n1")]

@@ -52,7 +52,7 @@ public class SightingsTests
         var seen = Sightings.FromRun(run, "seed 1", "run").Single();
 
         Assert.That(
-            (seen.Title, seen.Cause.Id, seen.Guess), Is.EqualTo(("Stale read in a real-time run", "missing-flush", seen.Cause.Sentence)));
+            (seen.Title, seen.Cause.Id, seen.Guess), Is.EqualTo(("Stale read in a real-time test", "missing-flush", seen.Cause.Sentence)));
         Assert.That(seen.Story, Has.One.Contains("'wal' lost 2 pages").And.One.Contains("n2 was asked for a snapshot"));
     }
 
@@ -90,6 +90,22 @@ public class SightingsTests
         Assert.That(
             causes.Select(cause => (cause.Id, cause.Sentence)),
             Is.All.EqualTo(("crash-panic-no-such-entry", "A node exited unexpectedly: panic: no such entry")));
+    }
+
+    [TestCase(TriggerClass.Restart, true, false)]
+    [TestCase(TriggerClass.Restart | TriggerClass.LogConflict, true, false)]
+    [TestCase(TriggerClass.PowerCut, true, true)]
+    [TestCase(TriggerClass.Restart, false, true)]
+    public void Only_the_title_of_a_failed_restart_leaves_the_restart_out_of_its_trigger(TriggerClass trigger, bool isAtStart, bool namesIt)
+    {
+        var trial = new ScriptedRun().Write("n2", "k", 1, at: 1).Exit("n1", at: 2).Diagnosed();
+        var exits = ProcessesVerdict.Of([new NodeExit("n1", 2, "n1 exited") { IsAtStart = isAtStart }]);
+        var failure = TrialFailure.AllIn(trial.Verdict with { Parts = [exits] }, episode: null).Single();
+
+        var title = FindingTitle.Of(trial, failure, new(trigger, IsTested: true), "");
+
+        Assert.That(title.Contains(trigger == TriggerClass.PowerCut ? "a power cut" : "a restart"), Is.EqualTo(namesIt), title);
+        Assert.That(title.Contains("a log conflict"), Is.EqualTo(trigger.HasFlag(TriggerClass.LogConflict)), title);
     }
 
     private static Sighting InRule(int writes, bool isBroken)

@@ -37,7 +37,7 @@ public sealed class ValidateCommand
         var flags = new ValidateCommand();
         var common = flags._options.Campaign;
         common.Jobs.Description = "The maximum number of parallel jobs, and of clusters within `rules` or `fuzz`. "
-            + "Default: `fuzz` runs beside `rules`, and then beside one real-time test per two CPUs, if memory allows.";
+            + "Default: one `fuzz` job, plus `rules` or one real-time test per two CPUs, as far as memory allows.";
         var command = new DocumentedCommand(
             "validate",
             "Test a Raft implementation against the rules of the paper and under faults, and write one report. After an interruption, "

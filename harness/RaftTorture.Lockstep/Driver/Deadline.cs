@@ -61,7 +61,8 @@ internal sealed class Deadline(Conductor c)
             if (!WaitsInRealTime || c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
             {
                 var but = c.Links.HasAny ? $" except between {Names(c.Links.Ends)}" : "";
-                var message = $"{whatFailed()}, even after {TickedNs / 1e9:0} s on the nodes' clocks, with all traffic delivered{but}";
+                var traffic = nodes.Length > 1 && c.Others(nodes).Length > 0 ? $"all traffic between {Names(nodes)}" : "all traffic";
+                var message = $"{whatFailed()}, even after {TickedNs / 1e9:0} s on the nodes' clocks, with {traffic} delivered{but}";
                 throw new FindingException(LivenessVerdict.Name, message) { Symptom = symptom };
             }
 

@@ -50,7 +50,7 @@ internal static class Triggers
     private static readonly (TriggerClass Class, string Name, string Words, string? Weaker)[] Table =
     [
         (TriggerClass.LogCatchUp, "log-catch-up", "a log catch-up", null),
-        (TriggerClass.SnapshotInstall, "snapshot-install", "a snapshot installation", "a log catch-up"),
+        (TriggerClass.SnapshotInstall, "snapshot-install", "a snapshot installation", "ordinary log replication"),
         (TriggerClass.Snapshot, "snapshot", "a snapshot", null),
         (TriggerClass.LogConflict, "log-conflict", "a log conflict", null),
         (TriggerClass.LeaderChange, "leader-change", "a leader change", null),

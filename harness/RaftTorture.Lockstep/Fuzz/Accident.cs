@@ -245,7 +245,7 @@ public sealed record Accident(string Name, StepKind Steps)
         var lost = Isolate();
         c.Say($"{node} is cut off.");
         if (!run.Members.IsOpen && rest.Length > c.All.Length / 2 && c.TryAwaitService(rest) is { } leader)
-            c.Say($"{leader} acknowledges a write without it.");
+            c.Say($"{leader} acknowledges a write without {node}.");
         else
             c.Elapse(rest, 2 * LongestTimeout, () => node.Leads && Service.LeaderAmong(rest) is not null);
         lost += Isolate();

@@ -155,7 +155,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (isComplete)
             Reach(StepId.End, 0, "The activity completes");
         var error = c.Clients.LastCommand == earlierCommand ? "" : Clients.ErrorOf(c.Clients.LastCommand);
-        NotBuiltException.Require(isComplete || IsDisturbed, $"This did not complete: {beginning}{error}");
+        NotBuiltException.Require(isComplete || IsDisturbed, $"the activity '{beginning}' did not complete{error}");
         if (_beginning is not null)
             c.Say($"{_beginning}.");
         if (HasDelayed)
@@ -294,7 +294,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             _ = (Node.Report, Peer.Report);
         if (_due.Take(Steps[^1]) is not [_, ..] due)
             return;
-        c.Say($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} ({step}).");
+        c.Say($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} (step '{step}').");
         (_beginning, _isStriking) = (null, true);
         HoldDisk(DiskHold.WaitingCalls);
         _injected.AddRange(due);

@@ -15,7 +15,7 @@ internal static class MemberActivities
         var removal = Begin(run, member);
         var (node, peer) = watchesLeader ? (run.Leader, run.Second) : (run.Second, member == run.Leader ? run.Third : run.Leader);
         run.Count(
-            node, peer, $"{member} is removed", () => run.Members.IsKnownTo(removal, run.Second),
+            node, peer, $"{member} is being removed", () => run.Members.IsKnownTo(removal, run.Second),
             until => run.Members.Pursue(removal, until));
     }
 
@@ -26,7 +26,7 @@ internal static class MemberActivities
         var applied = run.Members.AwaitService().Applied;
         run.Members.Reach(addition, Stage.Adding);
         run.Count(
-            member, run.CurrentLeader ?? run.Leader, $"{member} is added and catches up", () => member.Applied >= applied,
+            member, run.CurrentLeader ?? run.Leader, $"{member} is joining the cluster", () => member.Applied >= applied,
             until => run.Members.Pursue(addition, until));
     }
 
@@ -35,7 +35,7 @@ internal static class MemberActivities
     {
         var (leader, removal) = BeginLastRemoval(run.Conductor, run.Members, Begin(run, run.Third));
         run.Count(
-            leader, removal.Node, $"{removal.Node} is removed too", () => run.Members.IsKnownTo(removal, leader),
+            leader, removal.Node, $"{removal.Node} is being removed too", () => run.Members.IsKnownTo(removal, leader),
             until => run.Members.Pursue(removal, until));
     }
 
@@ -50,7 +50,7 @@ internal static class MemberActivities
         var applied = leader.Applied;
         run.Members.Reach(addition, Stage.Adding);
         run.Count(
-            leader, member, $"{member} is added and catches up", () => member.Applied >= applied,
+            leader, member, $"{member} is joining the cluster", () => member.Applied >= applied,
             until => run.Members.Pursue(addition, until));
     }
 
@@ -83,7 +83,7 @@ internal static class MemberActivities
         var leader = run.Members.AwaitService();
         run.Conductor.Elapse(run.Reachable, 2 * LongestTimeout, () => !promotion.IsBehind);
         run.Count(
-            member, leader, $"{member} is promoted", () => run.Members.IsKnownTo(promotion, member),
+            member, leader, $"{member} is being promoted", () => run.Members.IsKnownTo(promotion, member),
             until => run.Members.Pursue(promotion, until));
     }
 

@@ -474,6 +474,8 @@ internal sealed class MemberChanges(Conductor c)
         void AskAndSay()
         {
             var isAnother = replacement.Request is { } last && last.Node != leader.Name;
+            if (replacement.Request is null)
+                c.Say($"{leader} is asked to {replacement.Field} {replacement.Node}.");
             Ask(replacement, leader);
             if (isAnother)
                 c.Say($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");

@@ -13,12 +13,15 @@ namespace RaftTorture.Reporting.Campaigns;
 /// </summary>
 internal static class FindingTitle
 {
+    private const string KillIsEnough = " (kill -9 is enough)";
+
     /// <summary>Such as "Acknowledged write lost after a power cut (kill -9 is not enough)".</summary>
     /// <param name="otherwise">Says where it was seen, for a failure whose trigger is not tested.</param>
     public static string Of(RunRecord trial, TrialFailure failure, TriggerEvidence? trigger, string otherwise)
     {
         var circumstances = trigger is not { IsTested: true } ? otherwise
             : trigger.Classes == TriggerClass.None ? " without any fault"
+            : failure.Crash is { IsAtStart: true } && trigger.Classes.HasFlag(TriggerClass.Restart) ? BeforeFailedRestart(trigger.Classes)
             : $" after {trigger.Classes.Words()}{WhatIsNotEnough(trigger)}";
         if (failure.Part is not { } part)
             return LoggedError.Describe(failure.Crash!, circumstances: circumstances).TrimEnd('.');
@@ -39,7 +42,7 @@ internal static class FindingTitle
     public static string WhatItTakes(TriggerEvidence trigger) => trigger switch
     {
         { IsTested: false } => "",
-        { Classes: TriggerClass.Restart } => " (kill -9 is enough)",
+        { Classes: TriggerClass.Restart } => KillIsEnough,
         _ => $" (it needs {trigger.Classes.Words()}; kill -9 is not enough)",
     };
 
@@ -77,6 +80,10 @@ internal static class FindingTitle
         from test in trigger?.PassingTests ?? []
         let change = test.Without.WeakerWords() is { } weaker ? $"With {weaker} in place of" : "Without"
         select $"{change} {test.Without.Words()}: {test.Test}";
+
+    /// <summary>Leaves the restart out of the trigger, because the symptom already names it.</summary>
+    private static string BeforeFailedRestart(TriggerClass trigger) =>
+        (trigger == TriggerClass.Restart ? "" : $" after {(trigger & ~TriggerClass.Restart).Words()}") + KillIsEnough;
 
     private static string WhatIsNotEnough(TriggerEvidence trigger) =>
         trigger.PassingTests.Select(test => test.Without.WeakerWords()).OfType<string>().FirstOrDefault() is { } weaker

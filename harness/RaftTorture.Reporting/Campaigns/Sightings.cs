@@ -52,7 +52,7 @@ public static class Sightings
     /// <param name="place">Has the id of the finding, and says how it is run again.</param>
     internal static Sighting FromEpisodes(RunRecord trial, TrialFailure failure, TriggerEvidence trigger, Sighting place)
     {
-        var title = FindingTitle.Of(trial, failure, trigger, " (trigger not isolated)");
+        var title = FindingTitle.Of(trial, failure, trigger, " (the trigger is not known yet)");
         return InTrial(trial, failure with { Id = place.Id }, title, place) with { FormerIds = place.FormerIds, Trigger = trigger };
     }
 
@@ -60,7 +60,7 @@ public static class Sightings
     /// <param name="record">An invalid run in real time.</param>
     public static IReadOnlyList<Sighting> FromRun(RunRecord record, string where, string directory)
     {
-        const string inRun = " in a real-time run";
+        const string inRun = " in a real-time test";
         var run = RunSummary.Of(record);
         var place = Sighting.At(where, directory, RepeatCommand.For(record)) with { Trigger = new(ClassesOf(record), IsTested: false) };
         var crashes = TrialFailure.CrashesIn(record.Verdict).Select(each => FromCrash(each, Diagnosis.StoryOf(each, run), place)).ToList();

@@ -44,7 +44,8 @@ public static class ValidationText
         {
             var situations = answer.Situations.GroupBy(each => each.Name).ToList();
             var sizes = runs.Select(run => run.Details?.Nodes).OfType<int>().Distinct().Order().ToList();
-            yield return (Method.Run, $"{Count(runs.Count, "run")}{(sizes.Count == 0 ? "" : $" with {string.Join(", ", sizes)} nodes")} "
+            var nodes = sizes is [] ? "" : sizes is [var size] ? $" with {size} nodes" : $" with {sizes[0]} to {sizes[^1]} nodes";
+            yield return (Method.Run, $"{Count(runs.Count, "run")}{nodes} "
                 + $"set up {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
                 + $"{Count(runs.Sum(run => run.Operations), "operation")} checked"
                 + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));

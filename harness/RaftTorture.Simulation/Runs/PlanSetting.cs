@@ -46,7 +46,7 @@ public sealed record PlanSetting(Func<RunPlan, string> Words, Func<RunPlan, RunP
         new(plan => $"{plan.EntriesKept} entries are kept after a snapshot", plan => plan with { EntriesKept = Usual.EntriesKept }),
         new(plan => $"snapshots are sent in chunks of {plan.SnapshotChunkBytes} bytes", plan => plan with { SnapshotChunkBytes = Usual.SnapshotChunkBytes }),
         new(plan => $"log segments of {plan.SegmentBytes} bytes", plan => plan with { SegmentBytes = Usual.SegmentBytes }),
-        new(plan => $"a flush takes up to {plan.MaxFlushUs} us", plan => plan with { MaxFlushUs = Usual.MaxFlushUs }),
+        new(plan => $"an fsync takes up to {plan.MaxFlushUs} us", plan => plan with { MaxFlushUs = Usual.MaxFlushUs }),
         new(plan => $"a start takes {plan.StartUs / 1000} ms", plan => plan with { StartUs = Usual.StartUs }),
         new(plan => $"clocks run up to {plan.ClockDriftPermille} permille fast or slow", plan => plan with { ClockDriftPermille = Usual.ClockDriftPermille }),
         new(plan => $"up to {plan.MaxDisksLost} nodes may lose their disk", plan => plan with { MaxDisksLost = Usual.MaxDisksLost }),

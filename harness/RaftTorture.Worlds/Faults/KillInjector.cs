@@ -39,7 +39,7 @@ internal sealed class KillInjector(
         }
         catch (ClusterException failed) when (failed.HasNodeEnded && node.Process is { IsEndExpected: false } process)
         {
-            var exit = new NodeExit(node.Id, await process.Ended, $"{node.Id} does not start again with its data: {failed.Message}")
+            var exit = new NodeExit(node.Id, await process.Ended, $"{node.Id} failed to restart from its own data: {failed.Message}")
             {
                 IsAtStart = true,
                 ClockNs = NodeLog.ClockNs,

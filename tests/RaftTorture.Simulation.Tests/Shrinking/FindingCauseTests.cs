@@ -16,7 +16,7 @@ public sealed class FindingCauseTests
     [TestCase("E06", "received the vote of")]
     [TestCase("C01", "asked for votes in term 2")]
     [SlowCase("C10", "received the pre-vote")]
-    [SlowCase("D07", "the next flush of n1 fails")]
+    [SlowCase("D07", "the next fsync of n1 fails")]
     [SlowCase("R10", "has all entries up to")]
     [Slow]
     public void Without_it_the_run_is_saved_whatever_the_delays_after_it(string mutant, string expected)
