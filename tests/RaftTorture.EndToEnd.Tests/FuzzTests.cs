@@ -22,7 +22,7 @@ public class FuzzTests : SweepFixture
         var episode = Fact(run, id, "episode");
         Assert.That(episode, Does.Match(@"^catch-up/behind( \w+=\S+)? crash=kill(: [^,]+)?$"));
         Assert.That(Fact(run, id, "repeat"), Does.Contain($"--episode '{episode}'"));
-        Assert.That(output, Does.Contain("fails to restart").And.Contain("AssertionError: old <data>").And.Contain("after a restart"));
+        Assert.That(output, Does.Contain("fails to restart").And.Contain("AssertionError: old <data>").And.Contain("kill -9 is enough"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "report.html")), Does.Contain("old &lt;data&gt;"));
         Assert.That(File.ReadAllText(Path.Combine(run.RunDirectory, "junit.xml")), Does.Contain($"fails: {episode}"));
         var kept = Directory.GetDirectories(Path.Combine(run.RunDirectory, "trials"));
