@@ -1,5 +1,5 @@
 name: RaftTorture
-description: Tests a Raft implementation by its rules, by fuzzing and by runs with faults, and gives one answer.
+description: Tests a Raft implementation against the rules of the paper and under faults, and writes one report.
 branding:
   icon: zap
   color: red
@@ -8,16 +8,16 @@ inputs:
     description: A target file, or a shipped system, for `raft-torture validate`. Its trend is kept from one job to the next.
     default: ""
   budget:
-    description: Minutes for the validation of `system`.
+    description: The time limit for validating `system`, in minutes.
     default: "10"
   arguments:
     description: "With `system`, further flags of `validate`. Otherwise any command, such as `campaign plan.yaml`; `run` if empty."
     default: ""
   store:
-    description: The folder for the evidence, in the workspace.
+    description: The folder for reports and logs, in the workspace.
     default: raft-torture-store
   artifact:
-    description: The name under which the evidence is uploaded; empty for none. The default gets a suffix for the job and the step.
+    description: The name of the artifact with reports and logs; empty for none. The default gets a suffix for the job and the step.
     default: raft-torture
   sudo:
     description: Whether to run as root, which power cuts and disk faults need in the netns world.
