@@ -229,6 +229,18 @@ internal sealed class LastingAccidentTests
     }
 
     [Test]
+    public void A_transfer_is_not_blamed_if_the_harness_makes_another_follower_time_out()
+    {
+        var episode = Episode.Parse("failover/idle lag=38 buffer=8730: transfer at message 3, read third +1, requests leader +0");
+        var system = Plain with { HasOperator = true };
+        var habits = system.Measure();
+
+        var verdicts = Enumerable.Range(1, 10).Select(seed => Play(system, habits, [episode], (ulong)seed).Verdict.Validity).ToList();
+
+        Assert.That(verdicts, Is.All.EqualTo(Validity.Valid));
+    }
+
+    [Test]
     public void A_successor_may_lose_its_election_to_voters_that_refuse_it()
     {
         var system = Plain with { HasOperator = true, QuietAfterStartMs = 300 };

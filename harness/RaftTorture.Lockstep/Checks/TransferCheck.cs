@@ -15,6 +15,9 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
     private Transfer? _open, _lost;
     private bool _isCalm;
 
+    /// <summary>The longest delay that does not count as a fault.</summary>
+    public static long MaxDelayNs(Conductor c) => c.Habits.ElectionNs / 4;
+
     public void Observe(ClusterEvent clusterEvent)
     {
         switch (clusterEvent)
@@ -48,7 +51,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
     private void NoteFault() => (_open, _isCalm) = (null, false);
 
     /// <summary>Whether a message has waited for long, or a node is away or waits for its disk.</summary>
-    private bool IsDelayed() => c.Cluster.Nodes.Held.Any(burst => burst.WaitedNs > c.Habits.ElectionNs / 4)
+    private bool IsDelayed() => c.Cluster.Nodes.Held.Any(burst => burst.WaitedNs > MaxDelayNs(c))
         || c.All.Any(node => !node.IsPresent || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
 
     private void NoteCommand(Request command, Member node, Member member)

@@ -31,7 +31,7 @@ internal abstract record ClusterEvent
     /// <summary>A node has received an operator command about a member.</summary>
     public sealed record CommandSent(Request Command, Member Node, Member Member) : ClusterEvent;
 
-    /// <summary>The driver has closed a connection, or has forced an election.</summary>
+    /// <summary>The driver has closed a connection, or may have forced an election.</summary>
     public sealed record Disrupted : ClusterEvent;
 
     /// <summary>The driver is about to kill a node, or to cut its power.</summary>

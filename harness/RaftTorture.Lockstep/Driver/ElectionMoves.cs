@@ -240,6 +240,10 @@ internal static class ElectionMoves
     public static long CatchUpClock(this Conductor c, Member node, bool isPause)
     {
         var lagNs = c.All.Max(each => each.CausalNs) - node.TickedNs + c.Habits.TickNs;
+
+        // No heartbeat reaches the node meanwhile, so a long lag acts like a delay of the leader's messages, and may force an election.
+        if (lagNs > TransferCheck.MaxDelayNs(c))
+            c.Checks.Publish(new ClusterEvent.Disrupted());
         if (isPause)
             c.Jump(node, lagNs);
         for (var ns = 0L; !isPause && ns < lagNs; ns += c.Habits.TickNs)
