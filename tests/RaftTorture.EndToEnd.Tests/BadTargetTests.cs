@@ -67,7 +67,7 @@ public sealed class BadTargetTests
             arguments: [--id, "{node}"]
             ports: {client: 8000}
             read: {request: "GET /{key}", answers: [{status: 200, then: ok}]}
-            write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+            write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, then: ok}]}
             """);
         using var run = TortureRun.Start("--system", file, "--world", world, "--node-count", "1", "--nemesis", "kill", "--time-limit", "5", "--seed", "1");
 
@@ -86,6 +86,6 @@ public sealed class BadTargetTests
         ports: {client: 8000}
         ready: {within: {{{within}}}}
         read: {request: "GET /{key}", answers: [{{{answer}}}]}
-        write: {request: "PUT /{key}", answers: [{status: 200, then: ok}]}
+        write: {request: "PUT /{key}", body: "{value}", answers: [{status: 200, then: ok}]}
         """);
 }

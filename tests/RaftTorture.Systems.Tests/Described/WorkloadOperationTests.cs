@@ -12,7 +12,7 @@ public sealed class WorkloadOperationTests
 {
     private const string Start = "command: raft\nports: {client: 80}\n";
     private const string Ok = "answers: {status: 200, then: ok}";
-    private const string Write = $"write: {{request: 'PUT /{{key}}', {Ok}}}\n";
+    private const string Write = $"write: {{request: 'PUT /{{key}}/{{value}}', {Ok}}}\n";
     private const string Registers = $"{Write}read: {{request: 'GET /{{key}}', {Ok}}}\n";
 
     [TestCase("set", "read", "", "READ-SET k", """OK ["a","b"]""", "[a b]")]
@@ -81,6 +81,16 @@ public sealed class WorkloadOperationTests
     public void A_rule_that_cannot_work_gets_a_warning_with_its_place(string answers, string message) => Assert.That(
         TargetYaml.Parse($"{Start}{Write}read: {{request: GET /, answers: {answers}}}", "t.yaml").Warnings.Single(),
         Does.StartWith($"t.yaml, {message}"));
+
+    [TestCase("request: PUT /", 1)]
+    [TestCase("request: 'PUT /{value}'", 0)]
+    [TestCase("request: PUT /, body: '{value.json}'", 0)]
+    public void A_write_that_does_not_send_its_value_gets_a_warning(string request, int warnings)
+    {
+        var target = TargetYaml.Parse($"{Start}write: {{{request}, {Ok}}}\nread: {{request: GET /, {Ok}}}", "t.yaml");
+
+        Assert.That(target.Warnings, Has.Length.EqualTo(warnings));
+    }
 
     [TestCase("echo working; echo valid: all is well", Validity.Valid, "all is well")]
     [TestCase("echo INVALID 3 lost; exit 1", Validity.Invalid, "3 lost")]
