@@ -37,7 +37,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     public static readonly Unlock
         Leader = new("leader", "Add 'leader' to the target file", "faults that target the leader")
         {
-            Rules = rule => (rule.Needs & (RuleNeeds.Leader | RuleNeeds.Terms | RuleNeeds.Applied)) != 0,
+            Rules = rule => (rule.Prerequisites & (RulePrerequisites.Leader | RulePrerequisites.Terms | RulePrerequisites.Applied)) != 0,
             Activities = _ => true,
             Situations = situation => situation.Leader != LeaderNeed.None,
         },
@@ -49,12 +49,12 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
             "whether all replicas have the same state"),
         Term = new("term", "Add 'term' under 'leader' in the target file")
         {
-            Rules = rule => rule.Needs.HasFlag(RuleNeeds.Terms),
+            Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.Terms),
             Activities = activity => activity.NeedsTerms,
         },
         Applied = new("applied", "Add 'applied' under 'leader' in the target file", "whether each node applies all entries")
         {
-            Rules = rule => rule.Needs.HasFlag(RuleNeeds.Applied),
+            Rules = rule => rule.Prerequisites.HasFlag(RulePrerequisites.Applied),
         },
         Members = Command("members", "'voters' under 'leader', then 'remove' and 'add'", Commands.Remove, kind: null),
         Snapshot = Command(Commands.Snapshot, "'snapshot' under 'leader', then 'snapshot'", Commands.Snapshot, FaultKind.Snapshot),

@@ -139,10 +139,10 @@ public static class TriedPairs
         if (validation.Answer is not { } answer || (answer.Activities.Count > 0 && !answer.Activities.Any(item => item.LackedTime)))
             return null;
         var pairs = Episodes(validation.Plan.Tried).Union(answer.Activities.SelectMany(item => item.Tried)).Select(Episode.Parse);
-        return [.. pairs.GroupBy(episode => episode.Activity, episode => episode.Accidents[0]).Select(Write)];
+        return [.. pairs.GroupBy(episode => episode.Activity, episode => episode.Faults[0]).Select(Write)];
 
-        static string Write(IGrouping<Activity, AccidentAt> tried) => $"{tried.Key}: " + string.Join(
-            ", ", tried.GroupBy(each => each.Accident, each => Shorten(each.Step)).Select(same => $"{same.Key} {string.Join(' ', same)}"));
+        static string Write(IGrouping<Activity, FaultAt> tried) => $"{tried.Key}: " + string.Join(
+            ", ", tried.GroupBy(each => each.Kind, each => Shorten(each.Step)).Select(same => $"{same.Key} {string.Join(' ', same)}"));
 
         static string Shorten(StepId step) => step == StepId.End ? "e" : $"{$"{step}"[0]}{step.Number}";
     }

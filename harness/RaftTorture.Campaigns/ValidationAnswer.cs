@@ -225,8 +225,8 @@ public sealed class ValidationAnswer
     /// <summary>Each trial that was unresolved, and whether it still is.</summary>
     internal IEnumerable<(string Why, bool IsOpen)> UnresolvedTrials =>
         from ledger in MainMethods.Select(method => _ledger[method])
-        from entry in ledger.Entries.Where(each => each.Outcome is TrialOutcome.Unresolved).DistinctBy(each => (each.Subject, each.Trial))
-        select (((TrialOutcome.Unresolved)entry.Outcome).Why, ledger.UnresolvedOf(entry.Subject).Any(open => open.Trial == entry.Trial));
+        from entry in ledger.Entries.Where(each => each.Outcome is TrialOutcome.Inconclusive).DistinctBy(each => (each.Subject, each.Trial))
+        select (((TrialOutcome.Inconclusive)entry.Outcome).Why, ledger.InconclusiveOf(entry.Subject).Any(open => open.Trial == entry.Trial));
 
     /// <summary>Such as "1 finding; 17 rules passed, 210 of 349 fault classes covered, 6 runs valid".</summary>
     public string Summary
@@ -333,7 +333,7 @@ public sealed class ValidationAnswer
                 != Validity.Valid;
         if (Waivers.All.Any(waiver => waiver.Check.Id == gap))
             return !HasCompleted(gap);
-        var open = _ledger[Method.Rules].OpenSubjects(countsNeeds: true).Concat(_ledger[Method.Fuzz].OpenSubjects(countsNeeds: true));
+        var open = _ledger[Method.Rules].OpenSubjects(requiresPrerequisites: true).Concat(_ledger[Method.Fuzz].OpenSubjects(requiresPrerequisites: true));
         return open.Any(IsNamed) || !Rules.Concat(Activities).Select(item => item.Name).Any(IsNamed);
 
         bool IsNamed(string subject) => ValidationLedger.IsNamed(subject, gap);
@@ -347,7 +347,7 @@ public sealed class ValidationAnswer
             var best = same.MaxBy(item => (item.Validity == Validity.Invalid, IsValid(item), item.IsSkipped, !item.LackedTime))!;
             if (best.Validity != Validity.Invalid && method != Method.Points)
             {
-                best = _ledger[method].UnresolvedOf(same.Key).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
+                best = _ledger[method].InconclusiveOf(same.Key).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
                     ? best with { Validity = Validity.Unknown, Why = open.Why, IsSkipped = false }
                     : best with { Validity = _ledger[method].IsDecided(same.Key) ? Validity.Valid : Validity.Unknown };
             }
@@ -390,14 +390,14 @@ public sealed class ValidationAnswer
     {
         var isPlanned = _results[method].Any() || (_shard == Shard.Whole && _plan.Methods!.Contains(method));
         var hasLockstep = _ledger[Method.Rules].HasDecidedSubject || _ledger[Method.Fuzz].HasDecidedSubject;
-        return method != Method.Check && isPlanned && !(_ledger[method].NeedsAll && (hasLockstep || method == Method.Run));
+        return method != Method.Check && isPlanned && !(_ledger[method].AllLackPrerequisites && (hasLockstep || method == Method.Run));
     }
 
     /// <summary>Explains why the ledger of a method is neither valid nor invalid.</summary>
     private string WhyUndecided(Method method)
     {
         var (ledger, name, subjects) = (_ledger[method], method.Word(), _ledger.UnexpectedGaps(method).ToList());
-        if (subjects.SelectMany(ledger.UnresolvedOf).FirstOrDefault() is { Outcome: TrialOutcome.Unresolved doubt } entry)
+        if (subjects.SelectMany(ledger.InconclusiveOf).FirstOrDefault() is { Outcome: TrialOutcome.Inconclusive doubt } entry)
             return method == Method.Check ? doubt.Why : $"{name} had an inconclusive test{Of(entry.Subject)}: {doubt.Why}";
         if (subjects.Count > 0)
         {

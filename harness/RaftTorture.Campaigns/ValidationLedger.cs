@@ -74,7 +74,7 @@ internal sealed class ValidationLedger
 
         // A process that has failed may have met anything. A run whose cluster did not start has a record, and has met nothing.
         return isLastAttempt && result.IsHarnessFailure && (each.Method != Method.Run || result.Directory is null)
-            ? entries.Append(new(Ledger.WholeMethod, new TrialOutcome.Unresolved(result.Sentence)) { Trial = $"case {each.Number}" })
+            ? entries.Append(new(Ledger.WholeMethod, new TrialOutcome.Inconclusive(result.Sentence)) { Trial = $"case {each.Number}" })
             : entries;
     }
 
@@ -92,18 +92,18 @@ internal sealed class ValidationLedger
         foreach (var item in isSweep && each.Known is null ? details.Items : [])
         {
             TrialOutcome outcome = item.Tried.Count > 0 || item is { Validity: Validity.Valid, Pairs: 0 } ? new TrialOutcome.Passed()
-                : item.IsSkipped ? new TrialOutcome.Needs(item.Why)
-                : new TrialOutcome.Missed(item.Why);
+                : item.IsSkipped ? new TrialOutcome.MissingPrerequisite(item.Why)
+                : new TrialOutcome.NotTriggered(item.Why);
             foreach (var trial in Rule.Find(item.Name)?.Cases.OfType<string>() ?? [""])
                 yield return new(item.Name, outcome) { Trial = trial };
         }
 
         if (details.FailedStep is { } step)
-            yield return new(Ledger.WholeMethod, new TrialOutcome.Unresolved($"target check reported {step}")) { Trial = step };
+            yield return new(Ledger.WholeMethod, new TrialOutcome.Inconclusive($"target check reported {step}")) { Trial = step };
         else if (details is { IsLeftOut: true, IsUnusable: false } && each.Known is null)
-            yield return new(Ledger.WholeMethod, new TrialOutcome.Needs(result.Sentence));
+            yield return new(Ledger.WholeMethod, new TrialOutcome.MissingPrerequisite(result.Sentence));
         else if (result.Validity == Validity.Unknown && details.Items.Count == 0)
-            yield return new(Ledger.WholeMethod, new TrialOutcome.Missed(result.Sentence));
+            yield return new(Ledger.WholeMethod, new TrialOutcome.NotTriggered(result.Sentence));
         else if (result.Validity == Validity.Valid && !isSweep)
             yield return new(Ledger.WholeMethod, new TrialOutcome.Passed(CountsForSubject: each.Known is null));
     }

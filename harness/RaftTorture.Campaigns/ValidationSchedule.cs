@@ -128,7 +128,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     public CaseResult? Add(CampaignCase each, CaseResult result)
     {
         var details = result.Details ?? new();
-        var isUnresolved = new Ledger(details.Ledger ?? []).Unresolved.Any();
+        var isUnresolved = new Ledger(details.Ledger ?? []).Inconclusive.Any();
         var mayRepeat = result.IsHarnessFailure || (isUnresolved && (each.Method == Method.Run || each.Known is not null));
         var isRetried = mayRepeat && !details.IsInterrupted && _retried.Add(each.Number);
         if (isRetried && result.IsHarnessFailure)

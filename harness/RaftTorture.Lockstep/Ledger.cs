@@ -18,7 +18,7 @@ public sealed class Ledger
     {
         Entries =
         [
-            .. entries.Reverse().GroupBy(entry => (entry.Subject, entry.Trial, entry.Outcome is TrialOutcome.Missed ? null : entry.Outcome))
+            .. entries.Reverse().GroupBy(entry => (entry.Subject, entry.Trial, entry.Outcome is TrialOutcome.NotTriggered ? null : entry.Outcome))
                 .Select(same => same.First() with { Count = same.Sum(entry => entry.Count) }).Reverse(),
         ];
         _bySubject = Entries.ToLookup(entry => entry.Subject);
@@ -29,18 +29,18 @@ public sealed class Ledger
     public IEnumerable<TrialOutcome.Failed> Failures => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>();
 
     /// <summary>The unresolved trials that have not passed or failed since.</summary>
-    public IEnumerable<LedgerEntry> Unresolved => _bySubject.SelectMany(same => UnresolvedOf(same.Key));
+    public IEnumerable<LedgerEntry> Inconclusive => _bySubject.SelectMany(same => InconclusiveOf(same.Key));
 
     /// <summary>Whether any subject is decided.</summary>
     public bool HasDecidedSubject => _bySubject.Any(same => IsDecided(same.Key));
 
     /// <summary>Whether there are subjects, and each needs something that is missing.</summary>
-    public bool NeedsAll => _bySubject.Count > 0 && _bySubject.All(same => HasNeed(same.Key));
+    public bool AllLackPrerequisites => _bySubject.Count > 0 && _bySubject.All(same => LacksPrerequisite(same.Key));
 
     /// <summary>The subjects with an unresolved trial, and the rules and activities that are not decided.</summary>
-    /// <param name="countsNeeds">Whether that includes those that need something that is missing.</param>
-    public IEnumerable<string> OpenSubjects(bool countsNeeds = false) => _bySubject.Select(same => same.Key).Where(subject =>
-        UnresolvedOf(subject).Any() || (subject != WholeMethod && !IsDecided(subject) && (countsNeeds || !HasNeed(subject))));
+    /// <param name="requiresPrerequisites">Whether that includes those that need something that is missing.</param>
+    public IEnumerable<string> OpenSubjects(bool requiresPrerequisites = false) => _bySubject.Select(same => same.Key).Where(subject =>
+        InconclusiveOf(subject).Any() || (subject != WholeMethod && !IsDecided(subject) && (requiresPrerequisites || !LacksPrerequisite(subject))));
 
     /// <summary>For each check that was abandoned and never ran to its end, the first waiver that abandoned it.</summary>
     public IEnumerable<TrialOutcome.Skipped> AbandonedChecks => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Skipped>()
@@ -56,14 +56,14 @@ public sealed class Ledger
 
     /// <summary>The verdict if no failure and no gap is expected.</summary>
     /// <inheritdoc cref="OpenSubjects" path="/param"/>
-    public Validity Decide(bool countsNeeds) => Decide(new VerdictPolicy { CountsNeeds = countsNeeds });
+    public Validity Decide(bool requiresPrerequisites) => Decide(new VerdictPolicy { RequiresPrerequisites = requiresPrerequisites });
 
     /// <summary>The verdict of <c>rules</c>, of <c>fuzz</c>, and of each method of <c>validate</c>.</summary>
     internal Validity Decide(VerdictPolicy policy)
     {
         if (Failures.Any(failure => !policy.IsExpectedFinding(failure.Id)))
             return Validity.Invalid;
-        var gaps = OpenSubjects(policy.CountsNeeds).Concat(AbandonedChecks.Select(skipped => skipped.AbandonedCheck!));
+        var gaps = OpenSubjects(policy.RequiresPrerequisites).Concat(AbandonedChecks.Select(skipped => skipped.AbandonedCheck!));
         return (HasDecidedSubject || !policy.NeedsResult) && gaps.All(policy.IsExpectedGap) ? Validity.Valid : Validity.Unknown;
     }
 
@@ -79,14 +79,14 @@ public sealed class Ledger
     }
 
     /// <summary>The ids of the failures that have ended the trials of a subject; empty if it is decided all the same.</summary>
-    public IEnumerable<string> Blockers(string subject) => IsDecided(subject) || HasNeed(subject)
+    public IEnumerable<string> Blockers(string subject) => IsDecided(subject) || LacksPrerequisite(subject)
         ? []
         : _bySubject[subject].Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>().Select(failure => failure.Id).Distinct();
 
-    /// <inheritdoc cref="Unresolved"/>
-    public IEnumerable<LedgerEntry> UnresolvedOf(string subject) => _bySubject[subject]
-        .Where(entry => entry.Outcome is TrialOutcome.Unresolved or TrialOutcome.Passed or TrialOutcome.Failed)
-        .GroupBy(entry => entry.Trial).Select(same => same.Last()).Where(last => last.Outcome is TrialOutcome.Unresolved);
+    /// <inheritdoc cref="Inconclusive"/>
+    public IEnumerable<LedgerEntry> InconclusiveOf(string subject) => _bySubject[subject]
+        .Where(entry => entry.Outcome is TrialOutcome.Inconclusive or TrialOutcome.Passed or TrialOutcome.Failed)
+        .GroupBy(entry => entry.Trial).Select(same => same.Last()).Where(last => last.Outcome is TrialOutcome.Inconclusive);
 
     /// <summary>The checks that were left out, each with the number of trials and episodes in which it was.</summary>
     public IEnumerable<(TrialOutcome.Skipped Check, int Count)> SkippedChecks() =>
@@ -95,14 +95,14 @@ public sealed class Ledger
         group entry.Count by (TrialOutcome.Skipped)entry.Outcome into same
         select (same.Key, same.Sum());
 
-    private bool HasNeed(string subject) => _bySubject[subject].Any(entry => entry.Outcome is TrialOutcome.Needs);
+    private bool LacksPrerequisite(string subject) => _bySubject[subject].Any(entry => entry.Outcome is TrialOutcome.MissingPrerequisite);
 }
 
 /// <summary>What the user accepts without it changing the verdict of a <see cref="Ledger"/>.</summary>
 internal sealed record VerdictPolicy
 {
     /// <summary>Whether a rule or an activity with a missing prerequisite makes the verdict unknown.</summary>
-    public bool CountsNeeds { get; init; }
+    public bool RequiresPrerequisites { get; init; }
 
     /// <summary>Whether at least one rule, activity or run must be decided.</summary>
     public bool NeedsResult { get; init; } = true;
@@ -124,8 +124,8 @@ public sealed record LedgerEntry(string Subject, TrialOutcome Outcome)
 }
 
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]
-[JsonDerivedType(typeof(Passed), "passed"), JsonDerivedType(typeof(Skipped), "skipped"), JsonDerivedType(typeof(Missed), "missed")]
-[JsonDerivedType(typeof(Needs), "needs"), JsonDerivedType(typeof(Unresolved), "unresolved"), JsonDerivedType(typeof(Failed), "failed")]
+[JsonDerivedType(typeof(Passed), "passed"), JsonDerivedType(typeof(Skipped), "skipped"), JsonDerivedType(typeof(NotTriggered), "missed")]
+[JsonDerivedType(typeof(MissingPrerequisite), "needs"), JsonDerivedType(typeof(Inconclusive), "unresolved"), JsonDerivedType(typeof(Failed), "failed")]
 [JsonDerivedType(typeof(Checked), "checked"), JsonDerivedType(typeof(Warned), "warned")]
 public abstract record TrialOutcome
 {
@@ -167,13 +167,13 @@ public abstract record TrialOutcome
     }
 
     /// <summary>The situation was not built, or the step never came. Nothing was learned.</summary>
-    public sealed record Missed(string Why) : TrialOutcome;
+    public sealed record NotTriggered(string Why) : TrialOutcome;
 
     /// <summary>The system, its description or the machine lacks something, so another attempt is useless.</summary>
-    public sealed record Needs(string Why) : TrialOutcome;
+    public sealed record MissingPrerequisite(string Why) : TrialOutcome;
 
     /// <summary>The cluster was disturbed, and nobody knows whether it is right.</summary>
-    public sealed record Unresolved(string Why) : TrialOutcome;
+    public sealed record Inconclusive(string Why) : TrialOutcome;
 
     /// <param name="Id">Made from what was observed; see <see cref="TrialFailure"/>.</param>
     public sealed record Failed(string Id, Harm Harm) : TrialOutcome

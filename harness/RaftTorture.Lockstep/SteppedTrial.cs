@@ -8,9 +8,9 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>What happens on one cluster in lockstep: it is measured, a situation is built, and the outcome becomes verdicts.</summary>
 /// <param name="known">What earlier trials of the sweep have learned.</param>
-internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits known)
+internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, SystemProfile known)
 {
-    private readonly bool _mustMeasure = !known.IsMeasured, _wereOthersWhole = known is { IsMeasured: true, IsNeverWhole: false };
+    private readonly bool _mustMeasure = !known.IsMeasured, _hadOthersExactQuorum = known is { IsMeasured: true, IsNeverWhole: false };
     private Verdict? _finding;
     private bool _isFirstStartDisturbed;
 
@@ -43,25 +43,25 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     /// Whether a stall is a failure. A cluster that has never served is probably described wrongly, and in one that is not whole a majority
     /// may lack the votes. Stopped processes disturb the timers of a sound one.
     /// </summary>
-    private bool CanBlame => (Conductor is { IsCalibrated: true, QuorumProblem: null } || (_isFirstStartDisturbed && _wereOthersWhole))
+    private bool CanBlame => (Conductor is { IsCalibrated: true, QuorumProblem: null } || (_isFirstStartDisturbed && _hadOthersExactQuorum))
         && cluster.Abilities.OwnsClocks;
 
     /// <summary>What the trial needs and is known to be missing before a node has started; null for nothing.</summary>
     public abstract string? WhyUntestable();
 
     /// <summary>Null if it has failed or passed, or has ended before its scenario. A cluster that never serves has shown nothing.</summary>
-    public string? WhyUnresolved(TrialEnd end) =>
+    public string? WhyInconclusive(TrialEnd end) =>
         _isFirstStartDisturbed && !Conductor.IsCalibrated && end is { WhyStopped: null, Verdict.Validity: Validity.Unknown }
             ? end.Verdict.Summary
-        : Conductor.HasBegunScenario ? RuleOutcome.WhyUnresolved(end.Verdict, Result, isCutShort: end.WhyStopped is not null) : null;
+        : Conductor.HasBegunScenario ? RuleOutcome.WhyInconclusive(end.Verdict, Result, isCutShort: end.WhyStopped is not null) : null;
 
     /// <summary>Ends the trial without starting a node, because it needs something that is missing.</summary>
-    public Verdict Skip(string need) => (Result = TrialResult.Untestable(need)).ToVerdict();
+    public Verdict Skip(string prerequisite) => (Result = TrialResult.Untestable(prerequisite)).ToVerdict();
 
     /// <summary>Sets the <see cref="Result"/> from what is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
-    /// <param name="obstacles">A sentence for each answer or field that could not be read, and for other problems of the nodes.</param>
+    /// <param name="blockers">A sentence for each answer or field that could not be read, and for other problems of the nodes.</param>
     /// <returns>The parts of the run's verdict that only the trial knows.</returns>
-    public IEnumerable<Verdict> Finish(string clockMethod, params string[] obstacles)
+    public IEnumerable<Verdict> Finish(string clockMethod, params string[] blockers)
     {
         var (c, result) = (Conductor, Situation ?? NotSetUp($"the test ended while it waited for {Conductor.Awaited}"));
         if (!c.IsCalibrated && cluster.Nodes.UsesIoUring)
@@ -69,17 +69,17 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         var abandoned = new Ledger(CheckOutcomes.Select(outcome => new LedgerEntry("", outcome))).AbandonedChecks.FirstOrDefault();
         if (IsStandalone && result.IsSetUp && abandoned is not null)
             result = NotSetUp(Ledger.Describe(abandoned));
-        var majority = cluster.Abilities.Voters < c.All.Length ? null : (c.QuorumProblem?.Text ?? c.Habits.MajorityProblem);
+        var majority = cluster.Abilities.Voters < c.All.Length ? null : (c.QuorumProblem?.Text ?? c.Profile.MajorityProblem);
         Result = result with
         {
             HasReachedTest = HasBegun,
-            WhyUnresolved = c.IsCalibrated ? c.WhyUnresolved : null,
-            Obstacles = [.. obstacles.Concat([c.Habits.LeaderProblem, majority]).OfType<string>()],
+            WhyInconclusive = c.IsCalibrated ? c.WhyInconclusive : null,
+            Blockers = [.. blockers.Concat([c.Profile.LeaderProblem, majority]).OfType<string>()],
         };
         KeyValuePair<string, string>[] notes =
         [
             new(RuleOutcome.Clocks, clockMethod),
-            new(RuleOutcome.Times, c.Habits.Times),
+            new(RuleOutcome.Times, c.Profile.Times),
             .. SkippedChecks.Select(each => KeyValuePair.Create(RuleOutcome.NotChecked, $"{each.Check}, because {each.Why}")),
             .. CheckOutcomes.OfType<TrialOutcome.Warned>().Select(each => KeyValuePair.Create(RuleOutcome.Warning, each.Describe())),
         ];
@@ -87,7 +87,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
     }
 
     /// <param name="measured">Called as soon as the habits are known, so that other trials can begin.</param>
-    public void Run(Action<Habits>? measured = null)
+    public void Run(Action<SystemProfile>? measured = null)
     {
         try
         {
@@ -99,10 +99,10 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
             }
 
             Calibration.Finish(Conductor, hasMeasured: _mustMeasure);
-            if (_isFirstStartDisturbed && Conductor.QuorumProblem is not null && (_mustMeasure || _wereOthersWhole))
-                Conductor.WhyUnresolved = "after the fault at the first start, the cluster did not commit with exactly a majority";
-            measured?.Invoke(Conductor.Habits);
-            Play();
+            if (_isFirstStartDisturbed && Conductor.QuorumProblem is not null && (_mustMeasure || _hadOthersExactQuorum))
+                Conductor.WhyInconclusive = "after the fault at the first start, the cluster did not commit with exactly a majority";
+            measured?.Invoke(Conductor.Profile);
+            RunScenario();
             _finding = new Verdict(LivenessVerdict.Name, Validity.Valid,
                 "the cluster accepted requests again once all traffic was delivered");
         }
@@ -131,12 +131,12 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
                 _finding = new Verdict(RuleOutcome.Restart, Validity.Invalid, failed.Message) { NodeFailures = hang };
             }
 
-            Conductor.Habits = Conductor.Habits with { FailsAfterPowerCut = Conductor.Habits.FailsAfterPowerCut || failed.IsAfterPowerCut };
+            Conductor.Profile = Conductor.Profile with { FailsAfterPowerCut = Conductor.Profile.FailsAfterPowerCut || failed.IsAfterPowerCut };
         }
     }
 
     /// <summary>Builds the situation in a cluster that serves, audits it, and sets <see cref="Situation"/>.</summary>
-    protected abstract void Play();
+    protected abstract void RunScenario();
 
     /// <summary>Scenarios lose messages by ending connections, so a system that does not connect again fails whatever the rule.</summary>
     protected string WithConnections(string failure) =>
@@ -144,18 +144,18 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
 
     private void StartAll()
     {
-        Conductor.IsFounding = true;
+        Conductor.IsBootstrapping = true;
         try
         {
             cluster.StartAll(StartLast);
         }
         finally
         {
-            (Conductor.IsFounding, _isFirstStartDisturbed) = (false, Conductor.WasDisturbed);
+            (Conductor.IsBootstrapping, _isFirstStartDisturbed) = (false, Conductor.WasDisturbed);
         }
 
         foreach (var node in Conductor.All)
-            node.IsReportOld = true;
+            node.IsStatusStale = true;
     }
 
     private void Investigate(FindingException finding)
@@ -164,9 +164,9 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, Habits
         {
             finding.Investigate?.Invoke();
         }
-        catch (Exception failed) when (failed is FindingException or NotBuiltException or RestartFailedException)
+        catch (Exception failed) when (failed is FindingException or SetupFailedException or RestartFailedException)
         {
-            Conductor.Say($"No further keys can be read: {failed.Message}.");
+            Conductor.AddToTimeline($"No further keys can be read: {failed.Message}.");
         }
     }
 
@@ -200,25 +200,25 @@ internal sealed class RestartFailedException(string message) : Exception(message
 }
 
 /// <summary>A move did not have the effect that the scenario needs. That is no fault of the system.</summary>
-internal sealed class NotBuiltException(string message) : Exception(message)
+internal sealed class SetupFailedException(string message) : Exception(message)
 {
     /// <summary>Whether the system, its description or the machine lacks something, so that the rule cannot be tested.</summary>
-    public bool IsNeed { get; init; }
+    public bool LacksPrerequisite { get; init; }
 
     /// <summary>Whether a habit of sound systems explains it, so that the trial is not unresolved. The check is named as skipped.</summary>
-    public bool IsExcused { get; init; }
+    public bool IsWaived { get; init; }
 
-    /// <exception cref="NotBuiltException">The condition is false.</exception>
+    /// <exception cref="SetupFailedException">The condition is false.</exception>
     public static void Require(bool condition, string otherwise)
     {
         if (!condition)
-            throw new NotBuiltException(otherwise);
+            throw new SetupFailedException(otherwise);
     }
 
     /// <summary>Like <see cref="Require"/>, for something that another attempt would not bring.</summary>
-    public static void Need(bool condition, string what)
+    public static void RequirePrerequisite(bool condition, string what)
     {
         if (!condition)
-            throw new NotBuiltException($"needs {what}") { IsNeed = true };
+            throw new SetupFailedException($"needs {what}") { LacksPrerequisite = true };
     }
 }

@@ -7,7 +7,7 @@ namespace RaftTorture.Lockstep;
 /// <param name="Summary">The evidence that the scenario was set up, or why it was not.</param>
 internal sealed record TrialResult(bool IsSetUp, string Summary)
 {
-    private const string UnresolvedFact = "unresolved", ObstacleFact = "obstacle";
+    private const string InconclusiveFact = "unresolved", BlockerFact = "obstacle";
 
     private static readonly KeyValuePair<string, string>
         ReachedFact = new("reached the test", "yes"), NoRestartFact = new("a node did not start again", "yes");
@@ -24,14 +24,14 @@ internal sealed record TrialResult(bool IsSetUp, string Summary)
     public bool HasFailedRestart { get; init; }
 
     /// <summary>Why nobody knows whether the cluster is right, although nothing has failed; null if there is no such doubt.</summary>
-    public string? WhyUnresolved { get; init; }
+    public string? WhyInconclusive { get; init; }
 
     /// <summary>Behaviours and answers of the system that may keep a scenario from being set up.</summary>
-    public IReadOnlyList<string> Obstacles { get; init; } = [];
+    public IReadOnlyList<string> Blockers { get; init; } = [];
 
     public static TrialResult NotSetUp(string why) => new(IsSetUp: false, why);
 
-    public static TrialResult Untestable(string need) => NotSetUp(need) with { IsUntestable = true };
+    public static TrialResult Untestable(string prerequisite) => NotSetUp(prerequisite) with { IsUntestable = true };
 
     /// <returns>Null if the verdict is that of a run in real time, or of a cluster that did not start.</returns>
     public static TrialResult? Read(Verdict trial) => RuleOutcome.SituationOf(trial) is not { Facts: var facts } situation ? null
@@ -40,8 +40,8 @@ internal sealed record TrialResult(bool IsSetUp, string Summary)
             IsUntestable = facts.Contains(RuleOutcome.Untestable),
             HasReachedTest = facts.Contains(ReachedFact),
             HasFailedRestart = facts.Contains(NoRestartFact),
-            WhyUnresolved = facts.FirstOrDefault(fact => fact.Key == UnresolvedFact).Value,
-            Obstacles = [.. facts.Where(fact => fact.Key == ObstacleFact).Select(fact => fact.Value)],
+            WhyInconclusive = facts.FirstOrDefault(fact => fact.Key == InconclusiveFact).Value,
+            Blockers = [.. facts.Where(fact => fact.Key == BlockerFact).Select(fact => fact.Value)],
         };
 
     /// <param name="notes">Further facts, which only the report shows.</param>
@@ -51,8 +51,8 @@ internal sealed record TrialResult(bool IsSetUp, string Summary)
         [
             (IsUntestable, RuleOutcome.Untestable), (HasFailedRestart, NoRestartFact), (HasReachedTest, ReachedFact),
             .. notes.Select(note => (true, note)),
-            (WhyUnresolved is not null, new(UnresolvedFact, WhyUnresolved ?? "")),
-            .. Obstacles.Select(obstacle => (true, KeyValuePair.Create(ObstacleFact, obstacle))),
+            (WhyInconclusive is not null, new(InconclusiveFact, WhyInconclusive ?? "")),
+            .. Blockers.Select(blocker => (true, KeyValuePair.Create(BlockerFact, blocker))),
         ];
         return new(RuleOutcome.Situation, IsSetUp ? Validity.Valid : Validity.Unknown, Summary)
         {

@@ -54,7 +54,7 @@ public class ValidationVerdictTests : ValidationFixture
                 if (each.Number != target.Number || Played.Count(other => other.Number == each.Number) > 1)
                     return Passing(each, known);
                 var result = Passing(each, failure is null ? known : [.. known, failure])!;
-                LedgerEntry[] added = failure is null ? [new(SubjectOf(each), new Unresolved("no answer")) { Trial = "added" }] : [];
+                LedgerEntry[] added = failure is null ? [new(SubjectOf(each), new Inconclusive("no answer")) { Trial = "added" }] : [];
                 return result with
                 {
                     IsHarnessFailure = ending == 1,
@@ -129,7 +129,7 @@ public class ValidationVerdictTests : ValidationFixture
         Campaign = Campaign with { Expected = Expectations.None with { Gaps = new Dictionary<string, string> { ["fuzz"] = "no time" } } };
 
         var outcome = await PlayAsync(
-            each => each.Method == Method.Fuzz ? With(each, [], new LedgerEntry(Hit.Name, new Missed("no time"))) : null);
+            each => each.Method == Method.Fuzz ? With(each, [], new LedgerEntry(Hit.Name, new NotTriggered("no time"))) : null);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(outcome.Answer!.ExpectationNotes, Is.EqualTo(["fuzz was not tested: no time"]));

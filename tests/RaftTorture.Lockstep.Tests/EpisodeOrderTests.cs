@@ -20,7 +20,7 @@ internal sealed class EpisodeOrderTests
         Assert.That(given.Select(episode => episode.Activity), Is.Unique);
 
         // The first is chosen before any cluster has shown that nodes can restart.
-        Assert.That(given.Skip(1).Select(episode => episode.Accidents.Single().Step), Is.All.EqualTo(StepId.End));
+        Assert.That(given.Skip(1).Select(episode => episode.Faults.Single().Step), Is.All.EqualTo(StepId.End));
     }
 
     [Test]
@@ -30,10 +30,10 @@ internal sealed class EpisodeOrderTests
 
         Assert.That(
             from each in given
-            let first = each.Accidents[0]
-            select (each.Activity, first.Accident.ClassAt(first.Target!), first.Target!.Class),
+            let first = each.Faults[0]
+            select (each.Activity, first.Kind.ClassAt(first.Target!), first.Target!.Class),
             Is.Unique);
-        Assert.That(given.Average(episode => episode.Accidents.Length), Is.GreaterThan(2));
+        Assert.That(given.Average(episode => episode.Faults.Length), Is.GreaterThan(2));
     }
 
     [Test]
@@ -58,7 +58,7 @@ internal sealed class EpisodeOrderTests
     public void A_fault_whose_step_never_comes_covers_nothing()
     {
         var tally = new ActivityTally(Episode.Parse("catch-up/behind").Activity, new HashSet<string>());
-        tally.End(tally.CreateCounting(), Play(Operated, "catch-up/behind").Trial.Outcomes.Single(), elapsedNs: 1, new());
+        tally.End(tally.CreateCounting(), RunScenario(Operated, "catch-up/behind").Trial.Outcomes.Single(), elapsedNs: 1, new());
         var episode = new Episode(tally.Activity, [tally.Faults[0] with { Target = tally.Steps[0] with { Occurrence = 99 } }]);
 
         var outcome = RunPlanned(episode);
@@ -76,7 +76,7 @@ internal sealed class EpisodeOrderTests
         var counting = tally.CreateCounting();
         tally.End(counting, RunPlanned(counting), elapsedNs: 1, new());
 
-        tally.AddFailure(new(tally.Activity, [tally.Faults[0]]) { Start = counting.Start }, Play(Operated, episode).Trial.LastHadFault);
+        tally.AddFailure(new(tally.Activity, [tally.Faults[0]]) { Start = counting.Start }, RunScenario(Operated, episode).Trial.LastHadFault);
 
         Assert.That(tally.Classes.Count(each => each.IsCovered), Is.EqualTo(covered));
     }
@@ -84,12 +84,12 @@ internal sealed class EpisodeOrderTests
     [Test]
     public void One_episode_crashes_a_snapshot_installation_at_each_disk_call_and_its_text_does_the_same()
     {
-        var undisturbed = Play(Operated, "install-snapshot/behind").Trial.Outcomes.Single();
+        var undisturbed = RunScenario(Operated, "install-snapshot/behind").Trial.Outcomes.Single();
         var calls = undisturbed.Steps.Where(seen => seen.Call is not null).ToList();
-        var crashes = calls.Select(seen => new AccidentAt(Accident.Named("power-cut"), seen.Step) { Target = seen });
+        var crashes = calls.Select(seen => new FaultAt(FuzzFault.Named("power-cut"), seen.Step) { Target = seen });
 
-        var outcome = RunPlanned(undisturbed.Episode with { Accidents = [.. crashes] });
-        var replay = Play(Operated, $"{outcome.Episode}").Trial.Outcomes.Single();
+        var outcome = RunPlanned(undisturbed.Episode with { Faults = [.. crashes] });
+        var replay = RunScenario(Operated, $"{outcome.Episode}").Trial.Outcomes.Single();
 
         Assert.That(calls, Has.Count.GreaterThan(1));
         Assert.That(outcome.Hits.Select(each => each.Target), Is.EquivalentTo(calls));
@@ -99,7 +99,7 @@ internal sealed class EpisodeOrderTests
     [TestCase("members/grow clients=1", true)]
     [TestCase("members/grow", false)]
     public void The_fsync_of_a_client_write_at_the_only_voter_is_a_step(string episode, bool isStep) => Assert.That(
-        Play(Operated, episode).Trial.Outcomes.Single().Steps.Any(seen => seen.Context == "a client request"), Is.EqualTo(isStep));
+        RunScenario(Operated, episode).Trial.Outcomes.Single().Steps.Any(seen => seen.Context == "a client request"), Is.EqualTo(isStep));
 
     [Test, Slow]
     public void Every_drawn_episode_is_read_from_its_text()
@@ -126,7 +126,7 @@ internal sealed class EpisodeOrderTests
         Assert.That(Pairs(tried: first), Is.Not.Empty.And.None.AnyOf(first));
 
         static string[] Pairs(string[] tried) =>
-            [.. Give("catch-up", 30, tried).Where(each => each.HasTargets).Select(each => $"{each.Activity}: {each.Accidents[0]}")];
+            [.. Give("catch-up", 30, tried).Where(each => each.HasTargets).Select(each => $"{each.Activity}: {each.Faults[0]}")];
     }
 
     [Test]
@@ -143,12 +143,12 @@ internal sealed class EpisodeOrderTests
     public void No_cluster_starts_for_what_is_known_to_be_missing()
     {
         var cluster = new MemoryCluster(MemorySystem.Plain, nodes: 3, seed: 2);
-        var habits = MemorySystem.Plain.Measure() with { HasTerms = false, SnapshotEntries = 0 };
+        var profile = MemorySystem.Plain.Measure() with { HasTerms = false, SnapshotEntries = 0 };
         SteppedTrial[] trials =
         [
-            new EpisodeTrial(Three with { Episodes = ["transfer/equal", "election/deposed", "install-snapshot/behind"] }, cluster, habits),
-            new RuleTrial(Rule.Find("one-vote")!, Three, cluster, habits),
-            new RuleTrial(Rule.Find("late-snapshot")!, Three, cluster, habits),
+            new EpisodeTrial(Three with { Episodes = ["transfer/equal", "election/deposed", "install-snapshot/behind"] }, cluster, profile),
+            new RuleTrial(Rule.Find("one-vote")!, Three, cluster, profile),
+            new RuleTrial(Rule.Find("late-snapshot")!, Three, cluster, profile),
         ];
 
         Assert.That(trials.Select(trial => trial.WhyUntestable()), Is.All.StartsWith("needs "));
@@ -160,7 +160,7 @@ internal sealed class EpisodeOrderTests
         var measured = Operated.Measure();
         var learned = measured with { FailsAfterPowerCut = true, CommandNs = measured.CommandNs.Add("transfer", 5).Add("remove", null) };
 
-        var passed = JsonSerializer.Deserialize<Habits>(JsonSerializer.Serialize(learned.ForNextSweep()))!;
+        var passed = JsonSerializer.Deserialize<SystemProfile>(JsonSerializer.Serialize(learned.ForNextSweep()))!;
 
         Assert.That(passed.CommandNs.Keys, Is.EqualTo(["transfer"]));
         Assert.That(passed with { CommandNs = measured.CommandNs }, Is.EqualTo(measured));
@@ -180,7 +180,7 @@ internal sealed class EpisodeOrderTests
     private static List<Episode> Give(string activity, int episodes, string[]? tried = null, string? slow = null)
     {
         var (search, given) = (new EpisodeSearch(Activity.Select([activity]), seed: 1, tried), new List<Episode>());
-        var c = Play(Operated, "install-snapshot/behind second=rejoin: transfer at message 1").Trial.Conductor;
+        var c = RunScenario(Operated, "install-snapshot/behind second=rejoin: transfer at message 1").Trial.Conductor;
         while (given.Count < episodes && search.Next() is { } batch)
         {
             for (var episode = batch.Episodes[0]; episode is not null; episode = search.Continue(batch, OutcomeOf(episode), c))
@@ -191,6 +191,6 @@ internal sealed class EpisodeOrderTests
 
         EpisodeOutcome OutcomeOf(Episode episode) => episode.CountsSteps
             ? RunPlanned(episode) with { ElapsedNs = 1 }
-            : new(episode, WhyNot: null) { Hits = episode.Accidents, ElapsedNs = episode.Activity.Id == slow ? 100_000 : 1 };
+            : new(episode, WhyNot: null) { Hits = episode.Faults, ElapsedNs = episode.Activity.Id == slow ? 100_000 : 1 };
     }
 }

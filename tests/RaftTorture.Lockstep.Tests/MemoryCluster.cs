@@ -83,15 +83,15 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     /// <param name="elapsedShare">By default the time is nearly up, so nothing is built twice or attempted many times.</param>
     /// <param name="isOver">Takes each trial when it has ended; null to go on for as long as the search has any.</param>
     public static void Sweep(
-        TrialSearch search, Func<int, MemorySystem> systemOf, Habits habits, Func<SweepTrial, Verdict, bool>? isOver = null,
+        TrialSearch search, Func<int, MemorySystem> systemOf, SystemProfile profile, Func<SweepTrial, Verdict, bool>? isOver = null,
         double elapsedShare = 1)
     {
         for (var number = 0; search.Next(elapsedShare) is { } next; number++)
         {
             var cluster = new MemoryCluster(systemOf(number), next.Plan.Nodes.Length, (ulong)number + 2);
-            var trial = next.Create(cluster, habits);
+            var trial = next.Create(cluster, profile);
             var verdict = cluster.Run(trial);
-            habits = habits.Merge(habits, trial.Conductor.Habits);
+            profile = profile.Merge(profile, trial.Conductor.Profile);
             next.Add(new TrialEnd(verdict, Seconds: cluster.ElapsedNs / 1e9) { Result = trial.Result });
             if (isOver?.Invoke(next, verdict) is true)
                 return;
@@ -129,7 +129,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
     public void HoldDisk(string node, DiskHold hold)
     {
         var holds = hold == DiskHold.WaitingCalls ? HeldDiskCall(node) is not null : hold != DiskHold.None;
-        Step(() => _nodes[node].HoldFlushes(holds && _system.OwnsClocks && _system.HasVisibleFlushes));
+        Step(() => _nodes[node].StallFsyncs(holds && _system.OwnsClocks && _system.HasVisibleFlushes));
     }
 
     public DiskCall? HeldDiskCall(string node) => _nodes[node].HeldDiskCall;

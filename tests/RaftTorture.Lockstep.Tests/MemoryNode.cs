@@ -122,7 +122,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
     public bool Stop(PowerTail? tail)
     {
         _isDying = true;
-        HoldFlushes(false);
+        StallFsyncs(false);
         _isDying = false;
         _inbox.Clear();
         _accepted.Clear();
@@ -260,7 +260,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public void TakeSnapshot() => Handle(new Batch([], [new ClientRequest.Snapshot(++_requests)]));
 
-    public void HoldFlushes(bool holds)
+    public void StallFsyncs(bool holds)
     {
         _holdsFlushes = holds;
         if (!holds)

@@ -61,7 +61,7 @@ internal sealed record MemorySystem(string Name)
         new("the length of the log as the applied index") { ReportsLogLength = true, HasDigests = false },
     ];
 
-    private static readonly ConcurrentDictionary<MemorySystem, Habits> Measured = new();
+    private static readonly ConcurrentDictionary<MemorySystem, SystemProfile> Measured = new();
 
     public int BatchEntries { get; init; } = 100;
 
@@ -318,12 +318,12 @@ internal sealed record MemorySystem(string Name)
     public MemorySystem With(string mutant) => this with { Hooks = MutantCatalog.Find(mutant)!.Hooks };
 
     /// <summary>What the first trial of a sweep learns.</summary>
-    public Habits Measure() => Measured.GetOrAdd(this, _ =>
+    public SystemProfile Measure() => Measured.GetOrAdd(this, _ =>
     {
         var plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1 };
-        var conductor = new Conductor(new MemoryCluster(this, 3, seed: 1), plan, new Habits());
+        var conductor = new Conductor(new MemoryCluster(this, 3, seed: 1), plan, new SystemProfile());
         Calibration.Measure(conductor);
-        return conductor.Habits;
+        return conductor.Profile;
     });
 
     public RaftConfig ConfigOf(NodeId id, ImmutableArray<NodeId> members, ulong seed) => new()

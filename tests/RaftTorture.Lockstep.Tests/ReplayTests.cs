@@ -86,7 +86,7 @@ internal sealed class ReplayTests
         var replay = new EpisodeReplay([Known("catch-up/behind: torn-gap at disk 1")]);
 
         while (replay.WantsTrial(0) && replay.Begin() is ([var episode], var isNeighbour))
-            replay.End(isNeighbour, [new(episode, episode.Accidents[0].Step.Number == firesAt ? null : "no write was torn")], [], null);
+            replay.End(isNeighbour, [new(episode, episode.Faults[0].Step.Number == firesAt ? null : "no write was torn")], [], null);
 
         Assert.That(replay.Results(new([])).Single().Passed, Is.EqualTo(passes));
     }
@@ -169,7 +169,7 @@ internal sealed class ReplayTests
             "recovery/torn crash={0}")]
         string episode, [Values("power-cut", "kill", "none")] string limit)
     {
-        var (verdict, trial, _) = EpisodeTableTests.Play(EpisodeTableTests.Operated, episode.Replace("{0}", limit));
+        var (verdict, trial, _) = EpisodeTableTests.RunScenario(EpisodeTableTests.Operated, episode.Replace("{0}", limit));
 
         var crash = limit switch { "none" => TriggerClass.None, "kill" => TriggerClass.Restart, _ => TriggerClass.PowerCut };
         Assert.That((verdict.Validity, trial.Conductor.Crashes), Is.EqualTo((Validity.Valid, crash)), verdict.Summary);
@@ -178,7 +178,7 @@ internal sealed class ReplayTests
     [Test]
     public void When_digests_differ_a_key_is_named_and_the_failure_is_one()
     {
-        var (verdict, _, _) = EpisodeTableTests.Play(Plain.With("R11"), "catch-up/far-behind", Plain);
+        var (verdict, _, _) = EpisodeTableTests.RunScenario(Plain.With("R11"), "catch-up/far-behind", Plain);
 
         var failure = TrialFailure.AllIn(verdict, Episode.Parse("catch-up/far-behind")).Single();
         Assert.That((failure.Id, failure.FormerIds.Single()), Is.EqualTo((TrialFailure.WrongData, "diverged-replica")));

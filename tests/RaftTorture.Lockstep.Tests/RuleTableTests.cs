@@ -210,8 +210,8 @@ internal sealed class RuleTableTests
     public void After_many_bytes_only_a_jump_to_the_leaders_snapshot_shows_one(long appliedBefore, int lastBytes, bool isSnapshot)
     {
         var c = new Conductor(new MemoryCluster(Plain, 3, seed: 1), new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
-        var leader = new Member("n1", _ => { }) { LastReport = new(Leads: true, Term: 1, Applied: 160, Snapshot: 160) };
-        var behind = new Member("n2", _ => { }) { LastReport = new(Leads: false, Term: 1, Applied: 10, Snapshot: 0) };
+        var leader = new Member("n1", _ => { }) { LastStatus = new(Leads: true, Term: 1, Applied: 160, Snapshot: 160) };
+        var behind = new Member("n2", _ => { }) { LastStatus = new(Leads: false, Term: 1, Applied: 10, Snapshot: 0) };
         var lag = Lag.Begin(c, leader, [], behind, count: 150, bytes: 1000);
 
         Step(bytes: 900_000, appliedBefore, snapshot: 0);
@@ -222,7 +222,7 @@ internal sealed class RuleTableTests
         void Step(int bytes, long applied, long snapshot)
         {
             behind.CountReceived(leader.Name, bytes);
-            behind.LastReport = behind.LastReport with { Applied = applied, Snapshot = snapshot };
+            behind.LastStatus = behind.LastStatus with { Applied = applied, Snapshot = snapshot };
             lag.WatchStep();
         }
     }
@@ -236,7 +236,7 @@ internal sealed class RuleTableTests
     {
         var verdicts = new List<Verdict>();
 
-        var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new Habits(), verdicts.Add);
+        var outcome = Test(Rule.Find("durable-vote")!, Plain with { FailsAfterPowerCut = true }, new SystemProfile(), verdicts.Add);
 
         Assert.That(verdicts.Select(RuleOutcome.IsFailedRestart).Take(2), Is.EqualTo([true, false]));
         AssertOutcome(outcome, RuleState.Held, "replaced by kill -9");
@@ -250,7 +250,7 @@ internal sealed class RuleTableTests
     {
         var rule = new Rule("own", "", "") { Scenario = Claim };
 
-        AssertOutcome(Test(rule, Plain, new Habits(), _ => { }), RuleState.NotTested, why);
+        AssertOutcome(Test(rule, Plain, new SystemProfile(), _ => { }), RuleState.NotTested, why);
 
         void Claim(RuleTrial trial)
         {
@@ -330,9 +330,9 @@ internal sealed class RuleTableTests
     {
         var system = Plain with { StatusGaugeMs = 500 };
 
-        var habits = system.Measure();
+        var profile = system.Measure();
 
-        Assert.That(habits.SlowStatusNs, Is.InRange(habits.ElectionNs / 2, 550 * Habits.MsNs));
+        Assert.That(profile.SlowStatusNs, Is.InRange(profile.ElectionNs / 2, 550 * SystemProfile.MsNs));
         Assert.That(Test("one-vote", system).State, Is.EqualTo(RuleState.Untestable));
     }
 
@@ -372,11 +372,11 @@ internal sealed class RuleTableTests
     public void A_node_that_gives_no_pre_vote_just_after_its_timeout_gets_time_in_some_attempts(int attempt, RuleState best, string why)
     {
         var system = LateToRedial with { QuietAfterTimeoutMs = 200 };
-        var (rule, habits) = (Rule.Find("durable-vote")!, system.Measure() with { PreVotesKeepTerm = false });
+        var (rule, profile) = (Rule.Find("durable-vote")!, system.Measure() with { PreVotesKeepTerm = false });
         var plan = new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"], LivenessSeconds = 1, Trial = attempt * rule.Variants };
 
         var outcomes = Enumerable.Range(0, 10).Select(seed => new MemoryCluster(system, 3, (ulong)seed))
-            .Select(cluster => RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, habits)), rule)).ToList();
+            .Select(cluster => RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, profile)), rule)).ToList();
 
         Assert.That(outcomes.Max(each => each.State), Is.EqualTo(best), string.Join('\n', outcomes));
         Assert.That(outcomes.Select(each => each.Why), Has.Some.Contains(why));
@@ -396,9 +396,9 @@ internal sealed class RuleTableTests
     {
         var verdicts = new List<Verdict>();
 
-        WithoutAssertions(() => Test(Rule.Find("one-vote")!, Plain.With("C03"), new Habits(), verdicts.Add));
+        WithoutAssertions(() => Test(Rule.Find("one-vote")!, Plain.With("C03"), new SystemProfile(), verdicts.Add));
 
-        Assert.That(verdicts.Select(RuleOutcome.ObstacleOf), Is.Not.Empty.And.All.Match("^the majority is too small: .* 1 of 3 nodes$"));
+        Assert.That(verdicts.Select(RuleOutcome.BlockerOf), Is.Not.Empty.And.All.Match("^the majority is too small: .* 1 of 3 nodes$"));
     }
 
     [Test]
@@ -440,10 +440,10 @@ internal sealed class RuleTableTests
         Test(Rule.Find(rule)!, system, (measured ?? system).Measure(), _ => { });
 
     /// <summary>Runs the trials of a sweep, until the rule is held or wants no more.</summary>
-    private static RuleOutcome Test(Rule rule, MemorySystem system, Habits habits, Action<Verdict> ended)
+    private static RuleOutcome Test(Rule rule, MemorySystem system, SystemProfile profile, Action<Verdict> ended)
     {
         var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [rule]);
-        MemoryCluster.Sweep(search, _ => system, habits, (_, verdict) =>
+        MemoryCluster.Sweep(search, _ => system, profile, (_, verdict) =>
         {
             ended(verdict);
             return false;

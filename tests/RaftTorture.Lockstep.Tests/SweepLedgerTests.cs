@@ -38,7 +38,7 @@ internal sealed class SweepLedgerTests
         var met = verdicts.Values.SelectMany(verdict => TrialFailure.AllIn(verdict, episode: null)).Select(failure => failure.Harm);
         Assert.That(search.Ledger.Failures.Select(failure => failure.Harm).ToHashSet(), Is.Not.Empty.And.EquivalentTo(met.Distinct()));
         Assert.That(shown.Select(each => each.Id).Distinct(), Is.EquivalentTo(search.Ledger.Failures.Select(each => each.Id).Distinct()));
-        Assert.That(search.Ledger.Decide(countsNeeds: false), Is.EqualTo(Validity.Invalid));
+        Assert.That(search.Ledger.Decide(requiresPrerequisites: false), Is.EqualTo(Validity.Invalid));
 
         // The first trial of the rules forgets its vote, so that no seed draws only bugs that its trials do not meet.
         MemorySystem DrawSystem(int trial) =>
@@ -83,8 +83,8 @@ internal sealed class SweepLedgerTests
     {
         var ledger = Fuzz("catch-up/behind", Plain with { StartsOnlyWithPeers = true }, trials: 6).Ledger;
 
-        Assert.That(ledger.Entries.Select(entry => entry.Outcome), Has.Some.TypeOf<TrialOutcome.Missed>());
-        Assert.That(ledger.Decide(countsNeeds: true), Is.EqualTo(Validity.Valid));
+        Assert.That(ledger.Entries.Select(entry => entry.Outcome), Has.Some.TypeOf<TrialOutcome.NotTriggered>());
+        Assert.That(ledger.Decide(requiresPrerequisites: true), Is.EqualTo(Validity.Valid));
     }
 
     /// <summary>Without control of the clocks nobody is blamed for a hang.</summary>
@@ -99,9 +99,9 @@ internal sealed class SweepLedgerTests
             search, _ => sound with { HangsAfterPowerCut = hangsAgain || !WasUnresolved() }, sound.Measure(), (_, _) => ++trials == 12);
 
         Assert.That((WasUnresolved(), search.Ledger.HasDecidedSubject), Is.EqualTo((true, true)));
-        Assert.That(search.Ledger.Decide(countsNeeds: true), Is.EqualTo(validity));
+        Assert.That(search.Ledger.Decide(requiresPrerequisites: true), Is.EqualTo(validity));
 
-        bool WasUnresolved() => search.Ledger.Entries.Any(entry => entry.Outcome is TrialOutcome.Unresolved);
+        bool WasUnresolved() => search.Ledger.Entries.Any(entry => entry.Outcome is TrialOutcome.Inconclusive);
     }
 
     [TestCase(1, Validity.Valid)]
@@ -112,8 +112,8 @@ internal sealed class SweepLedgerTests
 
         MemoryCluster.Sweep(search, trial => sound with { HangsAfterPowerCut = trial < hangs }, sound.Measure());
 
-        Assert.That(search.Ledger.Entries.Select(entry => entry.Outcome), Has.Some.TypeOf<TrialOutcome.Unresolved>());
-        Assert.That(search.Ledger.Decide(countsNeeds: true), Is.EqualTo(validity));
+        Assert.That(search.Ledger.Entries.Select(entry => entry.Outcome), Has.Some.TypeOf<TrialOutcome.Inconclusive>());
+        Assert.That(search.Ledger.Decide(requiresPrerequisites: true), Is.EqualTo(validity));
     }
 
     [Test]
@@ -122,11 +122,11 @@ internal sealed class SweepLedgerTests
         var counted = Fuzz("catch-up/behind", Plain, trials: 1).Episodes.Tallies[0];
         var all = counted.Faults.Select(fault => $"{counted.Activity}: {fault}");
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind"]), seed: 1, all));
-        var before = search.Ledger.Decide(countsNeeds: true);
+        var before = search.Ledger.Decide(requiresPrerequisites: true);
 
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
 
-        Assert.That((before, search.Ledger.Decide(countsNeeds: true)), Is.EqualTo((Validity.Unknown, Validity.Valid)));
+        Assert.That((before, search.Ledger.Decide(requiresPrerequisites: true)), Is.EqualTo((Validity.Unknown, Validity.Valid)));
         Assert.That(search.Episodes.Tallies[0].Tried, Is.Not.Empty);
     }
 
@@ -139,7 +139,7 @@ internal sealed class SweepLedgerTests
 
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), elapsedShare: elapsedShare);
 
-        Assert.That(search.Ledger.Decide(countsNeeds: true), Is.EqualTo(validity));
+        Assert.That(search.Ledger.Decide(requiresPrerequisites: true), Is.EqualTo(validity));
 
         static void Claim(RuleTrial trial)
         {
@@ -167,11 +167,11 @@ internal sealed class SweepLedgerTests
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind", "catch-up/deposed"]), seed: 1));
         var (first, second, missed) = (search.Next(0)!, search.Next(0)!, TrialResult.NotSetUp("not built"));
 
-        first.Add(EndOf(missed with { Obstacles = ["a field is missing"] }));
+        first.Add(EndOf(missed with { Blockers = ["a field is missing"] }));
         second.Add(EndOf(missed));
 
         Assert.That(search.Episodes.Tallies.Select(tally => tally.WhyNot), Is.All.EqualTo("not built"));
-        Assert.That(search.Episodes.Tallies.Select(tally => tally.Obstacle), Is.EquivalentTo(new[] { "a field is missing", null }));
+        Assert.That(search.Episodes.Tallies.Select(tally => tally.Blocker), Is.EquivalentTo(new[] { "a field is missing", null }));
     }
 
     [TestCase("plain", new string[0])]
@@ -200,7 +200,7 @@ internal sealed class SweepLedgerTests
 
     [Test]
     public void A_ledger_that_saw_nothing_is_not_valid() => Assert.That(
-        new[] { new Ledger([]), Rules("one-vote").Ledger, Fuzz("catch-up").Ledger }.Select(ledger => ledger.Decide(countsNeeds: false)),
+        new[] { new Ledger([]), Rules("one-vote").Ledger, Fuzz("catch-up").Ledger }.Select(ledger => ledger.Decide(requiresPrerequisites: false)),
         Is.All.EqualTo(Validity.Unknown));
 
     private static TrialEnd EndOf(TrialResult result, params Verdict[] parts) =>

@@ -51,11 +51,11 @@ internal sealed class TriageTests
         for (var number = 0; number < TestSize.Cases(quick: 500, full: 5000); number++)
         {
             var activity = random.Pick(Activity.All);
-            var fault = random.Pick([.. Accident.All.Where(each => each.Steps != StepKind.Move && each.Suits(activity))]);
-            AccidentAt[] first = activity.IsWalk ? []
+            var fault = random.Pick([.. FuzzFault.All.Where(each => each.Steps != StepKind.Move && each.Suits(activity))]);
+            FaultAt[] first = activity.IsWalk ? []
                 : [new(fault, new(fault.Steps.HasFlag(StepKind.Disk) ? StepKind.Disk : StepKind.Message, 1))];
-            var moves = activity.IsRecovery ? [] : Walk.Draw(activity, Accident.All.Where(e => e.Suits(activity)), 3, ref random);
-            var start = activity.IsRecovery ? StartingState.Default : StartingState.Draw(activity, hasTerms: true, Past.All, ref random);
+            var moves = activity.IsRecovery ? [] : Walk.CreateRandom(activity, FuzzFault.All.Where(e => e.Suits(activity)), 3, ref random);
+            var start = activity.IsRecovery ? StartingState.Default : StartingState.CreateRandom(activity, hasTerms: true, EarlierEvent.All, ref random);
             ImmutableArray<Episode> episodes = [new(activity, [.. first, .. moves]) { Start = start }];
             var drawn = $"{episodes[0]}";
 
@@ -248,17 +248,17 @@ internal sealed class TriageTests
 
     private static EpisodeFailure Failure(params string[] episodes) => new([.. episodes.Select(Episode.Parse)], Lost, "trial");
 
-    private static Finding Explain(Triage triage, Predicate<string[]> fails, params string[] met) => Explain(triage, fails, Failure(met));
+    private static FailureShrinker Explain(Triage triage, Predicate<string[]> fails, params string[] met) => Explain(triage, fails, Failure(met));
 
     /// <summary>A log catch-up has two disk calls here, and every other step comes.</summary>
-    private static Finding Explain(Triage triage, Predicate<string[]> fails, EpisodeFailure met)
+    private static FailureShrinker Explain(Triage triage, Predicate<string[]> fails, EpisodeFailure met)
     {
         ImmutableArray<SeenStep> steps = [new(new(StepKind.Disk, 1)), new(new(StepKind.Disk, 2)), new(StepId.End)];
         var added = triage.Add(met);
         while (triage.Next() is { } finding)
         {
             var episodes = finding.BeginAttempt();
-            var misses = episodes[^1] is { Activity.Name: "catch-up", Accidents: [{ Step: { Kind: StepKind.Disk, Number: > 2 } }] };
+            var misses = episodes[^1] is { Activity.Name: "catch-up", Faults: [{ Step: { Kind: StepKind.Disk, Number: > 2 } }] };
             if (!misses && fails([.. episodes.Select(episode => $"{episode}")]))
                 finding.EndAttempt(met with { Episodes = episodes }, last: null);
             else

@@ -87,11 +87,11 @@ internal sealed class WaiverTests
             var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [episode], Nodes = ["n1", "n2", "n3"] };
             var count = known.Nodes ?? Episode.NodesFor(plan).Length;
             plan = plan with { Nodes = [.. Enumerable.Range(1, count).Select(n => $"n{n}")] };
-            var habits = known.MeasuresItself ? new Habits() : (known.Measured ?? system).Measure();
+            var profile = known.MeasuresItself ? new SystemProfile() : (known.Measured ?? system).Measure();
             if (known.Learned is { } command)
-                habits = habits with { CommandNs = habits.CommandNs.Add(command, Habits.MsNs) };
+                profile = profile with { CommandNs = profile.CommandNs.Add(command, SystemProfile.MsNs) };
             var cluster = new MemoryCluster(known.Vary(system, seed), plan.Nodes.Length, (ulong)seed);
-            var trial = new EpisodeTrial(plan, cluster, habits);
+            var trial = new EpisodeTrial(plan, cluster, profile);
             var verdict = cluster.Run(trial);
             Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), $"{verdict.Summary}\n{string.Join('\n', cluster.Story)}");
             return trial.SkippedChecks.Any(skipped => skipped.Waiver == id);
@@ -101,7 +101,7 @@ internal sealed class WaiverTests
     [Test]
     public void A_plain_raft_needs_no_waiver_and_completes_every_check_that_can_be_abandoned()
     {
-        var outcomes = Play(Operated, Operated.Measure(), [Episode.Parse(Undisturbed), Episode.Parse("transfer/equal"),
+        var outcomes = RunScenario(Operated, Operated.Measure(), [Episode.Parse(Undisturbed), Episode.Parse("transfer/equal"),
             Episode.Parse("members/remove: lost at message 1")], seed: 2).Trial.CheckOutcomes.ToList();
 
         string[] onlyForTheSystem = [DigestCheck.Definition.Id, MemberListCheck.Definition.Id, Waivers.Exits.Id];

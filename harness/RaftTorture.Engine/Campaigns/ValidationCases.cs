@@ -23,7 +23,7 @@ public sealed class ValidationCases(
     private readonly ConcurrentDictionary<int, RunDirectory> _running = new();
 
     /// <summary>Later sweeps take these measurements. A resumed validation may be on another machine, and measures again.</summary>
-    private volatile Habits? _habits;
+    private volatile SystemProfile? _habits;
 
     private volatile string? _rulesReport;
 

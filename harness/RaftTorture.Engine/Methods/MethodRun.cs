@@ -89,16 +89,16 @@ public sealed class MethodRun
         Sighting[] doubtful = [.. sightings.Where(seen => isLate && !each.IsRepeat && seen.Harm == Harm.Stall)];
         Sighting[] certain = [.. sightings.Except(doubtful)];
         var doubt = doubtful is [_, ..] ? LivenessVerdict.Overloaded(verdict.Parts.First(IsStall).Summary)
-            : RuleOutcome.WhyUnresolved(verdict, result: null, isCutShort) ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
+            : RuleOutcome.WhyInconclusive(verdict, result: null, isCutShort) ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
         var isComplete = each.Known is null && !isCutShort && verdict.Parts.All(part => part.Validity != Validity.Unknown);
         List<TrialOutcome> outcomes =
             [.. certain.Select(seen => new TrialOutcome.Failed(seen.Id, seen.Harm) { DecidesSubject = isComplete })];
         if (doubt is not null)
-            outcomes.Add(new TrialOutcome.Unresolved($"{(each.Known is null ? $"seed {each.Seed}" : "a known finding")}: {doubt}"));
+            outcomes.Add(new TrialOutcome.Inconclusive($"{(each.Known is null ? $"seed {each.Seed}" : "a known finding")}: {doubt}"));
         else if (verdict.Validity == Validity.Valid)
             outcomes.Add(new TrialOutcome.Passed(isComplete));
         else if (verdict.Validity == Validity.Unknown)
-            outcomes.Add(new TrialOutcome.Missed(result.Sentence));
+            outcomes.Add(new TrialOutcome.NotTriggered(result.Sentence));
         return result with
         {
             Validity = doubt is not null && certain is [] ? Validity.Unknown : result.Validity,
@@ -129,7 +129,7 @@ public sealed class MethodRun
     private async Task<MethodReport> SweepAsync(TestRun template, CancellationToken interrupt)
     {
         var sweep = Sweep.For(template, isInValidation: true);
-        (sweep.Jobs, sweep.Earlier, sweep.Habits) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
+        (sweep.Jobs, sweep.Earlier, sweep.Profile) = (_request.Jobs, (Case.Tried, Case.Explained), _request.Habits ?? new());
         sweep.Jobs ??= Case is { Method: Method.Rules, Known: null } ? MachineCapacity.Read().RuleClustersBesideSearch : null;
         if (_request.RulesReport is { } rules)
             sweep.SharesCores = () => Read<MethodReport>(rules) is not { Progress: null };
@@ -142,7 +142,7 @@ public sealed class MethodRun
         var result = startFailure is null
             ? RealCases.ResultOf(Case, record, ".") with { Details = Complete(sweep.Result) }
             : NoStart(record.Verdict);
-        return new(result) { Habits = sweep.Habits.ForNextSweep() };
+        return new(result) { Habits = sweep.Profile.ForNextSweep() };
 
         MethodResult Complete(MethodResult details) =>
             details with { Warnings = [.. warnings], Lacks = [.. details.Lacks, .. machineLacks] };
@@ -240,7 +240,7 @@ public sealed class MethodRun
 internal sealed record MethodRequest(CampaignCase Case, int? Jobs)
 {
     /// <summary>What an earlier sweep has learned of the system; null for nothing.</summary>
-    public Habits? Habits { get; init; }
+    public SystemProfile? Habits { get; init; }
 
     public bool IsRetest { get; init; }
 
@@ -254,7 +254,7 @@ internal sealed record MethodReport(CaseResult Result)
     public Overload Overload { get; init; }
 
     /// <summary>What a sweep has learned of the system; null for any other method.</summary>
-    public Habits? Habits { get; init; }
+    public SystemProfile? Habits { get; init; }
 
     /// <summary>The counts of a sweep that is still running; null at its end.</summary>
     public string? Progress { get; init; }

@@ -54,13 +54,13 @@ internal sealed class FuzzSweep : Sweep
                 (Unlock.Leader, !has.ReportsLeader),
                 (Unlock.Root, restarts && NetnsReexec.IsWithoutRoot),
                 (Unlock.Data, restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
-                (Unlock.WorkingDigest, isDescribed && Habits.DigestProblem is not null),
+                (Unlock.WorkingDigest, isDescribed && Profile.DigestProblem is not null),
                 (Unlock.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
                 (Unlock.Term, has.ReportsLeader && has.ChecksOneLeader
-                    && Habits is { IsMeasured: true, HasTerms: false, TermProblem: null }),
-                (Unlock.Applied, isDescribed && Habits.LacksApplied),
+                    && Profile is { IsMeasured: true, HasTerms: false, TermProblem: null }),
+                (Unlock.Applied, isDescribed && Profile.LacksApplied),
                 (Unlock.Members, !has.CanChangeMembers && system?.ComposeNodes is null),
-                (Unlock.Threshold, Habits.SnapshotEntries == 0),
+                (Unlock.Threshold, Profile.SnapshotEntries == 0),
                 (Unlock.Snapshot, !has.CanSnapshot),
                 (Unlock.Transfer, !has.CanTransfer),
                 (Unlock.Cas, !has.HasCas),
@@ -81,8 +81,8 @@ internal sealed class FuzzSweep : Sweep
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort
                 && (row.IsPartial || tally.MayBeCounted || (row.State == FuzzState.NotTested && tally.WhyNot is null)),
-            Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Habits.TermProblem
-                : row.State == FuzzState.NotTested ? tally.Obstacle
+            Obstacle = row.IsSkipped && tally.Activity.NeedsTerms ? Profile.TermProblem
+                : row.State == FuzzState.NotTested ? tally.Blocker
                 : null,
             Accidents = row.Accidents,
             Pairs = tally.Faults.Length,
@@ -99,7 +99,7 @@ internal sealed class FuzzSweep : Sweep
         return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
     }
 
-    private Sighting SightingOf(Finding finding)
+    private Sighting SightingOf(FailureShrinker finding)
     {
         var (failure, reproducer, (runs, failures)) = (finding.Failure, finding.Reproducer, finding.Repeated);
         var plan = Search.PlanOf(reproducer, failure.SnapshotThreshold) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) };
@@ -114,9 +114,9 @@ internal sealed class FuzzSweep : Sweep
     }
 
     /// <summary>All failures with the id of this one.</summary>
-    private List<Finding> AllOf(Finding finding) => Triage.IdOf(finding) is var id ? [.. Triage.All.Where(e => Triage.IdOf(e) == id)] : [];
+    private List<FailureShrinker> AllOf(FailureShrinker finding) => Triage.IdOf(finding) is var id ? [.. Triage.All.Where(e => Triage.IdOf(e) == id)] : [];
 
-    private FuzzRow RowOf(Finding finding)
+    private FuzzRow RowOf(FailureShrinker finding)
     {
         var (seen, kept, episodes, all) = (SightingOf(finding), Kept(finding.Failure.Trial), finding.Reproducer, AllOf(finding));
         var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe)
@@ -147,17 +147,17 @@ internal sealed class FuzzSweep : Sweep
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it failed before faults could be tried at its steps")
             : tally.Failures > 0 ? (FuzzState.Failed, $"{counts}; {tally.Failures} failed")
-            : ledger.UnresolvedOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
+            : ledger.InconclusiveOf(tally.Activity.Id).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
                 ? (FuzzState.NotTested, $"inconclusive in {open.Why}")
             : tally.IsUntestable ? (FuzzState.Untestable, $"{tally.WhyNot}")
             : ledger.IsDecided(tally.Activity.Id) ? (FuzzState.Passed, counts)
-            : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithObstacle(whyNot, tally.Obstacle) : WhyNotRun);
-        var hits = tally.Tried.ToLookup(each => each.Accident.Name);
+            : (FuzzState.NotTested, tally.WhyNot is { } whyNot ? RuleOutcome.WithBlocker(whyNot, tally.Blocker) : WhyNotRun);
+        var hits = tally.Tried.ToLookup(each => each.Kind.Name);
         return new FuzzRow(tally.Activity.Id, state, why)
         {
             Trials = tally.Episodes,
             IsPartial = CoverageOf([tally]).Open > 0,
-            Accidents = tally.Faults.Select(each => each.Accident.Name).Distinct().ToDictionary(name => name, name => hits[name].Count()),
+            Accidents = tally.Faults.Select(each => each.Kind.Name).Distinct().ToDictionary(name => name, name => hits[name].Count()),
         };
     }
 

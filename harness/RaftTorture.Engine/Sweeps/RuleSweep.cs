@@ -42,7 +42,7 @@ internal sealed class RuleSweep : Sweep
         {
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && Search.LacksTime(tally),
-            Obstacle = row.IsSkipped && tally.Rule.WhyUntestable(Habits) == Habits.NeedOfTerms ? Habits.TermProblem : row.Outcome.Obstacle,
+            Obstacle = row.IsSkipped && tally.Rule.WhyUntestable(Profile) == Profile.NeedOfTerms ? Profile.TermProblem : row.Outcome.Blocker,
         };
 
     private protected override Verdict Conclude(Ledger ledger)
@@ -68,9 +68,9 @@ internal sealed class RuleSweep : Sweep
 
     private RuleOutcome OutcomeOf(RuleTally tally, Ledger ledger) =>
         !(tally.Outcome?.State > RuleState.Held)
-        && ledger.UnresolvedOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Unresolved open
+        && ledger.InconclusiveOf(tally.Rule.Name).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
             ? new(RuleState.NotTested, $"inconclusive: {open.Why}")
-        : tally.Outcome is { } outcome ? outcome with { Why = RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle) }
+        : tally.Outcome is { } outcome ? outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) }
         : new(RuleState.NotTested, WhyNotRun);
 
     private Sighting SightingOf(RuleFailure each)
@@ -97,7 +97,7 @@ internal sealed class RuleSweep : Sweep
         return Row(tally.Rule, outcome with { Why = outcome.Why + trigger + string.Concat(others) }, trial) with
         {
             Trials = tally.Trials,
-            BuiltVariants = tally.BuiltVariants,
+            BuiltVariants = tally.PassedVariants,
         };
     }
 

@@ -63,7 +63,7 @@ public abstract class Sweep
     internal IReadOnlyList<Replay>? Replays { get; set; }
 
     /// <summary>What is known of the system. If an earlier sweep has measured it, all trials begin at once.</summary>
-    internal Habits Habits { get; set; } = new();
+    internal SystemProfile Profile { get; set; } = new();
 
     /// <summary>What it has found and tested so far. The paths are relative to its directory.</summary>
     internal MethodResult Result
@@ -138,13 +138,13 @@ public abstract class Sweep
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         stop.CancelAfter(TimeSpan.FromSeconds(Plan.TimeLimitSeconds));
         Search.Enter = Enter;
-        if (Habits.IsMeasured)
+        if (Profile.IsMeasured)
             _measured.SetResult();
         var jobs = Math.Min(Jobs ?? MachineCapacity.Read().LockstepClusters, SubnetPool.Size);
         var first = Task.Run(WorkAsync, CancellationToken.None);
         var others = await Task.WhenAny(first, _measured.Task) == first ? 0 : jobs - 1;
         await Task.WhenAll([first, .. Enumerable.Range(0, others).Select(job => Task.Run(() => JoinAsync(job), CancellationToken.None))]);
-        if (!Habits.IsMeasured && _first is { StartFailure: not null })
+        if (!Profile.IsMeasured && _first is { StartFailure: not null })
             return Finish(_first.Record.Verdict) with { StartFailure = _first.StartFailure };
         (IsCutShort, WhyNotRun) = stop.IsCancellationRequested || Search.IsOutOfTime
             ? (true, WhyStopped())
@@ -206,7 +206,7 @@ public abstract class Sweep
             .. skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : Array.Empty<KeyValuePair<string, string>>(),
             .. ledger.Warnings.Select(warning => KeyValuePair.Create(RuleOutcome.Warning, warning.Describe())),
         ];
-        var validity = ledger.Decide(countsNeeds: AreNamed);
+        var validity = ledger.Decide(requiresPrerequisites: AreNamed);
         if (validity == Validity.Unknown && ledger.AbandonedChecks.FirstOrDefault() is { } abandoned)
             verdict = verdict with { Summary = $"{verdict.Summary}; {Ledger.Describe(abandoned)}" };
         return verdict with { Validity = validity, Facts = [.. verdict.Facts, .. facts] };
@@ -252,7 +252,7 @@ public abstract class Sweep
 
     private async Task RunAsync(SweepTrial trial, Func<string?> whyStopped, CancellationToken stop)
     {
-        var (known, stepped) = (Habits, (SteppedTrial?)null);
+        var (known, stepped) = (Profile, (SteppedTrial?)null);
         var run = Template with
         {
             Plan = trial.Plan,
@@ -272,12 +272,12 @@ public abstract class Sweep
             if (result.Record.Phases.Any(phase => phase.Phase == Phase.SetUp))
             {
                 _first = _first is not null && Facts(_first).Any() ? _first : result;
-                _failedMeasurements += Habits.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
+                _failedMeasurements += Profile.IsMeasured ? 0 : result.StartFailure is null ? 1 : 2;
             }
 
             var end = new TrialEnd(result.Record.Verdict, whyStopped(), result.Record.Phases[^1].TimeNs / 1e9) { Result = stepped?.Result };
             var outcome = RuleOutcome.From(end.Verdict, end.Result, rule: null);
-            _whyUnmeasured = Habits.IsMeasured ? null : RuleOutcome.WithObstacle(outcome.Why, outcome.Obstacle);
+            _whyUnmeasured = Profile.IsMeasured ? null : RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker);
             var line = $"{trial.Name} after {end.Seconds:0.0} s: {trial.Add(end)}";
             _kept[trial.Name] = result;
             _running--;
@@ -294,11 +294,11 @@ public abstract class Sweep
             Progress($"{_watch.Elapsed.TotalSeconds:0} s, cluster {++_trials}: {Tally}");
         }
 
-        void Learn(Habits habits)
+        void Learn(SystemProfile profile)
         {
             lock (_gate)
-                Habits = Habits.Merge(known, habits);
-            if (habits.IsMeasured)
+                Profile = Profile.Merge(known, profile);
+            if (profile.IsMeasured)
                 _measured.TrySetResult();
         }
     }
@@ -312,7 +312,7 @@ public abstract class Sweep
             .Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart or RunRecord.Lateness));
         if (string.Join(',', Lacks.Select(unlock => unlock.Id)) is { Length: > 0 } lacks)
             environment = environment.Append(new(Unlock.EnvironmentName, lacks));
-        KeyValuePair<string, string>[] digest = Habits.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
+        KeyValuePair<string, string>[] digest = Profile.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],
             verdict with { Facts = [.. verdict.Facts, .. _first is null ? [] : Facts(_first), .. digest] },

@@ -1,10 +1,10 @@
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>What comes before a scenario: measuring the <see cref="Habits"/> of a system, and waiting until its cluster is whole.</summary>
+/// <summary>What comes before a scenario: measuring the <see cref="SystemProfile"/> of a system, and waiting until its cluster is whole.</summary>
 internal static class Calibration
 {
     /// <summary>A leader that has not stepped down within so many election times is taken never to do so.</summary>
@@ -17,18 +17,18 @@ internal static class Calibration
     public static void Measure(Conductor c)
     {
         var hasHeartbeats = MeasureSteps(c);
-        var problem = AwaitWhole(c);
-        c.Habits = c.Habits with { MajorityProblem = problem?.Text, IsQuorumTooSmall = problem is { IsTooSmall: true } };
+        var problem = AwaitAllMembers(c);
+        c.Profile = c.Profile with { MajorityProblem = problem?.Text, IsQuorumTooSmall = problem is { IsTooSmall: true } };
         if (!hasHeartbeats)
             MeasureSteps(c); // A follower that has not joined yet gets none.
 
-        var heartbeatNs = c.Habits.HeartbeatNs;
+        var heartbeatNs = c.Profile.HeartbeatNs;
         var elections = ElectionMeasurement.MeasureSome(c);
         var electionNs = Math.Max(elections.Select(each => each.Ns).Order().ElementAt(elections.Length / 2), 2 * heartbeatNs);
 
         // Without roles the measured election may include the clients' own delays, and says less about the timeout.
         var maxTickNs = Math.Max((c.Abilities.ReportsLeader ? 4 : 1) * heartbeatNs, electionNs / 50);
-        c.Habits = c.Habits with
+        c.Profile = c.Profile with
         {
             IsMeasured = true,
             ElectionNs = electionNs,
@@ -47,7 +47,7 @@ internal static class Calibration
         Voters.AwaitReturn(c); // Nodes were silent during the measurements.
         var listsMembers = c.All.Count(node => c.Cluster.AskMembers(node.Name) is not null) > 1;
         var doDiffer = listsMembers && MemberListCheck.FindDifference(c, c.All) is not null;
-        c.Habits = c.Habits with { AreMembersComparable = listsMembers && !doDiffer, DoMembersDiffer = doDiffer };
+        c.Profile = c.Profile with { AreMembersComparable = listsMembers && !doDiffer, DoMembersDiffer = doDiffer };
         if (c.Abilities is { ReportsLeader: true, OwnsClocks: true })
             ElectionMeasurement.MeasureStability(c);
     }
@@ -56,8 +56,8 @@ internal static class Calibration
     /// <param name="hasMeasured">Whether <see cref="Measure"/> has run on this cluster, and not on an earlier one.</param>
     public static void Finish(Conductor c, bool hasMeasured)
     {
-        c.QuorumProblem = c.Habits.MajorityProblem is { } known ? new(known, c.Habits.IsQuorumTooSmall)
-            : hasMeasured ? null : AwaitWhole(c);
+        c.QuorumProblem = c.Profile.MajorityProblem is { } known ? new(known, c.Profile.IsQuorumTooSmall)
+            : hasMeasured ? null : AwaitAllMembers(c);
         c.IsCalibrated = true;
     }
 
@@ -65,23 +65,23 @@ internal static class Calibration
     /// Waits until the leader commits with any majority, and not with less. Until then some nodes may still be joining, or have no vote.
     /// </summary>
     /// <returns>Null, or what was seen instead, as with a bug in the counting, or with a node that only stands by.</returns>
-    public static QuorumProblem? AwaitWhole(Conductor c)
+    public static QuorumProblem? AwaitAllMembers(Conductor c)
     {
-        for (var (waitedNs, pauseNs) = (0L, c.Habits.ElectionNs); ; waitedNs += pauseNs, pauseNs *= 2)
+        for (var (waitedNs, pauseNs) = (0L, c.Profile.ElectionNs); ; waitedNs += pauseNs, pauseNs *= 2)
         {
             var leader = c.Stabilize();
             Voters.NoteFirstList(c, leader);
             var (problem, doAllCount) = TryMajorities(c, leader);
-            var isOver = waitedNs > Math.Max(MaxPromotionNs, 15 * c.Habits.ElectionNs) || c.Abilities.Voters < c.All.Length;
+            var isOver = waitedNs > Math.Max(MaxPromotionNs, 15 * c.Profile.ElectionNs) || c.Abilities.Voters < c.All.Length;
             if (problem is null || doAllCount || isOver)
                 return problem is { IsTooSmall: true } && MayHaveNonVoters(c, leader) ? problem with { IsTooSmall = false } : problem;
             c.Awaited = $"a write to need exactly a majority ({problem.Text})";
-            var tickNs = Math.Max(c.Habits.TickNs, c.Habits.ElectionNs / 10);
+            var tickNs = Math.Max(c.Profile.TickNs, c.Profile.ElectionNs / 10);
             for (var ns = 0L; ns < pauseNs; ns += tickNs)
             {
                 foreach (var node in c.All)
                     c.Tick(node, tickNs);
-                c.Flow(c.All);
+                c.Deliver(c.All);
             }
         }
     }
@@ -93,11 +93,11 @@ internal static class Calibration
     /// <summary>Finds the nodes that do not stay the leader even without faults, such as witnesses and nodes of low priority.</summary>
     private static void MeasureLeadership(Conductor c)
     {
-        if (c is not { Abilities: { ReportsLeader: true, OwnsClocks: true }, Habits.IsNeverWhole: false, WasDisturbed: false })
+        if (c is not { Abilities: { ReportsLeader: true, OwnsClocks: true }, Profile.IsNeverWhole: false, WasDisturbed: false })
             return;
         var nonLeaders = c.All.Where(node => !node.HasLed && !c.TryMakeLeader(node) && !c.TryMakeLeader(node))
             .Select(node => node.Name).ToList();
-        c.Habits = c.Habits with { NonLeaders = [.. nonLeaders] };
+        c.Profile = c.Profile with { NonLeaders = [.. nonLeaders] };
     }
 
     /// <summary>Measures the times of a cluster that serves, and guesses that of an election from them.</summary>
@@ -105,8 +105,8 @@ internal static class Calibration
     private static bool MeasureSteps(Conductor c)
     {
         var measuredNs = MeasureHeartbeat(c, c.Stabilize());
-        var ns = measuredNs ?? c.Habits.TickNs;
-        c.Habits = c.Habits with { HeartbeatNs = ns, TickNs = ns, ElectionNs = Math.Max(1000 * MsNs, 6 * ns) };
+        var ns = measuredNs ?? c.Profile.TickNs;
+        c.Profile = c.Profile with { HeartbeatNs = ns, TickNs = ns, ElectionNs = Math.Max(1000 * MsNs, 6 * ns) };
         MeasureReaction(c);
         MeasureApply(c);
         return measuredNs is not null;
@@ -179,27 +179,27 @@ internal static class Calibration
     /// <summary>Finds the least time after a delivery with which a write is committed while ticks go only to the leader.</summary>
     private static void MeasureReaction(Conductor c)
     {
-        foreach (var ns in (long[])[0, c.Habits.TickNs / 4, c.Habits.TickNs, Math.Max(c.Habits.TickNs, 20 * MsNs)])
+        foreach (var ns in (long[])[0, c.Profile.TickNs / 4, c.Profile.TickNs, Math.Max(c.Profile.TickNs, 20 * MsNs)])
         {
             var leader = c.Stabilize();
             foreach (var node in c.All)
                 node.ReconnectTicks = 0;
-            c.Habits = c.Habits with { ReactionNs = ns };
+            c.Profile = c.Profile with { ReactionNs = ns };
             if (c.WriteUntilOk(leader, c.Others(leader), elections: 0.5))
                 return;
         }
 
-        c.Habits = c.Habits with { ReactionNs = 0 };
+        c.Profile = c.Profile with { ReactionNs = 0 };
     }
 
     /// <summary>Each write follows the answer to the last one at once, so it waits for a whole period of a timer.</summary>
     private static void MeasureApply(Conductor c)
     {
-        var (leader, longestNs, tickNs) = (c.Stabilize(), 0L, c.Habits.TickNs / 4);
+        var (leader, longestNs, tickNs) = (c.Stabilize(), 0L, c.Profile.TickNs / 4);
         for (var sample = 0; sample < 3; sample++)
         {
             var (applied, write, waitedNs) = (leader.Applied, c.Clients.Write(leader, UnreadKey), 0L);
-            while (!c.Exchange(leader, c.Others(leader), IsDone) && waitedNs < c.Habits.ElectionNs)
+            while (!c.Exchange(leader, c.Others(leader), IsDone) && waitedNs < c.Profile.ElectionNs)
             {
                 c.Tick(leader, tickNs);
                 waitedNs += tickNs;
@@ -211,7 +211,7 @@ internal static class Calibration
             bool IsDone() => !write.IsOpen && (applied is null || leader.Applied != applied);
         }
 
-        c.Habits = c.Habits with { ApplyNs = longestNs };
+        c.Profile = c.Profile with { ApplyNs = longestNs };
     }
 
     /// <summary>The first connection after a long time may be made at once, so the second one counts.</summary>
@@ -227,18 +227,18 @@ internal static class Calibration
             c.Drive(leader, [], () => c.Waiting(pair, pair).Length > 0, elections: 0.5);
             c.Lose(pair, pair);
             var (received, waitedNs) = (pair[1].CountFrom(leader), 0L);
-            for (; received() == 0 && waitedNs < MaxStepDownElections * c.Habits.ElectionNs; waitedNs += c.Habits.TickNs)
+            for (; received() == 0 && waitedNs < MaxStepDownElections * c.Profile.ElectionNs; waitedNs += c.Profile.TickNs)
             {
                 foreach (var node in c.All)
                     c.Tick(node);
-                c.Flow(c.All);
+                c.Deliver(c.All);
             }
 
-            c.Habits = c.Habits with { ReconnectNs = received() > 0 ? waitedNs : 0 };
+            c.Profile = c.Profile with { ReconnectNs = received() > 0 ? waitedNs : 0 };
         }
 
-        c.Flow(c.All);
-        c.Habits = c.Habits with { GreetingBytes = largest.Max(bytes => bytes()) };
+        c.Deliver(c.All);
+        c.Profile = c.Profile with { GreetingBytes = largest.Max(bytes => bytes()) };
     }
 
     /// <summary>Reads the digests right after each of some writes. They replace one value, so a count of the keys does not pass.</summary>
@@ -257,7 +257,7 @@ internal static class Calibration
         }
 
         string[] witnesses =
-            [.. c.Habits.NonLeaders.Where(node => digests.Where(e => e.Node == node).DistinctBy(e => e.Value).Count() <= 1)];
+            [.. c.Profile.NonLeaders.Where(node => digests.Where(e => e.Node == node).DistinctBy(e => e.Value).Count() <= 1)];
         digests.RemoveAll(each => witnesses.Contains(each.Node));
         var states = digests.Where(each => each.Node == leader.Name).Distinct().ToList();
         var problem =
@@ -265,7 +265,7 @@ internal static class Calibration
             : digests.GroupBy(each => each.Position).Any(same => same.DistinctBy(each => each.Value).Count() > 1)
                 ? DigestCheck.DiffersWithoutFault
             : null;
-        c.Habits = c.Habits with { HasDigests = problem is null, DigestProblem = problem, Witnesses = [.. witnesses] };
+        c.Profile = c.Profile with { HasDigests = problem is null, DigestProblem = problem, Witnesses = [.. witnesses] };
     }
 
     /// <summary>Whether a write that reaches no follower leaves the applied index alone. The length of a log may rightly go back.</summary>
@@ -275,7 +275,7 @@ internal static class Calibration
         c.Tick(leader);
         c.AwaitApplier(leader);
         var isStill = leader.Applied == applied;
-        c.Flow(c.All);
+        c.Deliver(c.All);
         c.Clients.Abandon(write);
         return isStill;
     }
@@ -286,30 +286,30 @@ internal static class Calibration
         var leader = c.Stabilize();
         var lags = c.All.Any(node => node.Applied < leader.Applied);
         var isComparable = leader.Applied is not null && c.AwaitApplied(leader.Applied, elections: 2 * LongestTimeout);
-        c.Habits = c.Habits with { AppliedLags = lags, IsAppliedComparable = isComparable };
-        c.Habits = c.Habits with { LacksApplied = c.All.All(node => node.Applied is null) };
-        c.Habits = c.Habits with { AppliedOnlyRises = isComparable && c.Abilities.ChecksApplied && AwaitsCommit(c, c.Stabilize()) };
+        c.Profile = c.Profile with { AppliedLags = lags, IsAppliedComparable = isComparable };
+        c.Profile = c.Profile with { LacksApplied = c.All.All(node => node.Applied is null) };
+        c.Profile = c.Profile with { AppliedOnlyRises = isComparable && c.Abilities.ChecksApplied && AwaitsCommit(c, c.Stabilize()) };
 
         leader = c.Stabilize();
         var (follower, term, startNs) = (c.Others(leader)[0], leader.Term, leader.TickedNs);
         c.Awaited = $"{leader} to step down";
-        while (leader.Leads && leader.TickedNs - startNs < MaxStepDownElections * c.Habits.ElectionNs)
-            c.Tick(leader, Math.Max(c.Habits.TickNs, (leader.TickedNs - startNs) / 10));
-        c.Habits = c.Habits with { StepDownNs = leader.Leads ? null : leader.TickedNs - startNs };
-        c.StatusLag.During(c.Habits.StatusLagNs, () => MeasureCandidacy(c, leader, follower, term));
+        while (leader.Leads && leader.TickedNs - startNs < MaxStepDownElections * c.Profile.ElectionNs)
+            c.Tick(leader, Math.Max(c.Profile.TickNs, (leader.TickedNs - startNs) / 10));
+        c.Profile = c.Profile with { StepDownNs = leader.Leads ? null : leader.TickedNs - startNs };
+        c.StatusLag.During(c.Profile.StatusLagNs, () => MeasureCandidacy(c, leader, follower, term));
     }
 
     private static void MeasureCandidacy(Conductor c, Member leader, Member follower, long term)
     {
         c.TimeOut(follower);
-        c.Habits = c.Habits with { HasPreVotes = c.HasTerms && follower.Term == term };
+        c.Profile = c.Profile with { HasPreVotes = c.HasTerms && follower.Term == term };
         if (!c.HasTerms || !leader.Leads || follower.Term <= term)
             return;
 
         // The leader's heartbeats stay held, because an answer to one would depose it. So it gets time only to act on the request.
         c.Release(c.Waiting([follower], [leader]));
         c.AwaitApplier(leader);
-        c.Habits = c.Habits with { LeaderIgnoresCandidates = leader.Leads && leader.Term == term };
+        c.Profile = c.Profile with { LeaderIgnoresCandidates = leader.Leads && leader.Term == term };
     }
 }
 

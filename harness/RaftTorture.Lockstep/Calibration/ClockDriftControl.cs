@@ -41,7 +41,7 @@ internal static class ClockDriftControl
     }
 
     /// <summary>Whether the clocks differ by more than the one tick that a round of ticks leaves between them.</summary>
-    private static bool IsApart(Conductor c) => c.Supervisor.ClockDriftNs > c.Habits.TickAfter(long.MaxValue) + Supervisor.MaxClockSkewNs;
+    private static bool IsApart(Conductor c) => c.Supervisor.ClockDriftNs > c.Profile.TickAfter(long.MaxValue) + Supervisor.MaxClockSkewNs;
 
     /// <param name="exited">Null if the cluster has stalled. If the control does not pass, this exit counts as a crash after all.</param>
     private static void RunControl(Conductor c, Member? exited)
@@ -49,7 +49,7 @@ internal static class ClockDriftControl
         var hasPassed = false;
         try
         {
-            c.Habits = new();
+            c.Profile = new();
             c.Cluster.Nodes.SynchronizeWallClocks();
             if (exited is not null)
                 c.Restart(exited, tail: null);
@@ -58,7 +58,7 @@ internal static class ClockDriftControl
         }
         finally
         {
-            c.Habits = new();
+            c.Profile = new();
             if (!hasPassed && exited is not null)
                 c.Cluster.ExcuseExit(exited.Name, isExcused: false);
         }

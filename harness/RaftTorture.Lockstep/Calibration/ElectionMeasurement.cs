@@ -1,4 +1,4 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep;
@@ -30,12 +30,12 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
             ? WrongTermsOf(elections)
             : "'log-line' gives only the terms of leaders: add 'until' with the group 'term'";
         var mayLag = c.Abilities is { ReportsFollowerTerms: true, OwnsClocks: true }
-            && (wrong is not null || (c.Habits.ReactionNs == 0 && !elections.Any(each => each.IsTermPrompt)));
+            && (wrong is not null || (c.Profile.ReactionNs == 0 && !elections.Any(each => each.IsTermPrompt)));
         if (mayLag && FindSlowStatus(c) is > 0 and var slowNs)
         {
             var why = $"the status lags: a deposed leader reported its old role and term for another {slowNs / 1e6:0} ms, "
-                + $"and a node can wait only {c.Habits.ElectionNs / 2e6:0} ms before it may start an election";
-            c.Habits = c.Habits with { HasTerms = false, TermProblem = why, SlowStatusNs = slowNs };
+                + $"and a node can wait only {c.Profile.ElectionNs / 2e6:0} ms before it may start an election";
+            c.Profile = c.Profile with { HasTerms = false, TermProblem = why, SlowStatusNs = slowNs };
             return;
         }
 
@@ -43,20 +43,20 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         var lagNs = wrongAfterWait is null && c.StatusLag.LongestNs > 0 ? c.StatusLag.LongestNs + c.StatusLag.StepNs : 0;
         var problem = lagNs > 0 ? $"the status lags: it showed a new role or term {c.StatusLag.LongestNs / 1e6:0} ms late"
             : wrongAfterWait ?? wrong;
-        c.Habits = c.Habits with { HasTerms = problem is null, TermProblem = problem, StatusLagNs = lagNs };
+        c.Profile = c.Profile with { HasTerms = problem is null, TermProblem = problem, StatusLagNs = lagNs };
     }
 
     /// <summary>Finds out whether leaders keep their role while nothing happens. One loss may be an effect of earlier moves.</summary>
     public static void MeasureStability(Conductor c)
     {
         if (FindLossOfRole(c) is not null && FindLossOfRole(c) is { } loss)
-            c.Habits = c.Habits with { LeaderProblem = loss };
+            c.Profile = c.Profile with { LeaderProblem = loss };
     }
 
     /// <returns>A lag of the status that is too long to wait for; 0 if none is seen.</returns>
     private static long FindSlowStatus(Conductor c) => Enumerable.Range(0, LagSamples).Select(_ => MeasureStepDownLag(c))
         .TakeWhile(ns => ns > 0)
-        .FirstOrDefault(ns => ns > c.Habits.ElectionNs / 2);
+        .FirstOrDefault(ns => ns > c.Profile.ElectionNs / 2);
 
     /// <summary>
     /// Deposes the leader, and measures for how long its status stays the same after it has heard its successor. It gets heartbeats
@@ -67,17 +67,17 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         var old = c.Stabilize();
         var term = old.Term;
         MeasureWithout(c, old);
-        if (Service.LeaderAmong(c.Others(old)) is not { } successor)
+        if (ClusterActions.LeaderAmong(c.Others(old)) is not { } successor)
             return 0;
         var heard = old.CountFrom(successor);
         c.Elapse(c.All, 4 * LongestTimeout, () => heard() > 0);
-        c.Flow(c.All);
+        c.Deliver(c.All);
         var startNs = old.ClockNs;
-        while (old.ClaimsToLead && old.Term == term && old.ClockNs - startNs < 4 * LongestTimeout * c.Habits.ElectionNs)
+        while (old.ClaimsToLead && old.Term == term && old.ClockNs - startNs < 4 * LongestTimeout * c.Profile.ElectionNs)
         {
             foreach (var node in c.All)
                 c.Tick(node, c.StatusLag.StepNs);
-            c.Flow(c.All);
+            c.Deliver(c.All);
         }
 
         return old.Term > term ? old.ClockNs - startNs : 0;
@@ -89,9 +89,9 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
     {
         try
         {
-            return WrongTermsOf(MeasureSome(c, c.Habits.ElectionNs / 2));
+            return WrongTermsOf(MeasureSome(c, c.Profile.ElectionNs / 2));
         }
-        catch (Exception stall) when (stall is NotBuiltException or FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService })
+        catch (Exception stall) when (stall is SetupFailedException or FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService })
         {
             return wrongAtOnce ?? "the status lags: no node showed a new term before time had passed";
         }
@@ -126,10 +126,10 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         var write = new ProbeWrite(c, deadline);
         var claims = rest.Where(node => node.Leads).ToArray(); // A status may name the last known leader.
         var seen = rest.ToDictionary(node => node, node => (node.Term, ClockNs: -1L));
-        var endsNs = rest.ToDictionary(node => node, node => node.ClockNs + (MaxElectionsWithWaits * c.Habits.ElectionNs));
+        var endsNs = rest.ToDictionary(node => node, node => node.ClockNs + (MaxElectionsWithWaits * c.Profile.ElectionNs));
         c.Awaited = $"{Names(rest)} to elect a leader";
         var newTermNs = c.Abilities.ReportsLeader ? null : AwaitHeartbeats(c, rest, deadline);
-        while (!(c.Abilities.ReportsLeader ? c.Flow(rest, IsElected) : write.IsOkAt(rest)))
+        while (!(c.Abilities.ReportsLeader ? c.Deliver(rest, IsElected) : write.IsOkAt(rest)))
             deadline.Tick(rest, () => $"{Names(rest)} elected no leader after {leader} was cut off", IsElected);
         var hasTerms = Successor()?.Term is { } next && next > term && rest.Count(node => node.Term == next) > c.All.Length / 2;
         var wrong = $"'term' under 'leader' is not the current term: when {Successor()} was elected after term {term}, "
@@ -141,8 +141,8 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
             foreach (var node in rest)
             {
                 // The deadline counts only its own ticks. A wait can expire an RPC, whose retry then causes the next wait.
-                NotBuiltException.Require(!c.StatusLag.IsAwaited || node.ClockNs < endsNs[node], "the waits prevent an election");
-                node.IsReportOld |= node.ClockNs != seen[node].ClockNs;
+                SetupFailedException.Require(!c.StatusLag.IsAwaited || node.ClockNs < endsNs[node], "the waits prevent an election");
+                node.IsStatusStale |= node.ClockNs != seen[node].ClockNs;
                 isPrompt |= node.Term > seen[node].Term && node.ClockNs == seen[node].ClockNs;
                 seen[node] = (node.Term, node.ClockNs);
             }
@@ -159,13 +159,13 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
     private static long? AwaitHeartbeats(Conductor c, Member[] nodes, Deadline deadline)
     {
         const int beats = 4, maxHeartbeats = 60;
-        var (heartbeatNs, talks) = (c.Habits.HeartbeatNs, new List<long>());
+        var (heartbeatNs, talks) = (c.Profile.HeartbeatNs, new List<long>());
         while (talks.Count < beats && deadline.TickedNs < maxHeartbeats * heartbeatNs)
         {
             var before = Received();
             deadline.Tick(nodes, () => $"{Names(nodes)} elected no leader");
-            c.Flow(nodes);
-            if (talks is [.., var last] && deadline.TickedNs - last > 2 * heartbeatNs + c.Habits.TickAfter(last))
+            c.Deliver(nodes);
+            if (talks is [.., var last] && deadline.TickedNs - last > 2 * heartbeatNs + c.Profile.TickAfter(last))
                 talks.Clear();
             if (Received() > before && (talks is [] || deadline.TickedNs - talks[^1] >= heartbeatNs / 2))
                 talks.Add(deadline.TickedNs);

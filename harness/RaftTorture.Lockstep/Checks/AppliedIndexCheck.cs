@@ -9,7 +9,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
     /// <summary>For each node, the highest index that it has reported, and the server process that reported it.</summary>
     private readonly Dictionary<Member, (long Index, long ServerId)> _highest = [];
 
-    private bool IsOn => c.RunsEpisodes && c.Habits.AppliedOnlyRises;
+    private bool IsOn => c.RunsEpisodes && c.Profile.AppliedOnlyRises;
 
     public void Observe(ClusterEvent clusterEvent)
     {
@@ -59,13 +59,13 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
     /// <summary>The node gets two heartbeats to finish what it does, and hears nobody.</summary>
     private string? FindDoubt(Member node, long before)
     {
-        node.IsAway = false;
+        node.IsIsolated = false;
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
-        c.Tick(node, c.Habits.HeartbeatNs);
-        c.Tick(node, c.Habits.HeartbeatNs);
+        c.Tick(node, c.Profile.HeartbeatNs);
+        c.Tick(node, c.Profile.HeartbeatNs);
         if (c.Cluster.AskRole(node.Name)?.Applied is > 0 and var applied && applied < before)
             return null;
-        c.Habits = c.Habits with { AppliedOnlyRises = false };
+        c.Profile = c.Profile with { AppliedOnlyRises = false };
         c.Checks.Waive(Waivers.AppliedDips);
         return $"the applied index in the status of {node} dips for a moment, so a real decrease cannot be detected";
     }

@@ -1,7 +1,7 @@
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a connected majority of the voters that does not accept writes.</summary>
-/// <remarks>Every <see cref="Service.TryAwaitService"/> asks that of one majority. These methods choose the majorities.</remarks>
+/// <remarks>Every <see cref="ClusterActions.TryAwaitWrite"/> asks that of one majority. These methods choose the majorities.</remarks>
 internal static class AvailabilityCheck
 {
     public static readonly CheckDefinition Definition = new("availability", "whether each majority accepts writes");
@@ -17,8 +17,8 @@ internal static class AvailabilityCheck
         Member[] followers = [.. voters.Except([leader])];
         foreach (var first in Enumerable.Range(0, followers.Length > 1 ? followers.Length : 0))
             Require(c, [leader, .. followers.Concat(followers).Skip(first).Take(voters.Length / 2)], voters, change);
-        c.Flow(voters);
-        return Service.LeaderAmong(voters) ?? leader;
+        c.Deliver(voters);
+        return ClusterActions.LeaderAmong(voters) ?? leader;
     }
 
     /// <summary>The followers must elect one of them, and accept a write. Then the old leader hears of it.</summary>
@@ -30,8 +30,8 @@ internal static class AvailabilityCheck
             Require(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, change);
         else if (before > 2)
             c.Checks.Waive(Waivers.VotersChanging);
-        c.Elapse(voters, Habits.LongestTimeout, () => voters.Count(node => node.Leads) == 1 && Service.LeaderAmong(voters) is not null);
-        return Service.LeaderAmong(voters) ?? leader;
+        c.Elapse(voters, SystemProfile.LongestTimeout, () => voters.Count(node => node.Leads) == 1 && ClusterActions.LeaderAmong(voters) is not null);
+        return ClusterActions.LeaderAmong(voters) ?? leader;
     }
 
     /// <summary>
@@ -40,23 +40,23 @@ internal static class AvailabilityCheck
     /// </summary>
     public static void RequireBesideBlockedLink(Conductor c, Member[] ends)
     {
-        var needsAll = QuorumCheck.IsOn(c) && c.Habits is { HasPreVotes: true, StepDownNs: not null, DropsVoters: false };
+        var needsAll = QuorumCheck.IsOn(c) && c.Profile is { HasPreVotes: true, StepDownNs: not null, DropsVoters: false };
         if (!needsAll)
             c.Checks.Waive(Waivers.PartialPartition);
         if (!QuorumCheck.IsOn(c))
             return;
         c.Links.AreKept = true;
-        if (c.LetGo())
-            c.Say($"All faults are healed, except on the link between {Member.Names(ends)}.");
+        if (c.HealAll())
+            c.AddToTimeline($"All faults are healed, except on the link between {Member.Names(ends)}.");
         var nodes = needsAll ? c.All : c.Others(ends.MinBy(node => (node.Leads, node.Term))!);
-        if (c.TryAwaitService(nodes) is { } leader)
-            c.Say($"Time passes for {Member.Names(nodes)}, and {leader} acknowledges a write.");
+        if (c.TryAwaitWrite(nodes) is { } leader)
+            c.AddToTimeline($"Time passes for {Member.Names(nodes)}, and {leader} acknowledges a write.");
         c.Links.AreKept = false;
     }
 
     private static void Require(Conductor c, Member[] majority, Member[] voters, OpenChange? change)
     {
-        if (!c.Habits.IsNeverWhole)
-            c.TryAwaitService(majority, voters, change);
+        if (!c.Profile.IsNeverWhole)
+            c.TryAwaitWrite(majority, voters, change);
     }
 }

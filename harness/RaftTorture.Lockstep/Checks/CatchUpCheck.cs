@@ -16,7 +16,7 @@ internal static class CatchUpCheck
         {
             // Without an applied index, a follower has caught up when the leader commits with it alone.
             foreach (var follower in c.Others(leader))
-                c.TryAwaitService([leader, follower]);
+                c.TryAwaitWrite([leader, follower]);
             c.Stabilize();
         }
     }

@@ -62,7 +62,7 @@ internal sealed class ClusterChecks
     public void Waive(Waiver waiver, string? detail = null) => Add(waiver.ToOutcome(_conductor, detail));
 
     /// <summary>Whether a check is worth its time. One warning of each kind is enough for a whole search.</summary>
-    public bool IsWanted(CheckDefinition check) => IsFatal(check) || !_conductor.Habits.Warnings.Contains(check.Id);
+    public bool IsWanted(CheckDefinition check) => IsFatal(check) || !_conductor.Profile.Warnings.Contains(check.Id);
 
     /// <summary>Reports a liveness problem under the id of its check: as a failure, or as a warning if Raft does not forbid it.</summary>
     /// <exception cref="FindingException">It is a failure.</exception>
@@ -71,8 +71,8 @@ internal sealed class ClusterChecks
         if (IsFatal(check))
             throw new FindingException(LivenessVerdict.Name, message) { Symptom = check.Id };
         Add(new TrialOutcome.Warned(check.Id, message));
-        _conductor.Habits = _conductor.Habits with { Warnings = _conductor.Habits.Warnings.Add(check.Id) };
-        _conductor.Say($"Warning: {message}.");
+        _conductor.Profile = _conductor.Profile with { Warnings = _conductor.Profile.Warnings.Add(check.Id) };
+        _conductor.AddToTimeline($"Warning: {message}.");
     }
 
     private bool IsFatal(CheckDefinition check) => !check.IsWarning || _conductor.Abilities.FailOn.Contains(check.Id);

@@ -1,9 +1,9 @@
-using static RaftTorture.Lockstep.CommandMoves;
+using static RaftTorture.Lockstep.CommandActions;
 
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a snapshot or a leadership transfer that never works again after a fault.</summary>
-/// <remarks><see cref="Fuzz.MemberChanges"/> asks the same of membership changes, while it restores the members.</remarks>
+/// <remarks><see cref="Fuzz.MembershipChanges"/> asks the same of membership changes, while it restores the members.</remarks>
 internal static class CommandCheck
 {
     public static readonly CheckDefinition Definition = new("operator-commands", "whether an operator command works again after a fault");
@@ -13,7 +13,7 @@ internal static class CommandCheck
     /// <exception cref="FindingException">It never does.</exception>
     public static void Require(Conductor c, string command, Member node)
     {
-        var waiver = c.Habits.CommandNs.GetValueOrDefault(command) is null ? Waivers.CommandUnreliable
+        var waiver = c.Profile.CommandNs.GetValueOrDefault(command) is null ? Waivers.CommandUnreliable
             : c.All.Any(each => each.Membership != Membership.Voter) ? Waivers.CommandBlocked
             : null;
         if (waiver is not null)
@@ -22,11 +22,11 @@ internal static class CommandCheck
             return;
         }
 
-        var limitNs = (long)(c.Habits.ElectionsFor(command) * c.Habits.ElectionNs);
+        var limitNs = (long)(c.Profile.ElectionsFor(command) * c.Profile.ElectionNs);
         var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = Math.Max(2 * MaxDelayNs, 6 * limitNs) };
         for (var attempt = 0; ; attempt++)
         {
-            var leader = c.AwaitService(c.All);
+            var leader = c.AwaitWrite(c.All);
             var others = c.Others(leader);
             var target = command == Commands.Snapshot || (node != leader && attempt % 2 == 0) ? node : others[attempt / 2 % others.Length];
             if (TryOnce(c, command, leader, target, limitNs, until => deadline.Tick(c.All, Failure, until)))
@@ -38,6 +38,6 @@ internal static class CommandCheck
 
         c.Checks.Complete(Definition);
         if (command == Commands.Transfer)
-            c.Say($"Leadership is transferred, and {c.AwaitService(c.All)} acknowledges a write.");
+            c.AddToTimeline($"Leadership is transferred, and {c.AwaitWrite(c.All)} acknowledges a write.");
     }
 }

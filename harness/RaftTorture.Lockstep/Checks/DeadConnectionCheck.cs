@@ -17,7 +17,7 @@ internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
     {
         if (clusterEvent is ClusterEvent.ScenarioStarted)
             _stuck = null;
-        else if (clusterEvent is ClusterEvent.HealingLinks && c.Links.AreOnlySilent && c.Habits.IsAppliedComparable)
+        else if (clusterEvent is ClusterEvent.HealingLinks && c.Links.AreOnlySilent && c.Profile.IsAppliedComparable)
             _stuck ??= c.Checks.IsWanted(Definition) ? FindStuckFollower() : null;
 
         // A follower that stays behind after the heal too has another problem, and fails the catch-up before this event.
@@ -31,9 +31,9 @@ internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
             return null;
         var (ends, waitedNs) = (c.Links.Ends, 0L);
         c.Links.AreKept = true;
-        if (c.LetGo())
-            c.Say($"All faults are healed, except on the link between {Member.Names(ends)}.");
-        for (; Behind() is not null && waitedNs < c.StallLimitNs; waitedNs += c.Habits.ElectionNs)
+        if (c.HealAll())
+            c.AddToTimeline($"All faults are healed, except on the link between {Member.Names(ends)}.");
+        for (; Behind() is not null && waitedNs < c.StallLimitNs; waitedNs += c.Profile.ElectionNs)
         {
             c.Links.FireTcpTimeouts();
 
@@ -45,7 +45,7 @@ internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
 
         c.Links.AreKept = false;
         if (waitedNs > 0)
-            c.Say($"{waitedNs / 1e9:0.0} s pass for all nodes, while the leader gets writes.");
+            c.AddToTimeline($"{waitedNs / 1e9:0.0} s pass for all nodes, while the leader gets writes.");
         return Behind() is not { } behind ? null
             : $"{behind} stayed at index {behind.Applied} of {index} for {waitedNs / 1e9:0} s while the connections between "
             + $"{Member.Names(ends)} were silent and new ones worked, and caught up only after they were closed. "

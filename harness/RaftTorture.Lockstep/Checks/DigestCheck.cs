@@ -11,10 +11,10 @@ internal static class DigestCheck
     /// <exception cref="FindingException">Two digests of one position differ.</exception>
     public static bool Compare(Conductor c)
     {
-        if (!c.Habits.HasDigests)
+        if (!c.Profile.HasDigests)
             return false;
         c.Awaited = "the digests of the nodes";
-        var witnesses = c.Habits.Witnesses;
+        var witnesses = c.Profile.Witnesses;
         var byPosition = c.Cluster.ReadDigests().Where(digest => !witnesses.Contains(digest.Node)).GroupBy(each => each.Position).ToList();
         if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is not { } differing)
             return byPosition is [var only] && only.Count() == c.All.Length - witnesses.Count;

@@ -16,17 +16,17 @@ internal sealed class DiskErrorCheck(Conductor c) : IClusterCheck
     {
         if (clusterEvent is not ClusterEvent.RestartingFailedNode(var failed, var connected) || c.QuorumProblem is not null)
             return;
-        var healthy = Array.FindAll(connected, node => node is { HasDiskFailed: false, IsBeingReplaced: false } && !c.IsHanging(node));
+        var healthy = Array.FindAll(connected, node => node is { HasDiskFailed: false, IsBeingReplaced: false } && !c.IsStalled(node));
         if (healthy.Length <= c.All.Length / 2 || c.Links.HasAny)
             return; // Other faults of this test have left no healthy majority.
         try
         {
-            if (c.TryAwaitService(connected) is { } leader)
-                c.Say($"Time passes for {Member.Names(connected)}, and {leader} acknowledges a write.");
+            if (c.TryAwaitWrite(connected) is { } leader)
+                c.AddToTimeline($"Time passes for {Member.Names(connected)}, and {leader} acknowledges a write.");
         }
         catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
         {
-            var role = c.HasEnded(failed) ? "exited" : failed.ClaimsToLead ? "kept leading" : "kept running";
+            var role = c.HasExited(failed) ? "exited" : failed.ClaimsToLead ? "kept leading" : "kept running";
             c.Checks.Report(Definition, $"{failed} {role} after its disk error, and {stall.Message}");
         }
     }

@@ -12,13 +12,13 @@ internal static class LeaderReadCheck
     /// <returns>Null, or what could not be done.</returns>
     public static string? Read(Conductor c, Member[] readers, bool areDigestsEnough)
     {
-        c.Say(readers is [var only] ? $"A client reads the keys from {only}."
+        c.AddToTimeline(readers is [var only] ? $"A client reads the keys from {only}."
             : "Each node is made the leader in turn, and a client reads the keys from it.");
         string? firstGap = null;
         foreach (var (index, node) in readers.Index())
         {
             var gap = c.TryMakeLeader(node) ? ReadKeys(c, node) : $"{node} did not become the leader";
-            if (gap is not null && c.Habits.NonLeaders.Contains(node.Name) && c.WhyUnresolved is null)
+            if (gap is not null && c.Profile.NonLeaders.Contains(node.Name) && c.WhyInconclusive is null)
                 c.Checks.Waive(Waivers.NeverLeads, node.Name);
             else if (gap is not null && areDigestsEnough && index > 0)
                 c.Checks.Waive(Waivers.NotElected);
@@ -34,7 +34,7 @@ internal static class LeaderReadCheck
     /// <summary>Checks the history of these keys now. The whole history is checked when the cluster has ended.</summary>
     public static bool HasViolation(Conductor c)
     {
-        const long maxBytes = 1L << 28, limitNs = 5000 * Habits.MsNs;
+        const long maxBytes = 1L << 28, limitNs = 5000 * SystemProfile.MsNs;
         var (keys, endNs) = (KeysOf(c).ToHashSet(), c.Cluster.ElapsedNs + limitNs);
         var history = c.Cluster.History.Where(e => e.Key is { } key && keys.Contains(key)).ToList();
         return new LinearizabilityChecker().Check(history, new(maxBytes, () => c.Cluster.ElapsedNs > endNs)).Validity == Validity.Invalid;
@@ -54,7 +54,7 @@ internal static class LeaderReadCheck
             }
 
             if (!read.IsOk)
-                return c.WhyUnresolved = $"{leader} did not answer a read of {key}{Clients.ErrorOf(read)}";
+                return c.WhyInconclusive = $"{leader} did not answer a read of {key}{Clients.ErrorOf(read)}";
         }
 
         return null;

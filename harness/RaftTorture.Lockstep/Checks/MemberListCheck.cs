@@ -8,7 +8,7 @@ internal static class MemberListCheck
     /// <exception cref="FindingException">The lists differ.</exception>
     public static void Compare(Conductor c, Member[] nodes)
     {
-        if (c.Habits.AreMembersComparable && FindDifference(c, nodes) is { } difference)
+        if (c.Profile.AreMembersComparable && FindDifference(c, nodes) is { } difference)
             throw new FindingException(RuleOutcome.Replicas, difference) { Symptom = Symptoms.Members };
     }
 
@@ -18,7 +18,7 @@ internal static class MemberListCheck
     {
         c.Awaited = "the members that the nodes list";
         var difference = Difference();
-        for (var attempt = 1; difference is not null && attempt <= 2 * Habits.LongestTimeout; attempt++, difference = Difference())
+        for (var attempt = 1; difference is not null && attempt <= 2 * SystemProfile.LongestTimeout; attempt++, difference = Difference())
             c.Elapse(nodes, elections: 1);
         return difference;
 

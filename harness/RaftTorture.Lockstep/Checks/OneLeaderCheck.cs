@@ -26,14 +26,14 @@ internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
     /// </summary>
     private string? FindDoubt(Member node, long term)
     {
-        var habits = c.Habits;
-        var (heartbeatNs, ledNs) = (Math.Min(habits.HeartbeatNs, habits.ElectionNs / 8), 0L);
-        for (; ledNs < Habits.LongestTimeout * habits.ElectionNs && node.ClaimsToLead && node.Term == term; ledNs += heartbeatNs)
+        var profile = c.Profile;
+        var (heartbeatNs, ledNs) = (Math.Min(profile.HeartbeatNs, profile.ElectionNs / 8), 0L);
+        for (; ledNs < SystemProfile.LongestTimeout * profile.ElectionNs && node.ClaimsToLead && node.Term == term; ledNs += heartbeatNs)
             c.Tick(node, heartbeatNs);
-        if (ledNs > (2 * heartbeatNs) + habits.StatusLagNs && node.Term == term)
+        if (ledNs > (2 * heartbeatNs) + profile.StatusLagNs && node.Term == term)
             return null;
         var problem = $"the role or the term in the status of {node} lags, so the leader of a term cannot be determined";
-        c.Habits = habits with { HasTerms = false, StatusLagNs = 0, TermProblem = problem };
+        c.Profile = profile with { HasTerms = false, StatusLagNs = 0, TermProblem = problem };
         c.Checks.Waive(Waivers.RoleLags);
         return problem;
     }

@@ -28,7 +28,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
     {
         { IsTooSmall: true } => c.RunsEpisodes || c.All.Length % 2 == 1,
         null => c.RunsEpisodes,
-        _ => c.RunsEpisodes && !c.Habits.IsNeverWhole && c.All.All(node => node.BeganAsVoter),
+        _ => c.RunsEpisodes && !c.Profile.IsNeverWhole && c.All.All(node => node.BeganAsVoter),
     };
 
     public void Observe(ClusterEvent clusterEvent)
@@ -83,7 +83,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
         _terms[node] = (report.Term, node.ClockNs, lowerNs);
         if (!isNewLeader || lowerNs is null)
             return;
-        var voters = Senders(node, heard => heard.ClockNs >= lowerNs - (c.Habits.ElectionNs / 2));
+        var voters = Senders(node, heard => heard.ClockNs >= lowerNs - (c.Profile.ElectionNs / 2));
         if (MayBeMajority(node, 1 + voters.Length))
             return;
         var message = $"{node} leads term {report.Term} without a majority: since it reported a lower term, "
@@ -106,7 +106,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
             return true;
 
         // A system may drop silent voters. The node is then at most one such change ahead of the others, whose lists say how far that is.
-        if (!c.All.Any(each => each.WasSilent || each.MayBeDropped) || !c.Others(node).Any(IsAllowedBy))
+        if (!c.All.Any(each => each.WasUnreachable || each.MayBeDropped) || !c.Others(node).Any(IsAllowedBy))
             return false;
         c.Checks.Waive(Waivers.QuorumShrank);
         return true;

@@ -13,20 +13,20 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         new("named-successor", "whether a transfer that reports success has its successor lead") { Create = c => new TransferCheck(c) };
 
     private Transfer? _open, _lost;
-    private bool _isCalm;
+    private bool _isFaultFree;
 
     /// <summary>The longest delay that does not count as a fault.</summary>
-    public static long MaxDelayNs(Conductor c) => c.Habits.ElectionNs / 4;
+    public static long MaxDelayNs(Conductor c) => c.Profile.ElectionNs / 4;
 
     public void Observe(ClusterEvent clusterEvent)
     {
         switch (clusterEvent)
         {
             case ClusterEvent.ActivityStarted:
-                (_open, _lost, _isCalm) = (null, null, c.Habits.HasTerms && c.Abilities.ChecksSuccessor);
+                (_open, _lost, _isFaultFree) = (null, null, c.Profile.HasTerms && c.Abilities.ChecksSuccessor);
                 break;
             case ClusterEvent.Disrupted or ClusterEvent.NodeStopping:
-            case ClusterEvent.TimePassed when (_isCalm || _open is not null) && IsDelayed():
+            case ClusterEvent.TimePassed when (_isFaultFree || _open is not null) && IsDelayed():
                 NoteFault();
                 break;
             case ClusterEvent.CommandSent(var command, var node, var member):
@@ -48,7 +48,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         }
     }
 
-    private void NoteFault() => (_open, _isCalm) = (null, false);
+    private void NoteFault() => (_open, _isFaultFree) = (null, false);
 
     /// <summary>Whether a message has waited for long, or a node is away or waits for its disk.</summary>
     private bool IsDelayed() => c.Cluster.Nodes.Held.Any(burst => burst.WaitedNs > MaxDelayNs(c))
@@ -56,11 +56,11 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
 
     private void NoteCommand(Request command, Member node, Member member)
     {
-        var isJudged = _isCalm && command.Operation.F == Commands.Transfer && node.Leads;
+        var isChecked = _isFaultFree && command.Operation.F == Commands.Transfer && node.Leads;
         NoteFault();
-        if (isJudged && command.IsOk)
+        if (isChecked && command.IsOk)
             c.Checks.Waive(Waivers.TransferIsAsync);
-        else if (isJudged)
+        else if (isChecked)
             _open = new(command, node, member, node.Term);
     }
 
@@ -83,7 +83,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
     private void AwaitEnd()
     {
         if (_open is not null)
-            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer) + Habits.LongestTimeout, () => _open is null);
+            c.Elapse(c.All, c.Profile.ElectionsFor(Commands.Transfer) + SystemProfile.LongestTimeout, () => _open is null);
         _lost ??= UnlessRefused(_open);
         NoteFault();
     }
@@ -94,7 +94,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
     {
         if (_lost is not { Command.IsOk: true } lost)
             return;
-        if (!CommandMoves.ChoosesSuccessor(c))
+        if (!CommandActions.ChoosesSuccessor(c))
         {
             c.Checks.Waive(Waivers.SuccessorIgnored);
             return;

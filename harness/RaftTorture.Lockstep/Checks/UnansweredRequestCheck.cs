@@ -21,7 +21,7 @@ internal sealed class UnansweredRequestCheck(Conductor c) : IClusterCheck
         if (requests is [])
             return;
         c.Awaited = "the answers to open requests";
-        c.Elapse(c.All, (double)c.StallLimitNs / c.Habits.ElectionNs, () => !requests.Exists(request => request.IsOpen));
+        c.Elapse(c.All, (double)c.StallLimitNs / c.Profile.ElectionNs, () => !requests.Exists(request => request.IsOpen));
         if (requests.Find(request => request.IsOpen) is { Operation: var operation } open)
         {
             c.Checks.Report(Definition, $"a {operation.F} of {operation.Key} at {open.Node} was still unanswered "

@@ -14,8 +14,8 @@ internal static class Waivers
     public static readonly Waiver
         NoTerms = Add(new("no-terms", OneLeaderCheck.Definition, "the nodes report no term")
         {
-            Applies = c => !c.Habits.HasTerms && !c.StatusLag.WasAwaited,
-            Explain = c => c.Abilities.ChecksOneLeader ? c.Habits.TermProblem : "'one-leader' is off",
+            Applies = c => !c.Profile.HasTerms && !c.StatusLag.WasAwaited,
+            Explain = c => c.Abilities.ChecksOneLeader ? c.Profile.TermProblem : "'one-leader' is off",
             Question = "whether a term has two leaders, and whether elections and leadership transfers end as they should",
         }),
         RoleLags = Add(new("role-lags", OneLeaderCheck.Definition, "two nodes reported leading one term, but only for a moment")
@@ -36,7 +36,7 @@ internal static class Waivers
 
         AppliedMayFall = Add(new("applied-may-fall", AppliedIndexCheck.Definition, "it rises before a commit, or 'rising-applied' is off")
         {
-            Applies = c => c.RunsEpisodes && c.Habits is { IsAppliedComparable: true, AppliedOnlyRises: false },
+            Applies = c => c.RunsEpisodes && c.Profile is { IsAppliedComparable: true, AppliedOnlyRises: false },
         }),
         AppliedDips = Add(new("applied-dips", AppliedIndexCheck.Definition, "it went back, but only for a moment") { Abandons = true }),
         AppliedReset = Add(new("applied-reset", AppliedIndexCheck.Definition,
@@ -76,31 +76,31 @@ internal static class Waivers
         NoAppliedIndex = Add(new("no-applied-index", CatchUpCheck.Definition,
             "the followers report no applied index that reaches the leader's")
         {
-            Applies = c => !c.Habits.IsAppliedComparable,
+            Applies = c => !c.Profile.IsAppliedComparable,
         }),
 
         DigestConstant = Add(new("digest-constant", DigestCheck.Definition, "it does not change with each write")
         {
-            Applies = c => c.Habits.DigestProblem is not (null or DigestCheck.DiffersWithoutFault),
+            Applies = c => c.Profile.DigestProblem is not (null or DigestCheck.DiffersWithoutFault),
         }),
         DigestsDiffer = Add(new("digests-differ", DigestCheck.Definition, DigestCheck.DiffersWithoutFault)
         {
-            Applies = c => c.Habits.DigestProblem is DigestCheck.DiffersWithoutFault,
+            Applies = c => c.Profile.DigestProblem is DigestCheck.DiffersWithoutFault,
             Abandons = true,
         }),
         WitnessDigest = Add(new("witness-digest", DigestCheck.Definition, "it never leads and its digest never changes")
         {
-            Applies = c => c.Habits.HasDigests && !c.Habits.Witnesses.IsEmpty,
+            Applies = c => c.Profile.HasDigests && !c.Profile.Witnesses.IsEmpty,
             Question = "the state of a witness",
         }),
 
         NoMemberLists = Add(new("no-member-lists", MemberListCheck.Definition, "at most one node lists them")
         {
-            Applies = c => c.Habits is { AreMembersComparable: false, DoMembersDiffer: false },
+            Applies = c => c.Profile is { AreMembersComparable: false, DoMembersDiffer: false },
         }),
         MemberListsDiffer = Add(new("member-lists-differ", MemberListCheck.Definition, "the lists differ without any fault")
         {
-            Applies = c => c.Habits.DoMembersDiffer,
+            Applies = c => c.Profile.DoMembersDiffer,
             Abandons = true,
         }),
         ChangeMayBeUndone = Add(new("change-may-be-undone", MemberListCheck.Definition, "a correct system may have undone it")

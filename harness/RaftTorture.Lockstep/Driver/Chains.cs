@@ -34,7 +34,7 @@ internal sealed class Chains(Conductor c)
     /// <param name="bytes">The size of each value; 0 for a short one.</param>
     /// <param name="elections">How long the leader may take for some of them.</param>
     /// <returns>Whether it has.</returns>
-    public bool TryExtend(Member leader, Member[] followers, int count, int bytes = 0, double elections = Habits.LongestTimeout)
+    public bool TryExtend(Member leader, Member[] followers, int count, int bytes = 0, double elections = SystemProfile.LongestTimeout)
     {
         var (width, rounds) = (Math.Min(count, Count), Math.Clamp(c.Abilities.MaxOpenRequests / (Count + 1), 1, MaxRounds));
         for (var (done, failures) = (0, 0); done < count;)
@@ -59,8 +59,8 @@ internal sealed class Chains(Conductor c)
     }
 
     /// <inheritdoc cref="TryExtend"/>
-    /// <exception cref="NotBuiltException">The leader does not commit them.</exception>
-    public void Extend(Member leader, Member[] followers, int count, int bytes = 0) => NotBuiltException.Require(
+    /// <exception cref="SetupFailedException">The leader does not commit them.</exception>
+    public void Extend(Member leader, Member[] followers, int count, int bytes = 0) => SetupFailedException.Require(
         TryExtend(leader, followers, count, bytes), $"{leader} did not commit {count} writes with {Member.Names(followers)}");
 
     /// <summary>Sends a link of the first so many chains, and does not wait for the answers.</summary>

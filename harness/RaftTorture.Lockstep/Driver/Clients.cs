@@ -38,10 +38,10 @@ internal sealed class Clients(Conductor conductor, long seed)
     public List<string> Keys { get; } = [];
 
     /// <summary>The size of a value by which a burst with its entry also differs from the greeting on a new connection.</summary>
-    public int MarkedBytes => Math.Max(LargeBytes, 2 * conductor.Habits.GreetingBytes);
+    public int MarkedBytes => Math.Max(LargeBytes, 2 * conductor.Profile.GreetingBytes);
 
     /// <summary>Whether the system takes such values.</summary>
-    public bool CanMarkEntries => WireBytes(1, MarkedBytes) > conductor.Habits.GreetingBytes;
+    public bool CanMarkEntries => WireBytes(1, MarkedBytes) > conductor.Profile.GreetingBytes;
 
     private ILockstepCluster Cluster => conductor.Cluster;
 
@@ -70,10 +70,10 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>The least size of these values in a message. Compression leaves more than that of random letters.</summary>
     public long WireBytes(int count, int bytes) => 7L * count * ValueBytes(bytes) / 10;
 
-    public string NewKey(bool isAudited)
+    public string NewKey(bool isReadBack)
     {
         var key = $"k{Writes + 1}";
-        if (isAudited)
+        if (isReadBack)
             Keys.Add(key);
         return key;
     }
@@ -104,7 +104,7 @@ internal sealed class Clients(Conductor conductor, long seed)
     public Request Operate(Member node, string command, Member member)
     {
         var operation = new Operation(command, member.Name, Value.Absent);
-        node.IsReportOld = true;
+        node.IsStatusStale = true;
         var request = LastCommand = Open(node, [operation], () => [Cluster.Operate(node.Name, operation)])[0];
         conductor.Checks.Publish(new ClusterEvent.CommandSent(request, node, member));
         return request;

@@ -7,7 +7,7 @@ namespace RaftTorture.Lockstep;
 /// Moves a cluster one step at a time. Nothing is delivered and no time passes unless a move says so. It knows sizes, roles and the
 /// clients' answers, but never what a message means. It judges nothing, and publishes what happens to the <see cref="Checks"/>.
 /// </summary>
-/// <remarks>The larger moves are <see cref="ElectionMoves"/>, <see cref="WriteMoves"/>, <see cref="Service"/>.</remarks>
+/// <remarks>The larger moves are <see cref="ElectionActions"/>, <see cref="WriteActions"/>, <see cref="ClusterActions"/>.</remarks>
 internal sealed class Conductor
 {
     /// <summary>How many ticks a node gets to make a new connection, while time is meant to pass only for another one.</summary>
@@ -22,12 +22,12 @@ internal sealed class Conductor
     private readonly List<Burst> _halfOpen = [];
 
     private readonly List<Burst> _trickling = [];
-    private readonly List<Member> _hanging = [];
+    private readonly List<Member> _stalled = [];
     private bool _hasLostConnection, _hasReconnected;
 
-    public Conductor(ILockstepCluster cluster, Plan plan, Habits habits)
+    public Conductor(ILockstepCluster cluster, Plan plan, SystemProfile profile)
     {
-        (Cluster, Habits, LivenessNs) = (cluster, habits, (long)(plan.LivenessSeconds * 1e9));
+        (Cluster, Profile, LivenessNs) = (cluster, profile, (long)(plan.LivenessSeconds * 1e9));
         All = [.. plan.Nodes.Select(name => new Member(name, AskRole))];
         Clients = new Clients(this, plan.Seed);
         (Chains, StatusLag) = (new Chains(this), new StatusLag(this));
@@ -50,10 +50,10 @@ internal sealed class Conductor
 
     public StatusLag StatusLag { get; }
 
-    public Habits Habits { get; set; }
+    public SystemProfile Profile { get; set; }
 
     /// <summary>Whether the terms that nodes report now are current.</summary>
-    public bool HasTerms => Habits.HasTerms || (StatusLag.IsAwaited && Habits.StatusLagNs > 0);
+    public bool HasTerms => Profile.HasTerms || (StatusLag.IsAwaited && Profile.StatusLagNs > 0);
 
     /// <summary>Whether the next sentence of the story tells the fault, or the test of the rule.</summary>
     public bool IsAtDecisiveStep { get; set; }
@@ -68,7 +68,7 @@ internal sealed class Conductor
     public int EarlierWrites { get; private set; }
 
     /// <summary>
-    /// Whether it runs episodes. They leave things unfinished, so a long wait for service ends with <see cref="LetGo"/>. And they are many,
+    /// Whether it runs episodes. They leave things unfinished, so a long wait for service ends with <see cref="HealAll"/>. And they are many,
     /// so bursts that nobody watches are delivered together.
     /// </summary>
     public bool RunsEpisodes { get; set; }
@@ -86,12 +86,12 @@ internal sealed class Conductor
     public bool WasDisturbed { get; set; }
 
     /// <summary>Whether the cluster is still being set up, so that nobody may ask its nodes anything.</summary>
-    public bool IsFounding { get; set; }
+    public bool IsBootstrapping { get; set; }
 
     public bool HasBegunScenario { get; private set; }
 
     /// <summary>Why nobody knows whether the cluster is right, although nothing has failed; null if there is no such doubt.</summary>
-    public string? WhyUnresolved { get; set; }
+    public string? WhyInconclusive { get; set; }
 
     public LockstepAbilities Abilities => Cluster.Abilities;
 
@@ -99,7 +99,7 @@ internal sealed class Conductor
     public long LivenessNs { get; }
 
     /// <summary>The same on the nodes' clocks, for a system whose election timeout may be long.</summary>
-    public long StallLimitNs => Math.Max(LivenessNs, 15 * Habits.ElectionNs);
+    public long StallLimitNs => Math.Max(LivenessNs, 15 * Profile.ElectionNs);
 
     /// <summary>What the current move waits for, as in "n2 to win an election".</summary>
     public string Awaited { get; set; } = "the cluster to start";
@@ -108,7 +108,7 @@ internal sealed class Conductor
     public bool NeverReconnected => _hasLostConnection && !_hasReconnected;
 
     /// <summary>Whether a restart loses what was not flushed.</summary>
-    public bool CutsPower => Abilities.WhyNoPowerCut is null && !Habits.FailsAfterPowerCut && WorstCrash >= CrashLimit.PowerCut;
+    public bool CutsPower => Abilities.WhyNoPowerCut is null && !Profile.FailsAfterPowerCut && WorstCrash >= CrashLimit.PowerCut;
 
     public CrashLimit WorstCrash { get; set; } = CrashLimit.Any;
 
@@ -124,7 +124,7 @@ internal sealed class Conductor
     public Member[] Others(params Member[] nodes) => [.. All.Except(nodes).Where(node => !node.IsWiped)];
 
     /// <summary>The other nodes. Those that never lead come last, so that they get the roles which need no election.</summary>
-    public Member[] FollowersOf(Member leader) => [.. Others(leader).OrderBy(node => Habits.NonLeaders.Contains(node.Name))];
+    public Member[] FollowersOf(Member leader) => [.. Others(leader).OrderBy(node => Profile.NonLeaders.Contains(node.Name))];
 
     /// <summary>The first node that was seen to lead a term; null for none.</summary>
     public Member? LeaderOf(long term) => _leaders.GetValueOrDefault(term);
@@ -132,7 +132,7 @@ internal sealed class Conductor
     public Member Named(string name) => All.First(node => node.Name == name);
 
     /// <summary>Adds a sentence about the moves since the last one to the story.</summary>
-    public void Say(string sentence)
+    public void AddToTimeline(string sentence)
     {
         Cluster.Record(new LockstepMove(MoveKind.Sentence) { Text = sentence, IsDecisive = IsAtDecisiveStep });
         IsAtDecisiveStep = false;
@@ -155,8 +155,8 @@ internal sealed class Conductor
     public Burst[] Waiting(Member[] senders, Member[] receivers) =>
     [
         .. Held.Where(burst => !IsParked(burst) && !Links.Blocks(burst))
-            .Where(burst => senders.Any(node => node.Name == burst.From && !node.IsAway))
-            .Where(burst => receivers.Any(node => node.Name == burst.To && !node.IsAway)),
+            .Where(burst => senders.Any(node => node.Name == burst.From && !node.IsIsolated))
+            .Where(burst => receivers.Any(node => node.Name == burst.To && !node.IsIsolated)),
     ];
 
     /// <param name="ns">Null for one tick.</param>
@@ -169,11 +169,11 @@ internal sealed class Conductor
         // A byte now and then keeps a timeout of the receiver's socket from ending the connection.
         foreach (var burst in _trickling.Where(burst => burst.To == node.Name && burst.Bytes > 1 && Held.Contains(burst)))
             Release(burst, 1);
-        PassTime(node, ns ?? Habits.TickNs, MoveKind.Tick);
-        var sent = Step(() => Supervisor.Tick(node, ns ?? Habits.TickNs));
-        node.IsReportOld |= node.LastReport.Leads || Habits.ApplyNs > 0 || Habits.StatusLagNs > 0 || Habits.SlowStatusNs > 0;
-        node.IsReportOld |= All.All(peer => peer == node || peer.WasReplaced); // The only voter elects itself without a message.
-        if (!node.LastReport.Leads && sent.Any(burst => burst.From == node.Name && burst.HasMessage))
+        PassTime(node, ns ?? Profile.TickNs, MoveKind.Tick);
+        var sent = Step(() => Supervisor.Tick(node, ns ?? Profile.TickNs));
+        node.IsStatusStale |= node.LastStatus.Leads || Profile.ApplyNs > 0 || Profile.StatusLagNs > 0 || Profile.SlowStatusNs > 0;
+        node.IsStatusStale |= All.All(peer => peer == node || peer.WasReplaced); // The only voter elects itself without a message.
+        if (!node.LastStatus.Leads && sent.Any(burst => burst.From == node.Name && burst.HasMessage))
             StatusLag.NoteEvent(node);
         return [.. sent.Where(burst => burst.From == node.Name && burst.HasMessage)];
     }
@@ -181,7 +181,7 @@ internal sealed class Conductor
     /// <summary>Moves a node's clock as a pause would: its timers fire only after it has taken the next input.</summary>
     public void Jump(Member node, long ns)
     {
-        NotBuiltException.Need(Abilities.OwnsClocks, "a pause, but this machine cannot control the nodes' clocks");
+        SetupFailedException.RequirePrerequisite(Abilities.OwnsClocks, "a pause, but this machine cannot control the nodes' clocks");
         PassTime(node, ns, MoveKind.Jump);
         Cluster.Nodes.Jump(node.Name, ns);
     }
@@ -204,7 +204,7 @@ internal sealed class Conductor
                 Watcher.BeforeDelivery(burst);
             if (Watcher is not null && !IsFree(burst))
                 continue;
-            if (Habits.ReactionNs > 0 && burst.Bytes > 0)
+            if (Profile.ReactionNs > 0 && burst.Bytes > 0)
                 receivers.Add(burst.To);
             ReleaseWithRest(burst);
         }
@@ -213,7 +213,7 @@ internal sealed class Conductor
         {
             if (until?.Invoke() is true)
                 return true;
-            Tick(Named(receiver), Habits.ReactionNs);
+            Tick(Named(receiver), Profile.ReactionNs);
         }
 
         return until?.Invoke() is true;
@@ -227,7 +227,7 @@ internal sealed class Conductor
             return 0;
         var (receiver, before, hasArrived) = (Named(burst.To), burst.Bytes, false);
         receiver.CausalNs = Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0);
-        receiver.IsReportOld = true;
+        receiver.IsStatusStale = true;
         Record(MoveKind.Release, burst, Math.Min(bytes, before));
         Checks.Publish(new ClusterEvent.Delivered(burst));
         Step(() => hasArrived = Cluster.Nodes.Release(burst, bytes));
@@ -299,8 +299,8 @@ internal sealed class Conductor
                 arrived.Add(burst);
         }
 
-        foreach (var receiver in arrived.Select(burst => burst.To).Distinct().Where(_ => Habits.ReactionNs > 0))
-            Tick(Named(receiver), Habits.ReactionNs);
+        foreach (var receiver in arrived.Select(burst => burst.To).Distinct().Where(_ => Profile.ReactionNs > 0))
+            Tick(Named(receiver), Profile.ReactionNs);
         return [.. arrived];
     }
 
@@ -317,28 +317,28 @@ internal sealed class Conductor
         _halfOpen.Clear();
     }
 
-    /// <summary>Makes a node's calls of fsync wait until <see cref="AllowFlushes"/>, or until it restarts.</summary>
+    /// <summary>Makes a node's calls of fsync wait until <see cref="ResumeFsyncs"/>, or until it restarts.</summary>
     /// <param name="hold">Which calls wait.</param>
-    public void HoldFlushes(Member node, DiskHold hold = DiskHold.Flushes)
+    public void StallFsyncs(Member node, DiskHold hold = DiskHold.Flushes)
     {
-        NotBuiltException.Need(Abilities.OwnsClocks, "a stalled fsync, but this machine cannot trace the nodes");
+        SetupFailedException.RequirePrerequisite(Abilities.OwnsClocks, "a stalled fsync, but this machine cannot trace the nodes");
         Cluster.Record(new LockstepMove(MoveKind.HoldFlushes, node.Name));
-        _hanging.Add(node);
+        _stalled.Add(node);
         Step(() => Cluster.Nodes.HoldDisk(node.Name, hold));
     }
 
-    /// <summary>Whether <see cref="HoldFlushes"/> is in effect.</summary>
-    public bool IsHanging(Member node) => _hanging.Contains(node);
+    /// <summary>Whether <see cref="StallFsyncs"/> is in effect.</summary>
+    public bool IsStalled(Member node) => _stalled.Contains(node);
 
     /// <summary>Lets the flushes of all nodes go on.</summary>
-    public void AllowFlushes()
+    public void ResumeFsyncs()
     {
-        while (_hanging is [var node, ..])
+        while (_stalled is [var node, ..])
         {
-            StopHanging(node);
+            EndStall(node);
             Cluster.Record(new LockstepMove(MoveKind.AllowFlushes, node.Name));
             Step(() => Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
-            node.IsReportOld = true;
+            node.IsStatusStale = true;
         }
 
         Supervisor.RestartExited();
@@ -346,15 +346,15 @@ internal sealed class Conductor
 
     /// <summary>Connects the nodes that are away, and lets go of all flushes and bursts that are held back.</summary>
     /// <returns>Whether there were any.</returns>
-    public bool LetGo()
+    public bool HealAll()
     {
-        var away = Array.FindAll(All, node => node.IsAway);
-        var wasHeld = away.Length + _hanging.Count + _parked.Count + _halfOpen.Count > 0;
-        foreach (var node in away)
-            node.IsAway = false;
-        Lose([.. Waiting(away, All).Union(Waiting(All, away))]);
+        var isolated = Array.FindAll(All, node => node.IsIsolated);
+        var wasHeld = isolated.Length + _stalled.Count + _parked.Count + _halfOpen.Count > 0;
+        foreach (var node in isolated)
+            node.IsIsolated = false;
+        Lose([.. Waiting(isolated, All).Union(Waiting(All, isolated))]);
         wasHeld |= Supervisor.RestartExited();
-        AllowFlushes();
+        ResumeFsyncs();
         Unpark();
         CloseHalfOpen();
         return Links.Heal() || wasHeld;
@@ -362,13 +362,13 @@ internal sealed class Conductor
 
     /// <summary>Restarts a node. What it has sent is still on its way.</summary>
     /// <param name="tail">What the power cut leaves; null for a kill. A kill also stands in if no power cut is possible.</param>
-    /// <param name="talkers">The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.</param>
+    /// <param name="activeNodes">The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.</param>
     /// <exception cref="RestartFailedException">It does not start again.</exception>
-    public NodeStop Restart(Member node, PowerTail? tail = PowerTail.Lost, params Member[] talkers)
+    public NodeStop Restart(Member node, PowerTail? tail = PowerTail.Lost, params Member[] activeNodes)
     {
         var (stop, how) = End(node, tail);
-        var failure = stop.Failure ?? Cluster.Start(node.Name, () => TickWhileStarting(node, talkers), watch: null);
-        Say($"{node} {how} and {(failure is null ? "restarts" : "fails to restart")}.{stop.SentenceOfLosses}");
+        var failure = stop.Failure ?? Cluster.Start(node.Name, () => TickWhileStarting(node, activeNodes), watch: null);
+        AddToTimeline($"{node} {how} and {(failure is null ? "restarts" : "fails to restart")}.{stop.SentenceOfLosses}");
         RequireStarted(node, failure);
         return stop;
     }
@@ -377,7 +377,7 @@ internal sealed class Conductor
     public NodeStop Stop(Member node, PowerTail? tail)
     {
         var (stop, how) = End(node, tail);
-        Say($"{node} {how}.{stop.SentenceOfLosses}");
+        AddToTimeline($"{node} {how}.{stop.SentenceOfLosses}");
         return stop.Failure is null ? stop : throw new RestartFailedException(stop.Failure);
     }
 
@@ -386,7 +386,7 @@ internal sealed class Conductor
     {
         var failure = Cluster.Start(node.Name, () => TickWhileStarting(node, []), watch);
         if (failure is not null)
-            Say($"{node} fails to restart.");
+            AddToTimeline($"{node} fails to restart.");
         RequireStarted(node, failure);
     }
 
@@ -396,13 +396,13 @@ internal sealed class Conductor
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "loses its disk" });
         Cluster.Wipe(node.Name);
         Links.Forget(node);
-        (node.LastReport, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
-        (node.IsWiped, node.IsAway) = (true, false);
+        (node.LastStatus, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
+        (node.IsWiped, node.IsIsolated) = (true, false);
         Supervisor.Forget(node);
-        StopHanging(node);
+        EndStall(node);
         Step(() => Cluster.Nodes.Tick(node.Name, 0));
         Lose([.. Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
-        Say($"{node} is shut down, and its disk is wiped.");
+        AddToTimeline($"{node} is shut down, and its disk is wiped.");
     }
 
     /// <summary>Starts a wiped node as a new member.</summary>
@@ -415,7 +415,7 @@ internal sealed class Conductor
             return $"{node} did not start as a new member: {failure}";
         (node.IsWiped, node.IsLeaving, node.HasJoined) = (false, false, true);
         Started(node);
-        Say($"{node} starts as a new member.");
+        AddToTimeline($"{node} starts as a new member.");
         return null;
     }
 
@@ -438,7 +438,7 @@ internal sealed class Conductor
         foreach (var burst in sent)
         {
             var sender = Named(burst.From);
-            (burst.SentAtNs, sender.IsReportOld) = (sender.CausalNs, true);
+            (burst.SentAtNs, sender.IsStatusStale) = (sender.CausalNs, true);
             _hasReconnected |= _hasLostConnection && burst.IsOpening;
             Links.NoteSent(burst);
         }
@@ -483,7 +483,7 @@ internal sealed class Conductor
         foreach (var burst in bursts)
         {
             var receiver = Named(burst.To);
-            (receiver.CausalNs, receiver.IsReportOld) = (Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0), true);
+            (receiver.CausalNs, receiver.IsStatusStale) = (Math.Max(receiver.CausalNs, burst.SentAtNs ?? 0), true);
             Record(MoveKind.Release, burst, burst.Bytes);
             Checks.Publish(new ClusterEvent.Delivered(burst));
         }
@@ -492,14 +492,14 @@ internal sealed class Conductor
         Step(() => arrived = Cluster.Nodes.ReleaseAll(bursts));
         foreach (var burst in arrived.Where(burst => !burst.IsControl))
             Named(burst.To).CountReceived(burst.From, bytes[burst]);
-        foreach (var receiver in bursts.Where(burst => Habits.ReactionNs > 0 && bytes[burst] > 0).Select(burst => burst.To).Distinct())
-            Tick(Named(receiver), Habits.ReactionNs);
+        foreach (var receiver in bursts.Where(burst => Profile.ReactionNs > 0 && bytes[burst] > 0).Select(burst => burst.To).Distinct())
+            Tick(Named(receiver), Profile.ReactionNs);
     }
 
-    private void StopHanging(Member node)
+    private void EndStall(Member node)
     {
-        if (_hanging.RemoveAll(each => each == node) > 0 && Cluster.Nodes.HeldDiskCall(node.Name) is not null)
-            node.HungCalls++;
+        if (_stalled.RemoveAll(each => each == node) > 0 && Cluster.Nodes.HeldDiskCall(node.Name) is not null)
+            node.StalledCalls++;
     }
 
     private bool IsParked(Burst burst) => _parked.Contains((burst.Connection, burst.From));
@@ -516,10 +516,10 @@ internal sealed class Conductor
         var how = HasCutPower ? "loses power" : Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
         Awaited = $"{node} to restart";
         Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
-        (node.LastReport, node.HasDiskFailed) = (node.LastReport with { Leads = false }, false);
-        StopHanging(node);
-        foreach (var leader in All.Where(each => each.LastReport.Leads))
-            leader.Miss(node.Name); // It may wait for a while before it connects again.
+        (node.LastStatus, node.HasDiskFailed) = (node.LastStatus with { Leads = false }, false);
+        EndStall(node);
+        foreach (var leader in All.Where(each => each.LastStatus.Leads))
+            leader.LoseContact(node.Name); // It may wait for a while before it connects again.
         return (Cluster.Stop(node.Name, HasCutPower ? tail : null), how);
     }
 
@@ -530,13 +530,13 @@ internal sealed class Conductor
         Started(node);
     }
 
-    private void TickWhileStarting(Member node, Member[] talkers)
+    private void TickWhileStarting(Member node, Member[] activeNodes)
     {
-        PassTime(node, Habits.TickNs, MoveKind.Tick);
-        Cluster.Nodes.Tick(node.Name, Habits.TickNs);
-        foreach (var talker in talkers.Where(talker => talker != node))
-            Tick(talker);
-        this.Flow(talkers);
+        PassTime(node, Profile.TickNs, MoveKind.Tick);
+        Cluster.Nodes.Tick(node.Name, Profile.TickNs);
+        foreach (var peer in activeNodes.Where(peer => peer != node))
+            Tick(peer);
+        this.Deliver(activeNodes);
     }
 
     /// <summary>Waits once more for a node that runs and is not ready, with time and traffic for all: it may only need its peers.</summary>
@@ -544,13 +544,13 @@ internal sealed class Conductor
     {
         if (node.IsLeaving || !Cluster.IsStarting(node.Name))
             return false;
-        (Watcher, WhyUnresolved) = (null, failure);
+        (Watcher, WhyInconclusive) = (null, failure);
         foreach (var each in Others())
             Step(() => Cluster.Nodes.HoldDisk(each.Name, DiskHold.None));
-        LetGo();
+        HealAll();
         var isReady = Cluster.AwaitStart(node.Name, () => TickWhileStarting(node, All));
-        Say($"All traffic is delivered, and time passes for all nodes. {node} {(isReady ? "becomes" : "is still not")} ready.");
-        WhyUnresolved = isReady ? null : failure;
+        AddToTimeline($"All traffic is delivered, and time passes for all nodes. {node} {(isReady ? "becomes" : "is still not")} ready.");
+        WhyInconclusive = isReady ? null : failure;
         return !isReady && Cluster.IsStarting(node.Name);
     }
 
@@ -576,7 +576,7 @@ internal sealed class Conductor
     private void Cut(Burst burst, Member node)
     {
         node.ReconnectTicks = ReconnectTicks;
-        node.Miss(burst.PeerOf(node.Name));
+        node.LoseContact(burst.PeerOf(node.Name));
         Checks.Publish(new ClusterEvent.Disrupted());
         _hasLostConnection |= !burst.IsDatagram;
         Step(() => Cluster.Nodes.Cut(burst.Connection, node.Name));
@@ -597,15 +597,15 @@ internal sealed class Conductor
     {
         foreach (var burst in Held.Where(burst => burst.From == node.Name || burst.To == node.Name))
         {
-            node.Miss(burst.PeerOf(node.Name));
+            node.LoseContact(burst.PeerOf(node.Name));
             burst.WaitedNs += ns;
         }
 
         foreach (var peer in All.Where(peer => peer != node))
         {
             if (Cluster.Nodes.HeldDiskCall(peer.Name) is not null)
-                node.Miss(peer.Name);
-            peer.WasSilent |= node.GoOnMissing(peer.Name, ns) > Habits.ElectionNs / 2;
+                node.LoseContact(peer.Name);
+            peer.WasUnreachable |= node.AddTimeWithoutContact(peer.Name, ns) > Profile.ElectionNs / 2;
         }
     }
 
@@ -613,14 +613,14 @@ internal sealed class Conductor
     {
         var isDown = node.HasDiskFailed && Cluster.Nodes.HasEnded(node.Name);
         if (isDown)
-            node.LastReport = node.LastReport with { Leads = false };
-        if (!Abilities.ReportsLeader || node.IsWiped || isDown || IsFounding || StatusLag.Ask(node) is not { } report)
+            node.LastStatus = node.LastStatus with { Leads = false };
+        if (!Abilities.ReportsLeader || node.IsWiped || isDown || IsBootstrapping || StatusLag.Ask(node) is not { } report)
             return;
-        var last = node.LastReport;
+        var last = node.LastStatus;
         if ((report.Leads, report.Term) != (last.Leads, last.Term))
             Cluster.Record(new LockstepMove(MoveKind.Role, node.Name) { Amount = report.Term, Text = report.Leads ? "leader" : null });
         node.IsClaimDoubtful = report.Leads && last.Leads && (node.IsClaimDoubtful || (HasTerms && report.Term != last.Term));
-        node.LastReport = report;
+        node.LastStatus = report;
         node.HasSentSnapshot |= report.SendsSnapshot;
         var isNewLeader = report.Leads && !node.IsClaimDoubtful && HasTerms && _leaders.TryAdd(report.Term, node);
         Checks.Publish(new ClusterEvent.StatusRead(node, report, isNewLeader));

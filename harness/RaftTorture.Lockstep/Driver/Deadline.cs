@@ -1,6 +1,6 @@
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep;
@@ -12,14 +12,14 @@ internal sealed class Deadline(Conductor c)
     private const long SleepNs = 100 * MsNs;
 
     /// <summary>After so many election times, what an episode has left unfinished may be the reason.</summary>
-    private const double LetGoElections = 2 * LongestTimeout;
+    private const double HealAfterElections = 2 * LongestTimeout;
 
     private readonly long _startNs = c.Cluster.ElapsedNs;
 
     /// <summary>Those before the wait. A leader that refuses at once gets one with each tick, which must not put off the limit.</summary>
     private readonly int _writes = c.Clients.Writes - c.EarlierWrites;
 
-    private long _letGoNs, _askedAllNs;
+    private long _healedAtNs, _askedAllNs;
 
     /// <summary>The last writes that were sent to every node.</summary>
     private Request[] _writesToAll = [];
@@ -43,17 +43,17 @@ internal sealed class Deadline(Conductor c)
     /// <exception cref="FindingException">The limit is reached.</exception>
     public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)
     {
-        var habits = c.Habits;
+        var profile = c.Profile;
 
         // A leader may go back in a follower's log by one entry a heartbeat.
-        var repairNs = _writes * habits.HeartbeatNs;
-        var limitNs = Math.Max(Math.Max(c.StallLimitNs, MinLimitNs), habits.IsMeasured ? 0 : 200 * habits.ElectionNs)
-            + repairNs + (3 * habits.CatchUpNs) + _letGoNs;
-        if (c.RunsEpisodes && TickedNs - _letGoNs > LetGoElections * habits.ElectionNs && LetGo(nodes))
-            _letGoNs = TickedNs;
+        var repairNs = _writes * profile.HeartbeatNs;
+        var limitNs = Math.Max(Math.Max(c.StallLimitNs, MinLimitNs), profile.IsMeasured ? 0 : 200 * profile.ElectionNs)
+            + repairNs + (3 * profile.CatchUpNs) + _healedAtNs;
+        if (c.RunsEpisodes && TickedNs - _healedAtNs > HealAfterElections * profile.ElectionNs && HealAll(nodes))
+            _healedAtNs = TickedNs;
         if (HasPassedElection)
             Voters.Refresh(c);
-        if (TickedNs - _askedAllNs > LetGoElections * habits.ElectionNs && Symptom is null)
+        if (TickedNs - _askedAllNs > HealAfterElections * profile.ElectionNs && Symptom is null)
             WriteToAll(nodes);
         if (TickedNs > limitNs)
         {
@@ -71,10 +71,10 @@ internal sealed class Deadline(Conductor c)
 
         // A system may have a timer that is shorter than a tick, such as a candidate's retry. Before it is blamed, it gets small
         // ticks for a while. A leader may refuse a command for that long by design.
-        var isCareful = habits.IsMeasured && TickedNs / habits.ElectionNs is >= 4 and < 8
-            && !(Symptom == Symptoms.StuckCommand && nodes.Any(node => node.LastReport.Leads));
-        var ns = isCareful ? habits.TickNs / 5 : habits.TickAfter(TickedNs);
-        HasPassedElection = (TickedNs + ns) / habits.ElectionNs > TickedNs / habits.ElectionNs;
+        var isCareful = profile.IsMeasured && TickedNs / profile.ElectionNs is >= 4 and < 8
+            && !(Symptom == Symptoms.StuckCommand && nodes.Any(node => node.LastStatus.Leads));
+        var ns = isCareful ? profile.TickNs / 5 : profile.TickAfter(TickedNs);
+        HasPassedElection = (TickedNs + ns) / profile.ElectionNs > TickedNs / profile.ElectionNs;
         TickedNs += ns;
         foreach (var node in nodes)
         {
@@ -102,16 +102,16 @@ internal sealed class Deadline(Conductor c)
 
     /// <summary>A sender may block on a peer that reads nothing. So buffers stay limited only while all nodes are connected.</summary>
     /// <returns>Whether anything has changed.</returns>
-    private bool LetGo(Member[] nodes)
+    private bool HealAll(Member[] nodes)
     {
-        var wasHeld = c.LetGo();
+        var wasHeld = c.HealAll();
         if (wasHeld)
-            c.Say("All traffic is delivered again.");
+            c.AddToTimeline("All traffic is delivered again.");
         int? bytes = c.Links.HasAny || c.Others(nodes).Length > 0 ? null : LinkFaults.OrdinaryBufferBytes;
         if (c.Links.BufferBytes is null || c.Links.BufferBytes >= bytes)
             return wasHeld;
         c.Links.LimitBuffers(bytes);
-        c.Say($"From now on each connection accepts {(bytes is null ? "megabytes" : $"{bytes:N0} bytes")}.");
+        c.AddToTimeline($"From now on each connection accepts {(bytes is null ? "megabytes" : $"{bytes:N0} bytes")}.");
         return true;
     }
 }
@@ -132,14 +132,14 @@ internal sealed class ProbeWrite(Conductor c, Deadline deadline)
     /// <summary>Lets the traffic of these nodes flow. Called once for each tick.</summary>
     public bool IsOkAt(Member[] nodes)
     {
-        c.Flow(nodes);
+        c.Deliver(nodes);
         if (_write is not { IsOk: true } && Target(nodes) is { } target && !IsWaitingAt(target))
         {
             if (_write is not null)
                 c.Clients.Abandon(LastFailed = _write);
             (_write, _sentAtNs) = (c.Clients.Write(target, UnreadKey), target.TickedNs);
             _attempts++;
-            c.Flow(nodes);
+            c.Deliver(nodes);
         }
 
         if (_write is { IsOk: true })
@@ -155,11 +155,11 @@ internal sealed class ProbeWrite(Conductor c, Deadline deadline)
 
     /// <summary>Behind a held link, a node may be in a later term that the leader never hears of.</summary>
     private Member? LeaderAmong(Member[] nodes) =>
-        c.Links.AreKept ? nodes.Where(node => node.Leads).MaxBy(node => node.Term) : Service.LeaderAmong(nodes);
+        c.Links.AreKept ? nodes.Where(node => node.Leads).MaxBy(node => node.Term) : ClusterActions.LeaderAmong(nodes);
 
     private Member? InTurn(Member[] nodes) => nodes.Length == 0 ? null : nodes[_attempts % nodes.Length];
 
     private bool IsWaitingAt(Member target) =>
-        _write is { IsOpen: true } && Node.TickedNs - _sentAtNs < LongestTimeout * c.Habits.ElectionNs
+        _write is { IsOpen: true } && Node.TickedNs - _sentAtNs < LongestTimeout * c.Profile.ElectionNs
         && (target == Node || !c.Abilities.ReportsLeader || !target.Leads);
 }

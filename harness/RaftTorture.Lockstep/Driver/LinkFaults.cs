@@ -68,7 +68,7 @@ internal sealed class LinkFaults(Conductor c)
         {
             foreach (var connection in link)
                 c.Step(() => c.Cluster.Nodes.Cut(connection, link.Key.Node));
-            c.Say($"The TCP timeouts that {link.Key.Node} has set close {link.Count()} of its silent connections to {link.Key.Peer}.");
+            c.AddToTimeline($"The TCP timeouts that {link.Key.Node} has set close {link.Count()} of its silent connections to {link.Key.Peer}.");
         }
     }
 

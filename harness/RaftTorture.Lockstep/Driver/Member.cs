@@ -7,25 +7,25 @@ internal sealed class Member(string name, Action<Member> askRole)
     private readonly List<(string Sender, int Bytes)> _bursts = [];
 
     /// <summary>For each peer that it has not heard since their traffic was held or lost, its time since then.</summary>
-    private readonly Dictionary<string, long> _missedNs = [];
+    private readonly Dictionary<string, long> _withoutContactNs = [];
 
     public string Name => name;
 
-    public bool Leads => Report.Leads && !IsClaimDoubtful;
+    public bool Leads => Status.Leads && !IsClaimDoubtful;
 
     /// <summary>Whether its status says that it leads, also if that is doubtful.</summary>
-    public bool ClaimsToLead => Report.Leads;
+    public bool ClaimsToLead => Status.Leads;
 
-    public long Term => Report.Term;
+    public long Term => Status.Term;
 
-    public long? Applied => Report.Applied;
+    public long? Applied => Status.Applied;
 
-    public long? Snapshot => Report.Snapshot;
+    public long? Snapshot => Status.Snapshot;
 
     /// <summary>If the system reports no roles, the conductor writes here whom it takes for the leader.</summary>
-    public RoleReport LastReport { get; set; } = new(Leads: false, Term: 0, Applied: null);
+    public RoleReport LastStatus { get; set; } = new(Leads: false, Term: 0, Applied: null);
 
-    public bool IsReportOld { get; set; } = true;
+    public bool IsStatusStale { get; set; } = true;
 
     /// <summary>
     /// Whether its term has changed while it claimed to lead, and it has acknowledged no write since. A status that names the last known
@@ -46,12 +46,12 @@ internal sealed class Member(string name, Action<Member> askRole)
     public long CausalNs { get; set; }
 
     /// <summary>Whether it stays cut off, whatever the moves are: its traffic is held, and it gets no time.</summary>
-    public bool IsAway { get; set; }
+    public bool IsIsolated { get; set; }
 
     /// <summary>Whether it was removed and is down. If the operator removed it, its disk is empty.</summary>
     public bool IsWiped { get; set; }
 
-    public bool IsPresent => !IsAway && !IsWiped;
+    public bool IsPresent => !IsIsolated && !IsWiped;
 
     /// <summary>Whether its removal was asked for. It may then end, and its status may say anything.</summary>
     public bool IsLeaving { get; set; }
@@ -78,13 +78,13 @@ internal sealed class Member(string name, Action<Member> askRole)
     public bool BeganAsVoter { get; set; }
 
     /// <summary>Whether a node has missed it for half an election time, since it was last seen to be a voter that has caught up.</summary>
-    public bool WasSilent { get; set; }
+    public bool WasUnreachable { get; set; }
 
     /// <summary>The <see cref="Commands"/> about it that have had no clear answer. They may take effect at any time.</summary>
     public HashSet<string> UnansweredCommands { get; } = [];
 
     /// <summary>Whether a sound system may take its vote, or remove it, although the operator does not ask for that now.</summary>
-    public bool MayBeDropped => BeganAsVoter && !IsBeingReplaced && (WasSilent || UnansweredCommands.Contains(Commands.Remove));
+    public bool MayBeDropped => BeganAsVoter && !IsBeingReplaced && (WasUnreachable || UnansweredCommands.Contains(Commands.Remove));
 
     /// <summary>As of the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.</summary>
     public Membership Membership { get; set; }
@@ -93,21 +93,21 @@ internal sealed class Member(string name, Action<Member> askRole)
     public bool HasLed { get; set; }
 
     /// <summary>How often a hold of its flushes has ended with a call that waited.</summary>
-    public int HungCalls { get; set; }
+    public int StalledCalls { get; set; }
 
     public int ReconnectTicks { get; set; }
 
-    public RoleReport Report
+    public RoleReport Status
     {
         get
         {
-            if (IsReportOld)
+            if (IsStatusStale)
             {
-                IsReportOld = false;
+                IsStatusStale = false;
                 askRole(this);
             }
 
-            return LastReport;
+            return LastStatus;
         }
     }
 
@@ -138,17 +138,17 @@ internal sealed class Member(string name, Action<Member> askRole)
         _received[sender] = _received.GetValueOrDefault(sender) + bytes;
         _bursts.Add((sender, bytes));
         if (bytes > 0)
-            StopMissing(sender);
+            RegainContact(sender);
     }
 
     /// <summary>Notes that a move keeps it from hearing a peer.</summary>
-    public void Miss(string peer) => _missedNs.TryAdd(peer, 0);
+    public void LoseContact(string peer) => _withoutContactNs.TryAdd(peer, 0);
 
-    public void StopMissing(string peer) => _missedNs.Remove(peer);
+    public void RegainContact(string peer) => _withoutContactNs.Remove(peer);
 
     /// <summary>Counts time that passes for this node.</summary>
     /// <returns>For how long it now misses the peer; 0 if it does not.</returns>
-    public long GoOnMissing(string peer, long ns) => _missedNs.ContainsKey(peer) ? _missedNs[peer] += ns : 0;
+    public long AddTimeWithoutContact(string peer, long ns) => _withoutContactNs.ContainsKey(peer) ? _withoutContactNs[peer] += ns : 0;
 
     public override string ToString() => name;
 }

@@ -26,7 +26,7 @@ internal sealed class StatusLag(Conductor c)
     /// <summary>The longest time after which a status has shown a change.</summary>
     public long LongestNs { get; private set; }
 
-    public long StepNs => c.Habits.ElectionNs / 32;
+    public long StepNs => c.Profile.ElectionNs / 32;
 
     /// <summary>Makes moves in which each status is awaited for up to so long; 0 for not at all.</summary>
     public void During(long limitNs, Action moves)
@@ -57,7 +57,7 @@ internal sealed class StatusLag(Conductor c)
     /// <returns>To be called after each step of the election.</returns>
     public Action WatchElection(Member candidate, Member[] voters)
     {
-        if (c.Habits.SlowStatusNs == 0)
+        if (c.Profile.SlowStatusNs == 0)
             return () => { };
         _mayHaveMissedWin = true;
         var (before, waits) = (Look(), 0);
@@ -67,7 +67,7 @@ internal sealed class StatusLag(Conductor c)
             var hasReacted = now.ClockNs == before.ClockNs && now.Received > before.Received && now.Sent.Except(before.Sent).Any();
             if (hasReacted && !candidate.Leads && waits++ < MaxWaitsForWin)
             {
-                var limitNs = Math.Max(2 * c.Habits.SlowStatusNs, Habits.LongestTimeout * c.Habits.ElectionNs);
+                var limitNs = Math.Max(2 * c.Profile.SlowStatusNs, SystemProfile.LongestTimeout * c.Profile.ElectionNs);
                 while (candidate.IsPresent && !candidate.Leads && candidate.ClockNs - now.ClockNs < limitNs)
                     c.Tick(candidate);
                 _mayHaveMissedWin = !candidate.Leads;
@@ -81,14 +81,14 @@ internal sealed class StatusLag(Conductor c)
     }
 
     /// <summary>For a scenario in which the voters must not have heard from the new leader yet.</summary>
-    /// <exception cref="NotBuiltException">They may have.</exception>
+    /// <exception cref="SetupFailedException">They may have.</exception>
     public void RequireFreshWin(Member leader) =>
-        NotBuiltException.Require(!_mayHaveMissedWin, $"the status of {leader} showed its win only after it had reached its voters");
+        SetupFailedException.Require(!_mayHaveMissedWin, $"the status of {leader} showed its win only after it had reached its voters");
 
     /// <returns>Null if the node does not answer.</returns>
     public RoleReport? Ask(Member node)
     {
-        var (last, report) = (node.LastReport, c.Cluster.AskRole(node.Name));
+        var (last, report) = (node.LastStatus, c.Cluster.AskRole(node.Name));
         if (!_changedAtNs.TryGetValue(node, out var sinceNs))
             return report;
         var hasSent = false;
@@ -103,7 +103,7 @@ internal sealed class StatusLag(Conductor c)
         }
 
         _changedAtNs.Remove(node);
-        node.IsReportOld = false;
+        node.IsStatusStale = false;
         return report;
 
         bool IsUnchanged() => report is not null && (report.Leads, report.Term) == (last.Leads, last.Term);

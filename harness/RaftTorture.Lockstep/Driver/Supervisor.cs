@@ -1,4 +1,4 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -24,16 +24,16 @@ internal sealed class Supervisor(Conductor c)
     public void Tick(Member node, long ns)
     {
         var stallNs = _diskStallNs[node] = c.Cluster.Nodes.HeldDiskCall(node.Name) is null ? 0 : _diskStallNs.GetValueOrDefault(node) + ns;
-        var mayExit = stallNs > c.Habits.ElectionNs && node is { IsLeaving: false, HasDiskFailed: false };
+        var mayExit = stallNs > c.Profile.ElectionNs && node is { IsLeaving: false, HasDiskFailed: false };
         if (mayExit)
             c.Cluster.AllowExit(node.Name);
         c.Cluster.Nodes.Tick(node.Name, ns);
-        if (mayExit && c.HasEnded(node))
+        if (mayExit && c.HasExited(node))
         {
-            (node.HasDiskFailed, node.IsReportOld) = (true, true);
-            node.HungCalls++;
+            (node.HasDiskFailed, node.IsStatusStale) = (true, true);
+            node.StalledCalls++;
             _toRestart.Add(node);
-            c.Say($"{node} exits after its disk has been stalled for {stallNs / 1e9:0.0} s.");
+            c.AddToTimeline($"{node} exits after its disk has been stalled for {stallNs / 1e9:0.0} s.");
         }
         else if (mayExit)
         {
@@ -47,7 +47,7 @@ internal sealed class Supervisor(Conductor c)
     {
         foreach (var node in c.All)
         {
-            if (!c.HasEnded(node) || !_exited.Add(node))
+            if (!c.HasExited(node) || !_exited.Add(node))
                 continue;
             if (node.HasDiskFailed)
                 c.Checks.Waive(Waivers.ExitAfterDiskFault);
@@ -83,8 +83,8 @@ internal sealed class Supervisor(Conductor c)
             || !c.Others(node).Any(peer => c.Cluster.AskMembers(peer.Name)?.Has(node.Name) is false))
             return false;
         c.Cluster.ExcuseExit(node.Name);
-        (node.IsWiped, node.Membership, node.LastReport) = (true, Membership.Removed, node.LastReport with { Leads = false });
-        c.Say($"{node} exits, after the cluster has removed it.");
+        (node.IsWiped, node.Membership, node.LastStatus) = (true, Membership.Removed, node.LastStatus with { Leads = false });
+        c.AddToTimeline($"{node} exits, after the cluster has removed it.");
         return true;
     }
 }

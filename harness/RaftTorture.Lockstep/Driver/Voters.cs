@@ -1,4 +1,4 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -60,9 +60,9 @@ internal static class Voters
     {
         c.Awaited = "all nodes to be voters again";
         var waitedNs = 0L;
-        for (; Among(c, c.All).Length < c.All.Length; waitedNs += c.Habits.ElectionNs)
+        for (; Among(c, c.All).Length < c.All.Length; waitedNs += c.Profile.ElectionNs)
         {
-            if (waitedNs > Math.Max(MaxReturnNs, 15 * c.Habits.ElectionNs))
+            if (waitedNs > Math.Max(MaxReturnNs, 15 * c.Profile.ElectionNs))
                 return true;
             c.Elapse(c.All, elections: 1);
         }
@@ -75,8 +75,8 @@ internal static class Voters
     /// <summary>From now on, only a new silence allows the system to drop this node.</summary>
     public static void ForgetSilence(Conductor c, Member node)
     {
-        (node.WasSilent, node.Membership) = (false, Membership.Voter);
+        (node.WasUnreachable, node.Membership) = (false, Membership.Voter);
         foreach (var peer in c.All)
-            peer.StopMissing(node.Name);
+            peer.RegainContact(node.Name);
     }
 }

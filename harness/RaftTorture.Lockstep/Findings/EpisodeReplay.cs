@@ -14,7 +14,7 @@ internal sealed class EpisodeReplay
     private static readonly int[] Shifts = [1, -1, 2, -2];
 
     private readonly Queue<ImmutableArray<Episode>> _neighbours;
-    private readonly List<(Finding Finding, bool IsNeighbour)> _failures = [];
+    private readonly List<(FailureShrinker Finding, bool IsNeighbour)> _failures = [];
     private readonly int _wanted;
     private ImmutableArray<Episode> _episodes;
     private int _passed, _missed, _running, _runningNeighbours;
@@ -32,10 +32,10 @@ internal sealed class EpisodeReplay
         var last = _episodes[^1];
         _neighbours = new(
             from shift in _wanted > 1 ? Shifts : []
-            from fault in last.Accidents
+            from fault in last.Faults
             where fault.Step.Kind is StepKind.Message or StepKind.Disk && fault.Step.Number + shift > 0
             let shifted = fault with { Step = fault.Step with { Number = fault.Step.Number + shift } }
-            select _episodes.SetItem(_episodes.Length - 1, last with { Accidents = last.Accidents.Replace(fault, shifted) }));
+            select _episodes.SetItem(_episodes.Length - 1, last with { Faults = last.Faults.Replace(fault, shifted) }));
     }
 
     public IReadOnlyList<Replay> Known { get; }
@@ -70,7 +70,7 @@ internal sealed class EpisodeReplay
 
     /// <param name="outcomes">Of the episodes that have ended without a failure.</param>
     /// <param name="abilities">Null if the cluster did not start.</param>
-    public void End(bool isNeighbour, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<Finding> failures, LockstepAbilities? abilities)
+    public void End(bool isNeighbour, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures, LockstepAbilities? abilities)
     {
         (_running, _runningNeighbours) = (_running - (isNeighbour ? 0 : 1), _runningNeighbours - (isNeighbour ? 1 : 0));
         _failures.AddRange(failures.Select(finding => (finding, isNeighbour)));
@@ -83,7 +83,7 @@ internal sealed class EpisodeReplay
         else if (hasPassed)
             _passed++;
         else if (!isNeighbour)
-            Miss(outcomes);
+            NoteNotTriggered(outcomes);
 
         // The step may still exist and be another call now, at which the fault has no effect.
         if (_passed == 0 && _missed >= MaxMisses && !_hasShifted && _firingNeighbour is { } shifted)
@@ -109,7 +109,7 @@ internal sealed class EpisodeReplay
             WhyNotTriggered = whyNot ?? _whyNot,
         };
 
-    private void Miss(IReadOnlyList<EpisodeOutcome> outcomes)
+    private void NoteNotTriggered(IReadOnlyList<EpisodeOutcome> outcomes)
     {
         (_missed, _whyNot) = (_missed + 1, outcomes.Select(outcome => outcome.WhyNot).OfType<string>().FirstOrDefault() ?? _whyNot);
         if (_passed == 0 && !_hasShifted && outcomes.Count == _episodes.Length)

@@ -16,7 +16,7 @@ internal static class EpisodeTriggers
         episodes.Aggregate(None, (all, each) => all | Of(each)).WithoutImplied();
 
     /// <summary>Requests of clients have no class, because every test has them. A leader that is cut off is replaced.</summary>
-    public static TriggerClass Of(AccidentAt fault) => fault.Accident.Name switch
+    public static TriggerClass Of(FaultAt fault) => fault.Kind.Name switch
     {
         "peer-cut-off" or "new-leader" => LeaderChange,
         "cut-off" or "isolate" when fault.Role == "leader" => LeaderChange,
@@ -25,8 +25,8 @@ internal static class EpisodeTriggers
         "disk-error" or "disk-full" or "short-write" => DiskError,
         "slow-disk" or "hang" or "peer-hang" => StalledFsync,
         "compaction" or "left-behind" or "bystander-left-behind" => SnapshotInstall,
-        _ when fault.Accident is { Restarts: true } or { Command: not null } =>
-            (fault.Accident.Restarts ? PowerCut : None) | OfCommand(fault.Accident.Command),
+        _ when fault.Kind is { Restarts: true } or { Command: not null } =>
+            (fault.Kind.Restarts ? PowerCut : None) | OfCommand(fault.Kind.Command),
         _ => NetworkFault,
     };
 
@@ -34,26 +34,26 @@ internal static class EpisodeTriggers
     /// <returns>Null if they cannot be written without it.</returns>
     public static ImmutableArray<Episode>? Without(ImmutableArray<Episode> episodes, TriggerClass single)
     {
-        ImmutableArray<Episode> weaker = [.. episodes.Select(each => Of(each).HasFlag(single) ? Without(each, single).Tidy() : each)];
+        ImmutableArray<Episode> weaker = [.. episodes.Select(each => Of(each).HasFlag(single) ? Without(each, single).Normalize() : each)];
         return weaker.Any(each => Of(each).WithoutImplied().HasFlag(single) || Episode.WhyInvalid($"{each}") is not null) ? null : weaker;
     }
 
     /// <summary>Removes the faults and settings that the activity cannot have, and a limit for crashes that it no longer needs.</summary>
-    public static Episode Tidy(this Episode episode)
+    public static Episode Normalize(this Episode episode)
     {
-        var tidy = episode with
+        var normalized = episode with
         {
-            Accidents = episode.Accidents.RemoveAll(each => !each.Accident.Suits(episode.Activity) && each.Role is not null),
+            Faults = episode.Faults.RemoveAll(each => !each.Kind.Suits(episode.Activity) && each.Role is not null),
             Start = episode.Start.For(episode.Activity),
         };
-        var unlimited = tidy with { Start = tidy.Start.Without(StartingState.Crash) };
-        return Of(unlimited) == Of(tidy) ? unlimited : tidy;
+        var unlimited = normalized with { Start = normalized.Start.Without(StartingState.Crash) };
+        return Of(unlimited) == Of(normalized) ? unlimited : normalized;
     }
 
     private static TriggerClass Of(Episode episode)
     {
         var limit = episode.Start.WorstCrash;
-        var parts = episode.Accidents.Select(each => Of(each, limit)).Append(Of(episode.Activity, limit))
+        var parts = episode.Faults.Select(each => Of(each, limit)).Append(Of(episode.Activity, limit))
             .Concat(episode.Start.Settings.Select(each => OfSetting(each.Name, each.Value)));
         var classes = parts.Aggregate(None, (all, each) => all | each);
         var worst = limit <= CrashLimit.Kill ? Restart : classes.WithImplied() & (PowerCut | Restart);
@@ -63,7 +63,7 @@ internal static class EpisodeTriggers
     /// <summary>
     /// Without its crashes, a disk fault still cuts off the other node that has the last writes, which is mostly the leader.
     /// </summary>
-    private static TriggerClass Of(AccidentAt fault, CrashLimit limit) =>
+    private static TriggerClass Of(FaultAt fault, CrashLimit limit) =>
         limit == CrashLimit.None && Of(fault) is TornWrite or DiskError ? LeaderChange : Of(fault);
 
     /// <summary>So does a recovery.</summary>
@@ -118,22 +118,22 @@ internal static class EpisodeTriggers
         TornWrite or DiskError => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.PowerCut) },
         PowerCut => episode with { Start = episode.Start.WithWorstCrash(CrashLimit.Kill) },
         Restart => WithoutFaults(episode with { Start = episode.Start.WithWorstCrash(CrashLimit.None) }, PowerCut),
-        LogCatchUp => episode.Accidents.IsEmpty ? episode with { Activity = Find("walk/three") } : episode,
+        LogCatchUp => episode.Faults.IsEmpty ? episode with { Activity = Find("walk/three") } : episode,
         _ => WithoutActivity(WithoutFaults(episode, single), single),
     };
 
     private static Episode WithoutFaults(Episode episode, TriggerClass classes)
     {
-        var accidents = episode.Accidents.Select(each => classes == Snapshot && each.Accident.Name == "snapshot-power-cut"
-            ? each with { Accident = Accident.Named("power-cut") }
+        var faults = episode.Faults.Select(each => classes == Snapshot && each.Kind.Name == "snapshot-power-cut"
+            ? each with { Kind = FuzzFault.Named("power-cut") }
             : each);
         var settings =
             from setting in episode.Start.Settings
             let rest = string.Join('+', setting.Value.Split('+').Where(part => (OfSetting(setting.Name, part) & classes) == None))
             where rest != ""
             select (setting.Name, rest);
-        var kept = accidents.Where(each => (Of(each, episode.Start.WorstCrash) & classes) == None);
-        return episode with { Accidents = [.. kept], Start = new([.. settings]) };
+        var kept = faults.Where(each => (Of(each, episode.Start.WorstCrash) & classes) == None);
+        return episode with { Faults = [.. kept], Start = new([.. settings]) };
     }
 
     private static Episode WithoutActivity(Episode episode, TriggerClass single) => (single, episode.Activity) switch
@@ -151,8 +151,8 @@ internal static class EpisodeTriggers
         (Snapshot, _) when episode.Start.WorstCrash != CrashLimit.None => episode with
         {
             Activity = Find(Simplest),
-            Accidents = episode.Accidents.Any(each => each.Accident.Restarts) ? episode.Accidents
-                : episode.Accidents.Add(new(Accident.Named("power-cut"), StepId.End)),
+            Faults = episode.Faults.Any(each => each.Kind.Restarts) ? episode.Faults
+                : episode.Faults.Add(new(FuzzFault.Named("power-cut"), StepId.End)),
         },
         var (_, activity) => episode with { Activity = Find(activity.HasConflict ? SimplestWithConflict : Simplest) },
     };

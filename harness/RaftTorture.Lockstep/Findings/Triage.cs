@@ -7,19 +7,19 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     /// <summary>A crash that does not reproduce gets a second chance when it shows again.</summary>
     private const int MaxExplanationsOfCrash = 2;
 
-    private readonly List<Finding> _all = [];
+    private readonly List<FailureShrinker> _all = [];
     private readonly Dictionary<string, int> _passes = [];
     private readonly ILookup<string, TriggerClass> _knownTriggers =
         knownIds.Select(Triggers.ParseId).Where(id => id is not null).ToLookup(id => id!.Value.Symptom, id => id!.Value.Trigger);
 
     /// <summary>One for each failure.</summary>
-    public IReadOnlyList<Finding> All => _all;
+    public IReadOnlyList<FailureShrinker> All => _all;
 
     /// <summary>For each id, the failure that explains it best.</summary>
-    public IReadOnlyList<Finding> Findings => [.. BestOf(_all.Where(finding => DoubtAbout(finding) is null))];
+    public IReadOnlyList<FailureShrinker> Findings => [.. BestOf(_all.Where(finding => DoubtAbout(finding) is null))];
 
     /// <summary>Those whose trials may still be needed.</summary>
-    public IEnumerable<Finding> Kept => BestOf(_all.Where(finding => finding.IsDone)).Concat(Unfinished);
+    public IEnumerable<FailureShrinker> Kept => BestOf(_all.Where(finding => finding.IsDone)).Concat(Unfinished);
 
     /// <summary>Whether a further failure would need replays before anybody knows what it is.</summary>
     public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsCrash);
@@ -31,12 +31,12 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     public bool HasSettledFinding =>
         _all.Exists(finding => finding.IsDone && !(finding.IsCrash && Unfinished.Any(other => other.Symptom == finding.Symptom)));
 
-    private IEnumerable<Finding> Unfinished => _all.Where(finding => !finding.IsDone);
+    private IEnumerable<FailureShrinker> Unfinished => _all.Where(finding => !finding.IsDone);
 
     /// <param name="known">What is known of it because it is the replay of an explained finding; otherwise null.</param>
-    public Finding Add(EpisodeFailure failure, TriggerEvidence? known = null)
+    public FailureShrinker Add(EpisodeFailure failure, TriggerEvidence? known = null)
     {
-        var finding = new Finding(failure, _passes);
+        var finding = new FailureShrinker(failure, _passes);
         if (known is not null)
             finding.AssignTo(known);
         else if (finding.IsCrash && !WantsExplanationOfCrash(failure.Symptom))
@@ -54,10 +54,10 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     }
 
     /// <summary>The failure to replay next; null if none can be. One that may turn out to be like an earlier one waits for that.</summary>
-    public Finding? Next() => Unfinished.Where(finding => !finding.IsRunning).FirstOrDefault(finding =>
+    public FailureShrinker? Next() => Unfinished.Where(finding => !finding.IsRunning).FirstOrDefault(finding =>
         KnownTriggersOf(finding).Any(finding.Contains) || finding == Unfinished.First(other => other.Symptom == finding.Symptom));
 
-    public string IdOf(Finding finding)
+    public string IdOf(FailureShrinker finding)
     {
         if (finding.IsCrash)
             return finding.Symptom;
@@ -72,7 +72,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     }
 
     /// <summary>The id of a finding that a failure may belong to, while that has not been tested; null if there is no such doubt.</summary>
-    public string? DoubtAbout(Finding finding)
+    public string? DoubtAbout(FailureShrinker finding)
     {
         if (finding.IsDone || finding.IsCrash)
             return null;
@@ -82,14 +82,14 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
         return earliest == finding ? null : IdOf(earliest);
     }
 
-    private IEnumerable<Finding> BestOf(IEnumerable<Finding> findings) => findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
+    private IEnumerable<FailureShrinker> BestOf(IEnumerable<FailureShrinker> findings) => findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
         (each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
 
     /// <summary>
     /// A failure that never came back goes with a new finding whose trigger its cluster has had, in whichever episode. An expected finding
     /// must not take it in, because a long trial contains nearly every trigger.
     /// </summary>
-    private string? NewFindingThatExplains(Finding finding) => _all
+    private string? NewFindingThatExplains(FailureShrinker finding) => _all
         .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && other.Symptom == finding.Symptom)
         .Where(other => EpisodeTriggers.Of(finding.Failure.Episodes).WithImplied().HasFlag(other.Trigger.Classes))
         .Select(IdOf).FirstOrDefault(id => !knownIds.Contains(id));
@@ -101,7 +101,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
             && earlier.Count(finding => !finding.IsKnown) < MaxExplanationsOfCrash;
     }
 
-    private List<TriggerClass> KnownTriggersOf(Finding finding) => finding.IsCrash ? [] :
+    private List<TriggerClass> KnownTriggersOf(FailureShrinker finding) => finding.IsCrash ? [] :
     [
         .. _knownTriggers[finding.Symptom].Union(
             from other in _all

@@ -93,37 +93,37 @@ public sealed record Activity(string Name, string Start, string Description)
         },
         new("members", "remove", "A follower is removed.")
         {
-            Script = run => MemberActivities.Remove(run, run.Third), Command = Commands.Remove,
+            Script = run => MembershipActivities.Remove(run, run.Third), Command = Commands.Remove,
         },
         new("members", "leader-removes", "A follower is removed, with faults injected at the leader's steps.")
         {
-            Script = run => MemberActivities.Remove(run, run.Third, watchesLeader: true), Command = Commands.Remove,
+            Script = run => MembershipActivities.Remove(run, run.Third, watchesLeader: true), Command = Commands.Remove,
         },
         new("members", "remove-leader", "The leader is removed.")
         {
-            Script = run => MemberActivities.Remove(run, run.Leader), Command = Commands.Remove,
+            Script = run => MembershipActivities.Remove(run, run.Leader), Command = Commands.Remove,
         },
         new("members", "deposed", "A deposed leader rolls back an unreplicated removal.")
         {
-            Script = MemberActivities.LoseRemoval, Command = Commands.Remove, HasConflict = true,
+            Script = MembershipActivities.LoseRemoval, Command = Commands.Remove, HasConflict = true,
         },
-        new("members", "join", "A node joins with an empty disk.") { Script = MemberActivities.Join, Command = Commands.Remove },
-        new("members", "promote", "A learner is promoted.") { Script = MemberActivities.Promote, Command = Commands.Remove },
+        new("members", "join", "A node joins with an empty disk.") { Script = MembershipActivities.Join, Command = Commands.Remove },
+        new("members", "promote", "A learner is promoted.") { Script = MembershipActivities.Promote, Command = Commands.Remove },
         new("members", "shrink", "One of two voters is removed.")
         {
-            Script = MemberActivities.Shrink, Command = Commands.Remove, HasOneVoter = true,
+            Script = MembershipActivities.Shrink, Command = Commands.Remove, HasOneVoter = true,
         },
         new("members", "grow", "A node joins a single-node cluster.")
         {
-            Script = MemberActivities.Grow, Command = Commands.Remove, HasOneVoter = true,
+            Script = MembershipActivities.Grow, Command = Commands.Remove, HasOneVoter = true,
         },
         new("members", "remove-fourth", "One of four nodes is removed.")
         {
-            Script = run => MemberActivities.Remove(run, run.Third), Command = Commands.Remove, MinNodes = 4,
+            Script = run => MembershipActivities.Remove(run, run.Third), Command = Commands.Remove, MinNodes = 4,
         },
         new("members", "join-fourth", "A fourth node joins with an empty disk.")
         {
-            Script = MemberActivities.Join, Command = Commands.Remove, MinNodes = 4,
+            Script = MembershipActivities.Join, Command = Commands.Remove, MinNodes = 4,
         },
         new(Walk.Name, "three", "A random fault sequence runs on three nodes.") { Script = Walk.Run },
         new(Walk.Name, "four", "A random fault sequence runs on four nodes.") { Script = Walk.Run, MinNodes = 4 },
@@ -161,7 +161,7 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>Whether it may have no leader in reach until it ends.</summary>
     internal bool IsElection { get; private init; }
 
-    /// <summary>Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.Count"/>.</summary>
+    /// <summary>Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.RunActivity"/>.</summary>
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
 
     /// <summary>The command of the operator that it needs; null for none.</summary>
@@ -174,7 +174,7 @@ public sealed record Activity(string Name, string Start, string Description)
     public override string ToString() => Id;
 
     /// <summary>What is known to be missing, from the description and from earlier trials. No node is asked.</summary>
-    internal string? WhyUntestable(LockstepAbilities abilities, Habits habits) =>
+    internal string? WhyUntestable(LockstepAbilities abilities, SystemProfile profile) =>
         !abilities.ReportsLeader ? "needs 'leader' in the target file"
         : abilities.Voters < Episode.NodeCount ? $"needs {Episode.NodeCount} voters, but 'voters' is {abilities.Voters}"
         : Command == Commands.Transfer && !abilities.CanTransfer ? "needs 'transfer' under 'operator' in the target file"
@@ -183,8 +183,8 @@ public sealed record Activity(string Name, string Start, string Description)
         : (EndsWithRestart || Command == Commands.Remove) && abilities.WhyNoRestart is { } why
             ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
         : IsRecovery && !abilities.OwnsClocks ? "needs disk calls as steps, but this machine cannot trace the nodes"
-        : Name == "install-snapshot" && habits.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
-        : HasOneVoter && habits.ShrinksToOne is false ? $"needs {MemberActivities.OneVoter}"
-        : NeedsTerms && habits is { IsMeasured: true, HasTerms: false } ? habits.NeedOfTerms
+        : Name == "install-snapshot" && profile.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
+        : HasOneVoter && profile.ShrinksToOne is false ? $"needs {MembershipActivities.OneVoter}"
+        : NeedsTerms && profile is { IsMeasured: true, HasTerms: false } ? profile.NeedOfTerms
         : null;
 }

@@ -13,7 +13,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>After those, a starting state that is not built gets further attempts in its turns, up to so many.</summary>
     private const int MaxCountings = 30;
 
-    private readonly HashSet<AccidentAt> _tried = [];
+    private readonly HashSet<FaultAt> _tried = [];
     private int _countings, _misses, _hits, _running;
     private long _spentNs;
 
@@ -23,13 +23,13 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public ImmutableArray<SeenStep> Steps { get; private set; } = [];
 
     /// <summary>The accidents and moves that it can have on this system.</summary>
-    public ImmutableArray<Accident> Possible { get; private set; } = [];
+    public ImmutableArray<FuzzFault> Possible { get; private set; } = [];
 
     /// <summary>Each possible fault at each step that suits it.</summary>
-    public ImmutableArray<AccidentAt> Faults { get; private set; } = [];
+    public ImmutableArray<FaultAt> Faults { get; private set; } = [];
 
     /// <summary>Those of the <see cref="Faults"/> that were seen to hit.</summary>
-    public IEnumerable<AccidentAt> Tried => Faults.Where(_tried.Contains);
+    public IEnumerable<FaultAt> Tried => Faults.Where(_tried.Contains);
 
     /// <summary>In the order of their first steps.</summary>
     public ImmutableArray<CoverageClass> Classes { get; private set; } = [];
@@ -38,7 +38,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     public string? WhyNot { get; private set; }
 
     /// <summary>The last obstacle in a trial in which one of its episodes was not tried; null for none.</summary>
-    public string? Obstacle { get; private set; }
+    public string? Blocker { get; private set; }
 
     public bool IsUntestable { get; private set; }
 
@@ -67,7 +67,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     /// <summary>Makes the episode that counts the steps. Clients may keep an activity from ending, so a third attempt has none.</summary>
     /// <param name="lastFault">To inject when the activity is complete, in the first attempt only; null for none.</param>
-    public Episode CreateCounting(Accident? lastFault = null) =>
+    public Episode CreateCounting(FuzzFault? lastFault = null) =>
         new(activity, lastFault is null || _countings + Failures > 0 ? [] : [new(lastFault, StepId.End)])
         {
             CountsSteps = true,
@@ -75,29 +75,29 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         };
 
     /// <summary>Whether this search or an earlier one has seen a fault hit at its step.</summary>
-    public bool WasTried(AccidentAt fault) => _tried.Contains(fault) || (earlier.Count > 0 && earlier.Contains($"{activity}: {fault}"));
+    public bool WasTried(FaultAt fault) => _tried.Contains(fault) || (earlier.Count > 0 && earlier.Contains($"{activity}: {fault}"));
 
     /// <summary>Notes what it needs, unless it has been built.</summary>
-    public void Exclude(string need)
+    public void Exclude(string prerequisite)
     {
         if (Steps.IsEmpty && !IsUntestable)
-            (IsUntestable, WhyNot) = (true, need);
+            (IsUntestable, WhyNot) = (true, prerequisite);
     }
 
     public void Take(Episode episode)
     {
         (_running, Turns) = (_running + 1, Turns + 1);
-        foreach (var each in ClassesOf(episode, episode.Accidents))
+        foreach (var each in ClassesOf(episode, episode.Faults))
             each.Turns++;
     }
 
     /// <param name="outcome">Null if it has failed, or was cut short.</param>
-    public void End(Episode episode, EpisodeOutcome? outcome, long elapsedNs, Habits habits)
+    public void End(Episode episode, EpisodeOutcome? outcome, long elapsedNs, SystemProfile profile)
     {
         (_running, _spentNs) = (_running - 1, _spentNs + elapsedNs);
         if (outcome is null)
             return;
-        _hits += outcome.WhyNot is null && !episode.Accidents.IsEmpty ? 1 : 0;
+        _hits += outcome.WhyNot is null && !episode.Faults.IsEmpty ? 1 : 0;
         if (!episode.CountsSteps)
         {
             _misses += outcome.WhyNot is null ? 0 : 1;
@@ -106,12 +106,12 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         else if (outcome.WhyNot is not null)
         {
             _countings++;
-            if (outcome.IsNeed)
+            if (outcome.LacksPrerequisite)
                 Exclude(outcome.WhyNot);
         }
         else if (Steps.IsEmpty)
         {
-            Learn(outcome, habits);
+            Learn(outcome, profile);
         }
     }
 
@@ -122,14 +122,14 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         if (outcome.WhyNot is null)
             Count(outcome.Episode, outcome.Hits);
         else
-            Obstacle = outcome.Obstacle ?? Obstacle;
+            Blocker = outcome.Blocker ?? Blocker;
     }
 
     /// <summary>Counts an episode that has ended in a finding.</summary>
     /// <param name="hadFault">False if it failed before its first fault, so that it covers nothing.</param>
     public void AddFailure(Episode episode, bool hadFault)
     {
-        Count(episode, hadFault ? episode.Accidents : []);
+        Count(episode, hadFault ? episode.Faults : []);
         Failures++;
     }
 
@@ -137,7 +137,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     private void NoteMisses(Episode episode, EpisodeOutcome outcome)
     {
         var hit = ClassesOf(episode, outcome.WhyNot is null ? outcome.Hits : []).ToHashSet();
-        foreach (var (index, each) in ClassesOf(episode, episode.Accidents).Index().Where(each => !hit.Contains(each.Item)))
+        foreach (var (index, each) in ClassesOf(episode, episode.Faults).Index().Where(each => !hit.Contains(each.Item)))
         {
             if (index == 0)
                 each.Misses++;
@@ -146,10 +146,10 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         }
     }
 
-    private void Count(Episode episode, IEnumerable<AccidentAt> hits)
+    private void Count(Episode episode, IEnumerable<FaultAt> hits)
     {
         Episodes++;
-        Combinations += episode is { HasTargets: false, CountsSteps: false, Accidents: [_, ..] } ? 1 : 0;
+        Combinations += episode is { HasTargets: false, CountsSteps: false, Faults: [_, ..] } ? 1 : 0;
         if (episode.CountsSteps)
             hits = hits.Select(each => each with { Target = Steps.LastOrDefault() });
         _tried.UnionWith(hits.Select(each => each.AtTarget()));
@@ -157,29 +157,29 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
             (each.IsCovered, each.Turns) = (true, Math.Max(1, each.Turns));
     }
 
-    private IEnumerable<CoverageClass> ClassesOf(Episode episode, IEnumerable<AccidentAt> faults) =>
+    private IEnumerable<CoverageClass> ClassesOf(Episode episode, IEnumerable<FaultAt> faults) =>
         from fault in faults
         where fault.Target is not null
-        let key = (fault.Accident.ClassAt(fault.Target!), fault.Target!.Class)
+        let key = (fault.Kind.ClassAt(fault.Target!), fault.Target!.Class)
         from each in Classes
         where (each.Fault, each.Step) == key && each.Start.Settings.SequenceEqual(episode.Start.Settings)
         select each;
 
-    private void Learn(EpisodeOutcome counting, Habits habits)
+    private void Learn(EpisodeOutcome counting, SystemProfile profile)
     {
-        (Steps, Possible, IsUntestable) = (counting.Steps, counting.Accidents, false);
+        (Steps, Possible, IsUntestable) = (counting.Steps, counting.PossibleFaults, false);
         Faults =
         [
             .. from seen in activity.IsWalk ? [] : Steps
-               from accident in Possible
-               where accident.Suits(seen)
-               select new AccidentAt(accident, seen.Step) { Target = seen },
+               from fault in Possible
+               where fault.Suits(seen)
+               select new FaultAt(fault, seen.Step) { Target = seen },
         ];
         Classes =
         [
-            .. from start in counting.Episode.Start.AndBoundaries(activity, habits)
-               from same in Faults.GroupBy(each => (Fault: each.Accident.ClassAt(each.Target!), Step: each.Target!.Class))
-               where same.Any(each => each.Accident.MinNodes <= activity.MinNodes)
+            .. from start in counting.Episode.Start.AndBoundaries(activity, profile)
+               from same in Faults.GroupBy(each => (Fault: each.Kind.ClassAt(each.Target!), Step: each.Target!.Class))
+               where same.Any(each => each.Kind.MinNodes <= activity.MinNodes)
                let turns = start.HasDefaultData ? same.Count(WasTried) : 0
                select new CoverageClass(same.Key.Fault, same.Key.Step, start, [.. same]) { Turns = turns, WasCoveredEarlier = turns > 0 },
         ];
@@ -187,7 +187,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 }
 
 /// <summary>A class of faults at a class of steps, in one activity from one starting state. The search covers each once first.</summary>
-internal sealed class CoverageClass(string fault, string step, StartingState start, AccidentAt[] instances)
+internal sealed class CoverageClass(string fault, string step, StartingState start, FaultAt[] instances)
 {
     /// <summary>The steps of an activity vary a little, so a class that has missed gets a second attempt.</summary>
     private const int MaxMisses = 2;
@@ -198,7 +198,7 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
 
     public StartingState Start => start;
 
-    public IReadOnlyList<AccidentAt> Instances => instances;
+    public IReadOnlyList<FaultAt> Instances => instances;
 
     /// <summary>How often it was planned, without the times at which an earlier fault of the episode was in its way.</summary>
     public int Turns { get; set; }

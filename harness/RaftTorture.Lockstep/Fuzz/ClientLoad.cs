@@ -29,8 +29,8 @@ internal sealed class ClientLoad(EpisodeRun run)
         if (nodes is [])
             return;
         var requests = _key is null ? "requests" : "more requests";
-        _key ??= _c.Clients.NewKey(isAudited: true);
-        _c.Say($"Clients send {requests} for key {_key} to {Member.Names(nodes)} without waiting for the responses.");
+        _key ??= _c.Clients.NewKey(isReadBack: true);
+        _c.AddToTimeline($"Clients send {requests} for key {_key} to {Member.Names(nodes)} without waiting for the responses.");
         IsSending = true;
         foreach (var node in nodes.Where(IsMember))
         {

@@ -6,7 +6,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>An activity with its starting state, and accidents at steps of it. Its text is all that it takes to run it again.</summary>
 /// <remarks>The moves after an accident follow it at once, in the middle of the activity. A walk has only moves.</remarks>
-public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accidents)
+public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
 {
     /// <summary>A plan with episodes has at least so many nodes.</summary>
     public const int NodeCount = 3;
@@ -17,21 +17,21 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
 
     /// <summary>Whether a node restarts in it.</summary>
     public bool HasRestart =>
-        Activity.EndsWithRestart || Accidents.Any(each => each.Accident.Restarts) || Start.Pasts.Any(each => each.Past.Restarts);
+        Activity.EndsWithRestart || Faults.Any(each => each.Kind.Restarts) || Start.EarlierEvents.Any(each => each.Past.Restarts);
 
     internal StartingState Start { get; init; } = StartingState.Default;
 
     /// <summary>Whether a search has planned its faults by the class of their steps. See <see cref="PendingFaults"/>.</summary>
-    internal bool HasTargets => Accidents is [{ Target: not null }, ..];
+    internal bool HasTargets => Faults is [{ Target: not null }, ..];
 
     /// <summary>Whether a search learns the steps of the activity from it. No fault comes before the end then.</summary>
     internal bool CountsSteps { get; init; }
 
-    internal int MinNodes => Accidents.Select(each => each.Accident.MinNodes).Append(Activity.MinNodes).Max();
+    internal int MinNodes => Faults.Select(each => each.Kind.MinNodes).Append(Activity.MinNodes).Max();
 
     /// <summary>The commands of the operator that it uses.</summary>
-    internal IEnumerable<string> UsedCommands => Accidents.Select(each => each.Accident.Command).Prepend(Activity.Command)
-        .Concat(Start.Pasts.Select(each => each.Past.Command)).OfType<string>().Distinct();
+    internal IEnumerable<string> UsedCommands => Faults.Select(each => each.Kind.Command).Prepend(Activity.Command)
+        .Concat(Start.EarlierEvents.Select(each => each.Past.Command)).OfType<string>().Distinct();
 
     /// <summary>The nodes of a plan, and a further one if its episodes need it.</summary>
     public static ImmutableArray<string> NodesFor(Plan plan)
@@ -49,13 +49,13 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
         var activity = Activity.All.FirstOrDefault(each => each.Id == head.FirstOrDefault())
             ?? throw Refusal($"unknown activity '{head.FirstOrDefault()}': choose from {string.Join(", ", Activity.All)}");
         var start = StartingState.Parse(activity, head[1..], Refusal);
-        return new(activity, parts is [_, var accidents] ? [.. accidents.Split(',').Select(ParseItem)] : []) { Start = start };
+        return new(activity, parts is [_, var faults] ? [.. faults.Split(',').Select(ParseItem)] : []) { Start = start };
 
-        AccidentAt ParseItem(string words) => activity.IsWalk || IsMove(words) ? ParseMove(words) : ParseAccident(words);
+        FaultAt ParseItem(string words) => activity.IsWalk || IsAction(words) ? ParseAction(words) : ParseFault(words);
 
-        bool IsMove(string words) => !activity.IsRecovery && words.Contains('+') && !words.Contains(" at ", StringComparison.Ordinal);
+        bool IsAction(string words) => !activity.IsRecovery && words.Contains('+') && !words.Contains(" at ", StringComparison.Ordinal);
 
-        AccidentAt ParseMove(string words)
+        FaultAt ParseAction(string words)
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, var role, ['+', .. var digits]]
                 || !Walk.Roles.Contains(role) || !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var deliveries)
@@ -65,23 +65,23 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
                     + $"{Walk.MaxDeliveries} deliveries, as in 'isolate leader +3'");
             }
 
-            var moves = Accident.All.Where(each => each.Steps.HasFlag(StepKind.Move) && each.Suits(activity)).ToList();
+            var moves = FuzzFault.All.Where(each => each.Steps.HasFlag(StepKind.Move) && each.Suits(activity)).ToList();
             var move = moves.Find(each => each.Name == name)
                 ?? throw Refusal($"unknown move '{name}' for {activity}: choose from {string.Join(", ", moves)}");
             return new(move, new StepId(StepKind.Move, deliveries)) { Role = role };
         }
 
-        AccidentAt ParseAccident(string words)
+        FaultAt ParseFault(string words)
         {
             if (words.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not [var name, "at", .. var at] || ParseStep(at) is not { } step)
                 throw Refusal($"'{words.Trim()}' is not a fault at 'message N', 'repeat N', 'disk N', 'sync-write N' or 'end', "
                     + $"as in '{Example}'");
-            var accidents = Accident.All.Where(each => each.Steps != StepKind.Move).ToList();
-            var accident = accidents.Find(each => each.Name == name)
-                ?? throw Refusal($"unknown fault '{name}': choose from {string.Join(", ", accidents)}");
-            if (activity.IsRecovery && !accident.Suits(activity))
-                throw Refusal($"{name} cannot happen at a start: choose from {string.Join(", ", accidents.Where(e => e.Suits(activity)))}");
-            return accident.Steps.HasFlag(step.Kind) ? new(accident, step) : throw Refusal($"{name} cannot happen at {step}");
+            var faults = FuzzFault.All.Where(each => each.Steps != StepKind.Move).ToList();
+            var fault = faults.Find(each => each.Name == name)
+                ?? throw Refusal($"unknown fault '{name}': choose from {string.Join(", ", faults)}");
+            if (activity.IsRecovery && !fault.Suits(activity))
+                throw Refusal($"{name} cannot happen at a start: choose from {string.Join(", ", faults.Where(e => e.Suits(activity)))}");
+            return fault.Steps.HasFlag(step.Kind) ? new(fault, step) : throw Refusal($"{name} cannot happen at {step}");
         }
 
         PlanException Refusal(string why) => new($"episode '{text}': {why}");
@@ -104,18 +104,18 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
             yield return $"episodes need {NodeCount} to {MaxNodes} nodes, not {plan.Nodes.Length}";
     }
 
-    public override string ToString() => Accidents.IsEmpty ? $"{Activity}{Start}" : $"{Activity}{Start}: {string.Join(", ", Accidents)}";
+    public override string ToString() => Faults.IsEmpty ? $"{Activity}{Start}" : $"{Activity}{Start}: {string.Join(", ", Faults)}";
 
     /// <summary>Moves each fault whose step did not come, or does not suit it, to the nearest step that does.</summary>
     /// <param name="seen">The steps of a run of this episode.</param>
     /// <returns>Null if no fault can be moved.</returns>
     internal Episode? AtNearest(ImmutableArray<SeenStep> seen)
     {
-        ImmutableArray<AccidentAt> moved =
-            [.. Accidents.Select(fault => fault.Role is null ? fault with { Step = Nearest(fault) } : fault)];
-        return moved.SequenceEqual(Accidents) ? null : this with { Accidents = moved };
+        ImmutableArray<FaultAt> moved =
+            [.. Faults.Select(fault => fault.Role is null ? fault with { Step = Nearest(fault) } : fault)];
+        return moved.SequenceEqual(Faults) ? null : this with { Faults = moved };
 
-        StepId Nearest(AccidentAt fault) => seen.Where(fault.Accident.Suits).Select(each => each.Step)
+        StepId Nearest(FaultAt fault) => seen.Where(fault.Kind.Suits).Select(each => each.Step)
             .Where(step => step.Kind == fault.Step.Kind || step.Kind == StepKind.End)
             .OrderBy(step => (step.Kind != fault.Step.Kind, step with { Number = 0 } != fault.Step with { Number = 0 }))
             .ThenBy(step => Math.Abs(step.Number - fault.Step.Number)).FirstOrDefault(fault.Step);
@@ -150,7 +150,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<AccidentAt> Accid
 }
 
 /// <summary>An accident that happens just before a step.</summary>
-public sealed record AccidentAt(Accident Accident, StepId Step)
+public sealed record FaultAt(FuzzFault Kind, StepId Step)
 {
     /// <summary>For a move: one of <see cref="Walk.Roles"/>. Otherwise null.</summary>
     public string? Role { get; init; }
@@ -158,10 +158,10 @@ public sealed record AccidentAt(Accident Accident, StepId Step)
     /// <summary>The step of the undisturbed activity that a search aims it at; otherwise null. It is no part of the text.</summary>
     internal SeenStep? Target { get; init; }
 
-    public override string ToString() => Role is null ? $"{Accident} at {Step}" : $"{Accident} {Role} {Step}";
+    public override string ToString() => Role is null ? $"{Kind} at {Step}" : $"{Kind} {Role} {Step}";
 
     /// <summary>The same fault with the number that its step has if no other fault comes before it.</summary>
-    internal AccidentAt AtTarget() => this with { Step = Target?.Step ?? Step };
+    internal FaultAt AtTarget() => this with { Step = Target?.Step ?? Step };
 }
 
 /// <summary>A step of an activity. Each kind is counted by itself, from 1, because disk calls vary less than messages.</summary>

@@ -22,9 +22,9 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>Each activity weighs as if it had this many further untried classes, so that a short one gets turns too.</summary>
     private const int MinWeight = 4;
 
-    private static readonly Accident PowerCut = Accident.Named("power-cut");
+    private static readonly FuzzFault PowerCut = FuzzFault.Named("power-cut");
 
-    private readonly Dictionary<Accident, (int Episodes, int Failures)> _results = [];
+    private readonly Dictionary<FuzzFault, (int Episodes, int Failures)> _results = [];
     private SeededRandom _random = random;
 
     /// <summary>The turns of each class of faults and steps, in all activities of one name.</summary>
@@ -43,7 +43,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var ranked =
             from tally in tallies
             where slot.Fits(tally.Activity)
-            orderby tally is { IsWaiting: true, Activity.IsFirstStart: true } && slot.Habits.IsMeasured descending,
+            orderby tally is { IsWaiting: true, Activity.IsFirstStart: true } && slot.Profile.IsMeasured descending,
                 tally.IsWaiting && slot.Learns(tally.Activity.Command) descending,
                 tally.IsWaiting descending, tally.SpentNs / weights.GetValueOrDefault(tally, average)
             select tally;
@@ -53,10 +53,10 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
     /// <summary>Notes how an episode has ended.</summary>
     public void Note(Episode episode, bool hasFailed)
     {
-        foreach (var accident in episode.Accidents.Select(each => each.Accident).Distinct())
+        foreach (var fault in episode.Faults.Select(each => each.Kind).Distinct())
         {
-            var (episodes, failures) = _results.GetValueOrDefault(accident);
-            _results[accident] = (episodes + 1, failures + (hasFailed ? 1 : 0));
+            var (episodes, failures) = _results.GetValueOrDefault(fault);
+            _results[fault] = (episodes + 1, failures + (hasFailed ? 1 : 0));
         }
     }
 
@@ -72,7 +72,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
             return hasSize && tally.WantsCounting ? tally.CreateCounting(MayCrashWhileCounting(activity, slot) ? PowerCut : null) : null;
         var possible = tally.Possible.Where(each => slot.Allows(each.Command) && !IsAvoided(each)).ToList();
         if (activity.IsWalk)
-            return hasSize ? WithStart(activity, Walk.Draw(activity, possible, 6 + _random.Below(10), ref _random), slot) : null;
+            return hasSize ? WithStart(activity, Walk.CreateRandom(activity, possible, 6 + _random.Below(10), ref _random), slot) : null;
 
         var fitting = possible.Where(each => slot.HasSize(Math.Max(activity.MinNodes, each.MinNodes))).Select(e => e.Name).ToHashSet();
         var classes = tally.Classes.Where(each => each.Instances.Any(Fits)).ToList();
@@ -87,10 +87,10 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
         // A fault with moves waits for a step number, and the early numbers vary least.
         var first = _random.Shuffle(_random.Pick(classes).Instances.Where(Fits)).MinBy(each => each.Step.Number)! with { Target = null };
-        var episode = WithStart(activity, [first, .. Walk.Draw(activity, possible, 1 + _random.Below(4), ref _random)], slot);
+        var episode = WithStart(activity, [first, .. Walk.CreateRandom(activity, possible, 1 + _random.Below(4), ref _random)], slot);
         return episode with { Start = new([.. tally.Classes[0].Start.Settings, .. episode.Start.Settings]) };
 
-        bool Fits(AccidentAt fault) => fitting.Contains(fault.Accident.Name);
+        bool Fits(FaultAt fault) => fitting.Contains(fault.Kind.Name);
     }
 
     /// <summary>A membership change and a first start must work without a fault before a failure after one can be blamed.</summary>
@@ -99,18 +99,18 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         && slot.Abilities is { } abilities && PowerCut.IsPossible(abilities) && !IsAvoided(PowerCut);
 
     /// <summary>A failure costs a cluster. So an accident is left out about as often as its episodes have failed.</summary>
-    private bool IsAvoided(Accident accident) =>
-        _results.TryGetValue(accident, out var seen) && seen.Failures > 0 && _random.Below(seen.Episodes + 1) < seen.Failures;
+    private bool IsAvoided(FuzzFault fault) =>
+        _results.TryGetValue(fault, out var seen) && seen.Failures > 0 && _random.Below(seen.Episodes + 1) < seen.Failures;
 
     /// <summary>Plans the newest class, and then one fault at each class of steps that comes later.</summary>
-    private Episode Cover(ActivityTally tally, List<CoverageClass> classes, Func<AccidentAt, bool> fits, List<Accident> possible)
+    private Episode Cover(ActivityTally tally, List<CoverageClass> classes, Func<FaultAt, bool> fits, List<FuzzFault> possible)
     {
         var lead = ChooseLead(tally, classes);
-        List<AccidentAt> faults = [ChooseInstance(tally, lead, fits)];
-        var (first, nodes) = (faults[0].Accident, Math.Max(tally.Activity.MinNodes, faults[0].Accident.MinNodes));
+        List<FaultAt> faults = [ChooseInstance(tally, lead, fits)];
+        var (first, nodes) = (faults[0].Kind, Math.Max(tally.Activity.MinNodes, faults[0].Kind.MinNodes));
         var laterSteps = tally.Classes.Where(each => each.Start == lead.Start && !tally.Activity.IsRecovery).GroupBy(each => each.Step)
             .SkipWhile(same => same.Key != lead.Step).Skip(1).ToList();
-        foreach (var step in laterSteps.TakeWhile(_ => faults.Count < MaxFaults && !faults[^1].Accident.ComesLast))
+        foreach (var step in laterSteps.TakeWhile(_ => faults.Count < MaxFaults && !faults[^1].Kind.ComesLast))
         {
             var next = _random.Shuffle(step.Where(each => !each.IsUnreachable && each.Instances.Any(CanFollow)))
                 .MaxBy(each => (each.Turns == 0 && each.Fault == lead.Fault, Novelty(tally, each)));
@@ -120,8 +120,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
         return new(tally.Activity, [.. faults]) { Start = lead.Start };
 
-        bool CanFollow(AccidentAt fault) => fault.Accident is { HitsWrites: false } accident && accident.MinNodes <= nodes
-            && (accident.Prepare is null || accident.Prepare == first.Prepare) && possible.Contains(accident);
+        bool CanFollow(FaultAt fault) => fault.Kind is { HitsWrites: false } fault && fault.MinNodes <= nodes
+            && (fault.Prepare is null || fault.Prepare == first.Prepare) && possible.Contains(fault);
     }
 
     /// <summary>Chooses the class of the first fault. An early step leaves the most steps for further faults.</summary>
@@ -131,22 +131,22 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var groups = _random.Shuffle((early is [] ? classes : early).GroupBy(each => (each.Fault, each.Start)));
 
         // An activity starts over after a crash. So crashes come first, because one episode covers them at all its steps.
-        var crashes = groups.Where(same => same.Key.Fault == Accident.CrashClass)
+        var crashes = groups.Where(same => same.Key.Fault == FuzzFault.CrashClass)
             .Select(same => same.Where(each => each.Turns == 0).ToList())
             .FirstOrDefault(open => open.Exists(each => !each.WasSkipped) || open.Count > FewSteps);
         return crashes?[0] ?? groups.SelectMany(same => same).MaxBy(each => Novelty(tally, each))!;
     }
 
     /// <summary>Prefers an untried fault. The first large message of an activity mostly carries its snapshot or its entries.</summary>
-    private AccidentAt ChooseInstance(ActivityTally tally, CoverageClass each, Func<AccidentAt, bool> fits) =>
+    private FaultAt ChooseInstance(ActivityTally tally, CoverageClass each, Func<FaultAt, bool> fits) =>
         _random.Shuffle(each.Instances.Where(fits)).MinBy(fault =>
             (tally.WasTried(fault), each.Misses > 0 || fault.Target!.IsLarge ? fault.Target!.Occurrence : 0))!;
 
-    private Episode WithStart(Activity activity, AccidentAt[] accidents, EpisodeSlot slot)
+    private Episode WithStart(Activity activity, FaultAt[] faults, EpisodeSlot slot)
     {
-        var pasts = Past.All.Where(past => past.IsPossible(slot.Abilities!) && slot.Allows(past.Command))
-            .Where(past => !past.NeedsSnapshots || slot.Habits.SnapshotEntries > 0);
-        return new(activity, [.. accidents]) { Start = StartingState.Draw(activity, slot.Habits.HasTerms, [.. pasts], ref _random) };
+        var pasts = EarlierEvent.All.Where(past => past.IsPossible(slot.Abilities!) && slot.Allows(past.Command))
+            .Where(past => !past.NeedsSnapshots || slot.Profile.SnapshotEntries > 0);
+        return new(activity, [.. faults]) { Start = StartingState.CreateRandom(activity, slot.Profile.HasTerms, [.. pasts], ref _random) };
     }
 }
 
@@ -154,7 +154,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 /// <param name="Nodes">How many the episode must need, so that it is repeated on as many; null for any number.</param>
 /// <param name="Abilities">Null until a trial has had a cluster.</param>
 /// <param name="Running">The episodes of the other trials.</param>
-internal sealed record EpisodeSlot(int? Nodes, Habits Habits, LockstepAbilities? Abilities, IReadOnlyList<Episode> Running)
+internal sealed record EpisodeSlot(int? Nodes, SystemProfile Profile, LockstepAbilities? Abilities, IReadOnlyList<Episode> Running)
 {
     public bool IsFirst { get; init; } = true;
 
@@ -168,7 +168,7 @@ internal sealed record EpisodeSlot(int? Nodes, Habits Habits, LockstepAbilities?
 
     /// <summary>Whether an activity can run here now. What one trial is learning, the others wait for.</summary>
     public bool Fits(Activity activity) => (IsFirst || !activity.IsFirstStart)
-        && (Abilities is null || activity.WhyUntestable(Abilities, Habits) is null)
+        && (Abilities is null || activity.WhyUntestable(Abilities, Profile) is null)
         && (CanUse(activity.Command) || MayLearn(activity.Command!))
         && !(IsUnknown(activity) && Running.Any(other => other.Activity.Name == activity.Name && IsUnknown(other.Activity)));
 
@@ -176,14 +176,14 @@ internal sealed record EpisodeSlot(int? Nodes, Habits Habits, LockstepAbilities?
     public bool Allows(string? command) => CanUse(command) || Learns(command);
 
     /// <summary>Whether an episode with this command would be the first to try it. That needs a cluster that has had no accident.</summary>
-    public bool Learns(string? command) => command is not null && !Habits.CommandNs.ContainsKey(command) && MayLearn(command);
+    public bool Learns(string? command) => command is not null && !Profile.CommandNs.ContainsKey(command) && MayLearn(command);
 
     /// <summary>Whether a command was tried before. A change of members must also have worked, or it would spoil the cluster.</summary>
     public bool CanUse(string? command) => command is null
-        || (Habits.CommandNs.TryGetValue(command, out var ns) && (command != Commands.Remove || (ns is not null && MayRemove)));
+        || (Profile.CommandNs.TryGetValue(command, out var ns) && (command != Commands.Remove || (ns is not null && MayRemove)));
 
     private bool MayLearn(string command) => IsFresh && MayRemove && !Running.Any(other => other.UsedCommands.Contains(command));
 
     private bool IsUnknown(Activity activity) =>
-        activity.HasOneVoter ? Habits.ShrinksToOne is null : activity.Name == "install-snapshot" && Habits.SnapshotEntries is null;
+        activity.HasOneVoter ? Profile.ShrinksToOne is null : activity.Name == "install-snapshot" && Profile.SnapshotEntries is null;
 }

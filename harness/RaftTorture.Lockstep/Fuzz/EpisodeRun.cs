@@ -17,8 +17,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private static readonly StepId DiskStep = new(StepKind.Disk, 0);
 
     private readonly PendingFaults _due = new(episode);
-    private readonly List<AccidentAt> _injected = [];
-    private readonly List<(AccidentAt Accident, Func<bool> HasHit)> _struck = [];
+    private readonly List<FaultAt> _injected = [];
+    private readonly List<(FaultAt Kind, Func<bool> HasHit)> _confirmations = [];
 
     /// <summary>The bursts since the last one with entries. A repetition gets no message number, or heartbeats would shift those.</summary>
     private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
@@ -26,7 +26,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>The links without a burst since the node's last disk call. The first may acknowledge or commit that write.</summary>
     private readonly HashSet<(string From, string To)> _silentLinks = [];
     private string? _beginning;
-    private bool _isStriking, _isStarting, _countsMessages;
+    private bool _isInjecting, _isStarting, _countsMessages;
     private int _diskCalls;
 
     /// <summary>The clock of each node at the end of the last fault.</summary>
@@ -38,10 +38,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     /// <summary>The episode whose text reproduces this run: the faults that were injected, with the numbers of their steps.</summary>
     public Episode AsRun =>
-        episode.HasTargets ? episode with { Accidents = _injected is [] ? [episode.Accidents[0]] : [.. _injected] } : episode;
+        episode.HasTargets ? episode with { Faults = _injected is [] ? [episode.Faults[0]] : [.. _injected] } : episode;
 
     /// <summary>The faults that were seen to hit. Some show that only after the final checks.</summary>
-    public IEnumerable<AccidentAt> Hits => _struck.Where(each => each.HasHit()).Select(each => each.Accident);
+    public IEnumerable<FaultAt> Hits => _confirmations.Where(each => each.HasHit()).Select(each => each.Kind);
 
     public ClientLoad Load => field ??= new(this);
 
@@ -76,13 +76,13 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>The nodes that are up and not cut off during the activity.</summary>
     public Member[] Reachable => Array.FindAll(c.All, node => node.IsPresent && node != Absent);
 
-    public Member? CurrentLeader => Service.LeaderAmong(Reachable);
+    public Member? CurrentLeader => ClusterActions.LeaderAmong(Reachable);
 
     /// <summary>Whom an operator asks: a node that is cut off or deposed and does not know it, or else the leader.</summary>
     public Member? Claimant =>
-        Node.ClaimsToLead ? Node : c.All.FirstOrDefault(node => node is { IsAway: true, Leads: true }) ?? CurrentLeader;
+        Node.ClaimsToLead ? Node : c.All.FirstOrDefault(node => node is { IsIsolated: true, Leads: true }) ?? CurrentLeader;
 
-    public MemberChanges Members { get; } = new(c);
+    public MembershipChanges Members { get; } = new(c);
 
     /// <summary>What accidents do when the activity has ended. It is then not cut short after the last of them.</summary>
     public List<Action> Afterwards { get; } = [];
@@ -103,7 +103,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public bool HasRestartedNode { get; private set; }
 
-    public bool IsDisturbed => _struck.Count > 0;
+    public bool IsDisturbed => _confirmations.Count > 0;
 
     /// <summary>Whether a fault may have changed the course of the activity. One that follows the counting of steps has not.</summary>
     public bool IsInterrupted => IsDisturbed && !episode.CountsSteps;
@@ -117,7 +117,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     /// <summary>Whether no further target has come for an election timeout. The last fault may have ended the activity.</summary>
     private bool HasStalled => episode.HasTargets
-        && c.All.Zip(_lastFaultNs).Any(each => each.First.ClockNs - each.Second > Habits.LongestTimeout * c.Habits.ElectionNs);
+        && c.All.Zip(_lastFaultNs).Any(each => each.First.ClockNs - each.Second > SystemProfile.LongestTimeout * c.Profile.ElectionNs);
 
     /// <summary>Writes wait only just before an accident that hits them. A node may write to a log whenever it is asked anything.</summary>
     private DiskHold Hold => _due.HitsWriteAt(NextStep(DiskStep)) ? DiskHold.CallsAndWrites : DiskHold.AllCalls;
@@ -133,8 +133,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <param name="beginning">A sentence for the story, without its full stop.</param>
     /// <param name="move">Makes moves until its argument says to stop, or for a limited time.</param>
     /// <param name="countsMessages">False if the activity needs none.</param>
-    /// <exception cref="NotBuiltException">The activity was not seen to end, although nothing has disturbed it.</exception>
-    public void Count(Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
+    /// <exception cref="SetupFailedException">The activity was not seen to end, although nothing has disturbed it.</exception>
+    public void RunActivity(Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
     {
         (Subject, Node, Peer, _beginning, _countsMessages) = (node, node, peer, beginning, countsMessages);
         var earlierCommand = c.Clients.LastCommand;
@@ -155,21 +155,21 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (isComplete)
             Reach(StepId.End, 0, "The activity completes");
         var error = c.Clients.LastCommand == earlierCommand ? "" : Clients.ErrorOf(c.Clients.LastCommand);
-        NotBuiltException.Require(isComplete || IsDisturbed, $"the activity '{beginning}' did not complete{error}");
+        SetupFailedException.Require(isComplete || IsDisturbed, $"the activity '{beginning}' did not complete{error}");
         if (_beginning is not null)
-            c.Say($"{_beginning}.");
+            c.AddToTimeline($"{_beginning}.");
         if (HasDelayed)
             DeliverLate();
         Afterwards.ForEach(action => action());
-        if (_struck.Exists(each => each.Accident.Accident.Lasts))
-            LastingAccidents.End(this);
+        if (_confirmations.Exists(each => each.Kind.Kind.Lasts))
+            LastingFaults.End(this);
     }
 
-    /// <summary>Like <see cref="Count"/>, for the disk calls of a node that is down: of its start, and of the moves after it.</summary>
-    public void CountStart(Member node, Member peer, string beginning, Action<Func<bool>> move)
+    /// <summary>Like <see cref="RunActivity"/>, for the disk calls of a node that is down: of its start, and of the moves after it.</summary>
+    public void RunNodeStart(Member node, Member peer, string beginning, Action<Func<bool>> move)
     {
         var isDone = false;
-        Count(node, peer, beginning, () => isDone, until =>
+        RunActivity(node, peer, beginning, () => isDone, until =>
         {
             // The cluster waits for one start at a time. So an accident first ends that wait, and strikes in the next step.
             _isStarting = true;
@@ -182,22 +182,22 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     }
 
     /// <summary>The current leader; or that of the others, if only this node is in a later term.</summary>
-    public Member? LeaderWithout(Member node) => CurrentLeader ?? Service.LeaderAmong([.. Reachable.Except([node])]);
+    public Member? LeaderWithout(Member node) => CurrentLeader ?? ClusterActions.LeaderAmong([.. Reachable.Except([node])]);
 
     /// <summary>The fewest followers with which a leader is a majority that has the <see cref="Node"/>.</summary>
     public Member[] FollowersWithNode(Member leader) =>
         [.. Reachable.Except([leader]).OrderBy(each => each != Node).Take(c.Others().Length / 2)];
 
     /// <summary>Lets a move strike.</summary>
-    public void Strike(AccidentAt move, Member node, Member peer, Burst? burst)
+    public void Inject(FaultAt move, Member node, Member peer, Burst? burst)
     {
         (Node, Peer, Burst) = (node, peer, burst);
-        Strike(move);
+        Inject(move);
     }
 
     /// <summary>States what shows that the activity was the intended one. After an accident nothing is expected.</summary>
-    /// <exception cref="NotBuiltException">It was not seen.</exception>
-    public void Observe(bool isSeen, string otherwise) => NotBuiltException.Require(isSeen || IsInterrupted, otherwise);
+    /// <exception cref="SetupFailedException">It was not seen.</exception>
+    public void Observe(bool isSeen, string otherwise) => SetupFailedException.Require(isSeen || IsInterrupted, otherwise);
 
     /// <inheritdoc cref="Conductor.Restart"/>
     public NodeStop Restart(Member node, PowerTail? tail)
@@ -207,15 +207,15 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     }
 
     /// <summary>Null if every step came, and every accident was seen to hit. With moves or with targets, one hit is enough.</summary>
-    public string? WhyMissed() => episode.HasTargets && Hits.Any() ? null
+    public string? WhyNotTriggered() => episode.HasTargets && Hits.Any() ? null
         : _due.First is { } due && !(episode.HasTargets && IsDisturbed) ? $"the activity had no {due.Step}"
-        : episode.Accidents.Any(each => each.Role is not null) ? (Hits.Any() ? null : "no action had an observed effect")
-        : _struck.Find(each => !each.HasHit()).Accident is { } missed ? $"{missed} had no observed effect"
+        : episode.Faults.Any(each => each.Role is not null) ? (Hits.Any() ? null : "no action had an observed effect")
+        : _confirmations.Find(each => !each.HasHit()).Kind is { } missed ? $"{missed} had no observed effect"
         : null;
 
     public void BeforeDelivery(Burst burst)
     {
-        var isCounting = _countsMessages && !_isStriking && !Members.IsWaitingToRetry;
+        var isCounting = _countsMessages && !_isInjecting && !Members.IsWaitingToRetry;
         if (!isCounting || burst.Bytes == 0 || (burst.From != Node.Name && burst.To != Node.Name))
             return;
         if (burst.Bytes >= Clients.LargeBytes)
@@ -239,7 +239,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private bool PassDiskCalls()
     {
         var stepped = c.Cluster.Nodes;
-        while (!_isStriking && !c.IsHanging(Node) && stepped.HeldDiskCall(Node.Name) is { } call)
+        while (!_isInjecting && !c.IsStalled(Node) && stepped.HeldDiskCall(Node.Name) is { } call)
         {
             if (NextStep(DiskStep) is null || ++_diskCalls > MaxDiskCalls)
             {
@@ -254,7 +254,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
                 if (!step.IsSyncWrite)
                     _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
                 Reach(step, 0, $"{Node} is about to call {call}", call);
-                if (stepped.HeldDiskCall(Node.Name) is null || c.IsHanging(Node))
+                if (stepped.HeldDiskCall(Node.Name) is null || c.IsStalled(Node))
                     break;
                 if (Hold == DiskHold.CallsAndWrites)
                     stepped.HoldDisk(Node.Name, Hold);
@@ -262,7 +262,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             }
 
             stepped.ReleaseDiskCall(Node.Name);
-            Node.IsReportOld = true;
+            Node.IsStatusStale = true;
         }
 
         return true;
@@ -291,44 +291,44 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
         // A leader that is elected again must be seen to have stepped down, or its claim is doubtful and the activity has no end.
         if (step.Kind == StepKind.Message && !IsDisturbed)
-            _ = (Node.Report, Peer.Report);
+            _ = (Node.Status, Peer.Status);
         if (_due.Take(Steps[^1]) is not [_, ..] due)
             return;
-        c.Say($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} (step '{step}').");
-        (_beginning, _isStriking) = (null, true);
+        c.AddToTimeline($"{(_beginning is null ? "" : $"{_beginning}. ")}{moment} (step '{step}').");
+        (_beginning, _isInjecting) = (null, true);
         HoldDisk(DiskHold.WaitingCalls);
         _injected.AddRange(due);
-        StrikeAll(due);
+        InjectAll(due);
         _lastFaultNs = Array.ConvertAll(c.All, node => node.ClockNs);
         if (step.Kind != StepKind.End)
             HoldDisk(IsOver ? DiskHold.WaitingCalls : Hold);
-        _isStriking = false;
+        _isInjecting = false;
     }
 
-    private void StrikeAll(List<AccidentAt> due)
+    private void InjectAll(List<FaultAt> due)
     {
         var atStep = (Node, Peer, Burst);
-        foreach (var accident in due.Where(each => each.Role is null))
-            Strike(accident);
+        foreach (var fault in due.Where(each => each.Role is null))
+            Inject(fault);
         foreach (var move in due.Where(each => each.Role is not null))
         {
             HoldDisk(DiskHold.None); // The call of this step goes on, unless it was made to hang.
-            Walk.Make(this, move);
+            Walk.RunAction(this, move);
         }
 
         (Node, Peer, Burst) = atStep;
     }
 
-    private void Strike(AccidentAt accident)
+    private void Inject(FaultAt fault)
     {
         Members.Observe();
         (c.WasDisturbed, c.IsAtDecisiveStep) = (true, true);
-        _struck.Add((accident, accident.Accident.Strike(this)));
+        _confirmations.Add((fault, fault.Kind.Inject(this)));
     }
 
     private void HoldDisk(DiskHold hold)
     {
-        if (!c.IsHanging(Subject))
+        if (!c.IsStalled(Subject))
             c.Step(() => c.Cluster.Nodes.HoldDisk(Subject.Name, hold));
     }
 
@@ -339,6 +339,6 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             c.Chains.TryExtend(leader, [.. Reachable.Except([leader])], 2 * Chains.Count, elections: 1);
         LateBursts = c.Unpark();
         if (LateBursts.Length > 0)
-            c.Say($"After further writes, the delayed bytes arrive at {LateBursts[0].To}.");
+            c.AddToTimeline($"After further writes, the delayed bytes arrive at {LateBursts[0].To}.");
     }
 }

@@ -20,7 +20,7 @@ internal sealed class EpisodeSearch
     private readonly List<EpisodeBatch> _running = [];
 
     private readonly EpisodeOrder _order;
-    private Habits _habits = new();
+    private SystemProfile _profile = new();
     private int _trials;
 
     /// <summary>Null once an episode on more than three nodes has ended.</summary>
@@ -69,7 +69,7 @@ internal sealed class EpisodeSearch
     /// <returns>Null if the trial is to end.</returns>
     public Episode? Continue(EpisodeBatch batch, EpisodeOutcome last, Conductor c, bool mayGoOn = true)
     {
-        c.Habits = Learn(c);
+        c.Profile = Learn(c);
         End(batch, last, last.ElapsedNs);
         var nodes = HasFixedSize && WhyNoBystander is null ? (int?)null : batch.Episodes[0].MinNodes;
         var mayRemove = !c.All.Any(node => node.WasOnlyVoter);
@@ -85,20 +85,20 @@ internal sealed class EpisodeSearch
 
     /// <summary>Takes what a trial knows of the system. An activity that needs something that is missing gets no episode.</summary>
     /// <returns>What all trials know.</returns>
-    public Habits Learn(Conductor c)
+    public SystemProfile Learn(Conductor c)
     {
-        (Abilities, _habits) = (c.Abilities, c.Habits.Merge(_habits, _habits) with { FailsAfterPowerCut = false });
+        (Abilities, _profile) = (c.Abilities, c.Profile.Merge(_profile, _profile) with { FailsAfterPowerCut = false });
         if (Abilities.Voters <= Episode.NodeCount)
             WhyNoBystander ??= $"'voters' is {Abilities.Voters}";
         foreach (var tally in Tallies)
         {
-            if (tally.Activity.WhyUntestable(Abilities, _habits) is { } need)
-                tally.Exclude(need);
+            if (tally.Activity.WhyUntestable(Abilities, _profile) is { } prerequisite)
+                tally.Exclude(prerequisite);
             else if (tally.Activity.MinNodes > Episode.NodeCount && WhyNoBystander is not null)
                 tally.Exclude($"needs {tally.Activity.MinNodes} voters, but {WhyNoBystander}");
         }
 
-        return _habits;
+        return _profile;
     }
 
     /// <param name="outcomes">Of the first episodes of the batch.</param>
@@ -124,7 +124,7 @@ internal sealed class EpisodeSearch
 
     public void CountEpisodes(int count) => Episodes += count;
 
-    private EpisodeSlot SlotFor(int? nodes) => new(nodes, _habits, Abilities, _running.ConvertAll(batch => batch.Episodes[^1]));
+    private EpisodeSlot SlotFor(int? nodes) => new(nodes, _profile, Abilities, _running.ConvertAll(batch => batch.Episodes[^1]));
 
     private EpisodeBatch Give(EpisodeBatch batch, Episode episode)
     {
@@ -139,7 +139,7 @@ internal sealed class EpisodeSearch
     {
         var episode = batch.Episodes[^1];
         _running.Remove(batch);
-        TallyOf(episode).End(episode, outcome, elapsedNs, _habits);
+        TallyOf(episode).End(episode, outcome, elapsedNs, _profile);
         _order.Note(outcome?.Episode ?? episode, hasFailed: outcome is null);
     }
 
@@ -148,7 +148,7 @@ internal sealed class EpisodeSearch
     {
         if (HasFixedSize || batch.Episodes[0].MinNodes == Episode.NodeCount || isExcused)
             return;
-        _failedLargeTrials = outcomes.Any(outcome => !outcome.Steps.IsEmpty || outcome.IsNeed) ? null : _failedLargeTrials + 1;
+        _failedLargeTrials = outcomes.Any(outcome => !outcome.Steps.IsEmpty || outcome.LacksPrerequisite) ? null : _failedLargeTrials + 1;
         if (_failedLargeTrials < MaxFailedLargeTrials || _failedLargeTrials is null)
             return;
         var reason = outcomes is [var first, ..] ? $": {first.WhyNot}" : "";

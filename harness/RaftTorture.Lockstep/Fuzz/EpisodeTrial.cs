@@ -7,7 +7,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>Runs the episodes of a plan on one cluster, with an audit after each, until one of them fails.</summary>
 /// <remarks>Unlike rules, it goes on cutting the power after a node did not start: that must be repeated and shrunk.</remarks>
 /// <param name="planned">In a search: the episode of the plan, with what its text does not say.</param>
-internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits known, Episode? planned = null)
+internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemProfile known, Episode? planned = null)
     : SteppedTrial(plan, cluster, known with { FailsAfterPowerCut = false })
 {
     /// <summary>After each so many episodes the followers must serve without the leader. A search ends its trials there.</summary>
@@ -45,15 +45,15 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     ];
 
     protected override Action? StartLast =>
-        _episodes is [{ Activity.IsFirstStart: true } first, ..] && WhyUntestable(first) is null ? () => PlayFirstStart(first) : null;
+        _episodes is [{ Activity.IsFirstStart: true } first, ..] && WhyUntestable(first) is null ? () => RunFirstStart(first) : null;
 
-    protected override void Play()
+    protected override void RunScenario()
     {
         (Conductor.RunsEpisodes, Conductor.IsSearching) = (true, AskForNext is not null);
         for (var episode = _episodes.FirstOrDefault(); episode is not null;)
         {
             (Begun, HasBegun, _last) = (Begun + 1, true, episode.Activity.IsFirstStart ? _firstStart : null);
-            var (outcome, isUsable) = Play(episode);
+            var (outcome, isUsable) = RunScenario(episode);
             if (LeaderReadCheck.HasViolation(Conductor))
             {
                 Situation = new(IsSetUp: true, "built");
@@ -66,64 +66,64 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 
         Situation = Outcomes.Find(outcome => outcome.WhyNot is not null) is not { WhyNot: { } why } first
             ? new(IsSetUp: true, "every fault triggered, and the final checks passed")
-            : first.IsNeed ? Untestable(why) : NotSetUp(why);
+            : first.LacksPrerequisite ? Untestable(why) : NotSetUp(why);
     }
 
     /// <returns>Also whether another episode can follow on this cluster.</returns>
-    private (EpisodeOutcome Outcome, bool IsUsable) Play(Episode episode)
+    private (EpisodeOutcome Outcome, bool IsUsable) RunScenario(Episode episode)
     {
         var c = Conductor;
-        if (WhyUntestable(episode) is { } need)
-            return (new EpisodeOutcome(episode, need) { IsNeed = true }, true);
+        if (WhyUntestable(episode) is { } prerequisite)
+            return (new EpisodeOutcome(episode, prerequisite) { LacksPrerequisite = true }, true);
         if (Attempt(() => LearnCommands(episode)) is { } unlearned)
-            return (new EpisodeOutcome(episode, unlearned.Message) { IsNeed = unlearned.IsNeed }, false);
+            return (new EpisodeOutcome(episode, unlearned.Message) { LacksPrerequisite = unlearned.LacksPrerequisite }, false);
 
         var run = _last = episode.Activity.IsFirstStart ? _firstStart! : Begin(episode);
         var startNs = c.Cluster.ElapsedNs;
-        run.Members.DemandsChanges = AskForNext is null || !episode.Accidents.IsEmpty;
+        run.Members.MustSucceed = AskForNext is null || !episode.Faults.IsEmpty;
         var failed = run == _firstStart ? null : Attempt(() => Build(run));
-        var whyFailed = failed is { IsNeed: false } ? failed.Message + c.Clients.LastError : failed?.Message;
+        var whyFailed = failed is { LacksPrerequisite: false } ? failed.Message + c.Clients.LastError : failed?.Message;
         (c.Chains.HasLargeValues, c.Chains.LastBytes) = (false, 0);
-        var isWhole = failed is null && (episode.Accidents.IsEmpty || episode.CountsSteps) && !episode.Activity.IsWalk;
-        if (isWhole && !run.Steps.Exists(each => each.Call is not null))
+        var hasRunUndisturbed = failed is null && (episode.Faults.IsEmpty || episode.CountsSteps) && !episode.Activity.IsWalk;
+        if (hasRunUndisturbed && !run.Steps.Exists(each => each.Call is not null))
             c.Checks.Waive(Waivers.DiskFaultMissed, $"no fsync, rename or unlink was seen in {episode.Activity.Name}");
         string? gap = null;
-        var isHopeless = failed is not null && run.Members.IsOpen && !(c.WasDisturbed && run.Members.DemandsChanges);
-        if ((isHopeless ? failed : Attempt(() => gap = AuditAfter(run))) is { } stuck)
+        var isHopeless = failed is not null && run.Members.IsOpen && !(c.WasDisturbed && run.Members.MustSucceed);
+        if ((isHopeless ? failed : Attempt(() => gap = RunFinalChecks(run))) is { } stuck)
         {
-            c.WhyUnresolved ??= run.IsDisturbed && stuck is { IsNeed: false, IsExcused: false } ? stuck.Message : null;
+            c.WhyInconclusive ??= run.IsDisturbed && stuck is { LacksPrerequisite: false, IsWaived: false } ? stuck.Message : null;
             return (new EpisodeOutcome(run.AsRun, (failed ?? stuck).Message) { CheckOutcomes = [.. c.Checks.Outcomes] }, false);
         }
 
-        var whyNot = whyFailed ?? run.WhyMissed() ?? (gap is null ? null : WithConnections($"in the final checks, {gap}"))
-            ?? c.WhyUnresolved;
+        var whyNot = whyFailed ?? run.WhyNotTriggered() ?? (gap is null ? null : WithConnections($"in the final checks, {gap}"))
+            ?? c.WhyInconclusive;
         return (new EpisodeOutcome(run.AsRun, whyNot)
         {
-            IsNeed = failed is { IsNeed: true },
+            LacksPrerequisite = failed is { LacksPrerequisite: true },
             Steps = [.. run.Steps],
             Hits = [.. run.Hits],
             ElapsedNs = c.Cluster.ElapsedNs - startNs,
-            Accidents = [.. Accident.All.Where(IsPossible)],
+            PossibleFaults = [.. FuzzFault.All.Where(IsPossible)],
             CheckOutcomes = [.. c.Checks.Outcomes],
-        }, c.WhyUnresolved is null && c.All.All(node => node.Membership == Membership.Voter));
+        }, c.WhyInconclusive is null && c.All.All(node => node.Membership == Membership.Voter));
 
-        bool IsPossible(Accident each) =>
-            each.IsPossible(c.Abilities) && each.Suits(episode.Activity) && !(each.NeedsSnapshots && c.Habits.SnapshotEntries == 0);
+        bool IsPossible(FuzzFault each) =>
+            each.IsPossible(c.Abilities) && each.Suits(episode.Activity) && !(each.NeedsSnapshots && c.Profile.SnapshotEntries == 0);
     }
 
     private EpisodeRun Begin(Episode episode)
     {
         var c = Conductor;
-        var leader = Outcomes is [.., { WhyNot: null }] && Service.LeaderAmong(c.All) is { } audited ? audited : c.Stabilize();
+        var leader = Outcomes is [.., { WhyNot: null }] && ClusterActions.LeaderAmong(c.All) is { } current ? current : c.Stabilize();
         c.EqualizeLogs(leader);
         c.Clients.Keys.Clear();
         c.BeginScenario();
-        c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
+        c.AddToTimeline($"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         return new EpisodeRun(c, episode, [leader, .. c.FollowersOf(leader)]);
     }
 
     /// <summary>The episode's audit follows when the cluster is set up and measured.</summary>
-    private void PlayFirstStart(Episode episode)
+    private void RunFirstStart(Episode episode)
     {
         var c = Conductor;
         c.BeginScenario();
@@ -134,17 +134,17 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     private string? WhyUntestable(Episode episode)
     {
         var c = Conductor;
-        var impossible = episode.Accidents.Select(each => each.Accident).FirstOrDefault(accident => !accident.IsPossible(c.Abilities));
-        var hasFailed = c.Habits.CommandNs.GetValueOrDefault(Commands.Remove, 0) is null;
-        return episode.Activity.WhyUntestable(c.Abilities, c.Habits)
+        var impossible = episode.Faults.Select(each => each.Kind).FirstOrDefault(fault => !fault.IsPossible(c.Abilities));
+        var hasFailed = c.Profile.CommandNs.GetValueOrDefault(Commands.Remove, 0) is null;
+        return episode.Activity.WhyUntestable(c.Abilities, c.Profile)
             ?? (episode.MinNodes > Math.Min(c.All.Length, c.Abilities.Voters ?? int.MaxValue) ? $"needs {episode.MinNodes} voters"
             : episode.Activity.HasOneVoter && c.All.Length > Episode.NodeCount ? $"needs {Episode.NodeCount} nodes, not {c.All.Length}"
             : impossible is { NeedsPowerCut: true } && c.Abilities.WhyNoPowerCut is { } why
                 ? $"needs a power cut, but {WorldCatalog.WithoutAdviceToOmit(why)}"
             : impossible is not null ? $"{impossible} needs restarts or a command under 'operator' that this system lacks"
-            : episode.Start.Pasts.Select(each => each.Past).FirstOrDefault(past => !past.IsPossible(c.Abilities)) is { } past
+            : episode.Start.EarlierEvents.Select(each => each.Past).FirstOrDefault(past => !past.IsPossible(c.Abilities)) is { } past
                 ? $"{past} needs restarts or a command under 'operator' that this system lacks"
-            : hasFailed && !episode.Accidents.IsEmpty && episode.UsedCommands.Contains(Commands.Remove)
+            : hasFailed && !episode.Faults.IsEmpty && episode.UsedCommands.Contains(Commands.Remove)
                 ? "needs membership changes, which failed without any fault"
             : null);
     }
@@ -155,33 +155,33 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
     private void LearnCommands(Episode episode)
     {
         var c = Conductor;
-        var isAlone = KeepsLogLines && _episodes.All(each => !each.Accidents.IsEmpty);
+        var isAlone = KeepsLogLines && _episodes.All(each => !each.Faults.IsEmpty);
         var used = (isAlone ? _episodes.Where(each => WhyUntestable(each) is null) : [episode]).SelectMany(each => each.UsedCommands);
         if (episode.Activity.Name == "install-snapshot" && c.Abilities.CanSnapshot && !c.WasDisturbed)
             used = used.Append(Commands.Snapshot);
-        foreach (var command in used.Distinct().Where(command => c.Habits.CommandNs.GetValueOrDefault(command) is null))
+        foreach (var command in used.Distinct().Where(command => c.Profile.CommandNs.GetValueOrDefault(command) is null))
         {
             if (command == Commands.Remove)
-                MemberChanges.Learn(c);
-            else if (!c.Habits.CommandNs.ContainsKey(command))
-                CommandMoves.Learn(c, command);
+                MembershipChanges.Learn(c);
+            else if (!c.Profile.CommandNs.ContainsKey(command))
+                CommandActions.Learn(c, command);
             c.Stabilize();
         }
 
-        if (episode.Activity.HasOneVoter && c.Habits.ShrinksToOne is null)
-            MemberActivities.LearnOneVoter(c);
+        if (episode.Activity.HasOneVoter && c.Profile.ShrinksToOne is null)
+            MembershipActivities.LearnOneVoter(c);
     }
 
-    private NotBuiltException? Attempt(Action moves)
+    private SetupFailedException? Attempt(Action moves)
     {
         try
         {
             moves();
             return null;
         }
-        catch (NotBuiltException failed)
+        catch (SetupFailedException failed)
         {
-            Conductor.Say(failed.IsNeed ? $"The activity {failed.Message}." : $"{failed.Message}.");
+            Conductor.AddToTimeline(failed.LacksPrerequisite ? $"The activity {failed.Message}." : $"{failed.Message}.");
             return failed;
         }
     }
@@ -192,23 +192,23 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         c.WorstCrash = start.WorstCrash;
         if (run.Activity.Name == "install-snapshot")
             LogActivities.LearnSnapshotEntries(run); // That needs values of the default size.
-        Past.Build(run);
+        EarlierEvent.Build(run);
         c.Chains.LastBytes = start.ValueBytes;
         c.Links.LimitBuffers(start.BufferBytes);
         if (start.ValueBytes > 0)
-            c.Say($"The last writes of each batch have values of {c.Clients.ValueBytes(start.ValueBytes):N0} bytes.");
+            c.AddToTimeline($"The last writes of each batch have values of {c.Clients.ValueBytes(start.ValueBytes):N0} bytes.");
         if (start.BufferBytes is { } bytes)
-            c.Say($"The buffers of connections are limited to {bytes:N0} bytes, so a sender of more must wait.");
+            c.AddToTimeline($"The buffers of connections are limited to {bytes:N0} bytes, so a sender of more must wait.");
         c.Checks.Publish(new ClusterEvent.ActivityStarted());
-        foreach (var accident in run.Episode.Accidents.Select(each => each.Accident).Distinct())
-            accident.Prepare?.Invoke(run);
+        foreach (var fault in run.Episode.Faults.Select(each => each.Kind).Distinct())
+            fault.Prepare?.Invoke(run);
         run.Activity.Script(run);
     }
 
     /// <summary>The first entries after an accident are links of the chains, so that it shows if a node skips them.</summary>
     /// <returns>Null, or what could not be done.</returns>
-    /// <exception cref="NotBuiltException">The members could not be restored.</exception>
-    private string? AuditAfter(EpisodeRun run)
+    /// <exception cref="SetupFailedException">The members could not be restored.</exception>
+    private string? RunFinalChecks(EpisodeRun run)
     {
         var c = Conductor;
         if (run.CurrentLeader is { } leader)
@@ -217,25 +217,25 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
         run.Load.Stop();
         if (run.Members.IsOpen)
         {
-            if (c.LetGo())
-                c.Say("All traffic is delivered again.");
-            run.Members.Audit();
+            if (c.HealAll())
+                c.AddToTimeline("All traffic is delivered again.");
+            run.Members.RunChecks();
             run.Members.Restore();
         }
 
         // A digest may be one of the log, and miss a wrong state. So each activity is once followed by reads of all nodes.
-        var gap = Audit.Run(c, isShort: true, trustsDigests: run.Episode is { Accidents: [_, ..], CountsSteps: false });
+        var gap = FinalChecks.Run(c, isShort: true, trustsDigests: run.Episode is { Faults: [_, ..], CountsSteps: false });
         foreach (var command in run.AsRun.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
             CommandCheck.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
 
         // An election costs as much as a short episode, and what keeps the followers from one lasts until the end of the trial.
         var mayBeLast = Begun % EpisodesOfRound == 0 || (AskForNext is null ? Begun == _episodes.Length : run == _firstStart);
         if (run.Members.HasAny || run.Activity.IsWalk || mayBeLast)
-            AvailabilityCheck.RequireWithoutLeader(c, c.AwaitService(c.All), c.All);
+            AvailabilityCheck.RequireWithoutLeader(c, c.AwaitWrite(c.All), c.All);
         if (run.Members.HasAny)
             run.Members.RequireKept();
         foreach (var key in run.LargeKeys)
-            c.Clients.Write(Service.LeaderAmong(c.All) ?? c.Stabilize(), key);
+            c.Clients.Write(ClusterActions.LeaderAmong(c.All) ?? c.Stabilize(), key);
         return gap;
     }
 }
@@ -245,13 +245,13 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, Habits k
 internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 {
     /// <summary>Whether the system, its description or the machine lacks something, so that another attempt is useless.</summary>
-    public bool IsNeed { get; init; }
+    public bool LacksPrerequisite { get; init; }
 
-    /// <inheritdoc cref="TrialOutcome.Unresolved"/>
-    public bool IsUnresolved { get; init; }
+    /// <inheritdoc cref="TrialOutcome.Inconclusive"/>
+    public bool IsInconclusive { get; init; }
 
-    /// <inheritdoc cref="RuleOutcome.ObstacleOf(Checking.Checkers.Verdict)"/>
-    public string? Obstacle { get; init; }
+    /// <inheritdoc cref="RuleOutcome.BlockerOf(Checking.Checkers.Verdict)"/>
+    public string? Blocker { get; init; }
 
     /// <summary>What the checks have completed, waived or warned of in it.</summary>
     public ImmutableArray<TrialOutcome> CheckOutcomes { get; init; } = [];
@@ -260,11 +260,11 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
     public ImmutableArray<SeenStep> Steps { get; init; } = [];
 
     /// <inheritdoc cref="EpisodeRun.Hits"/>
-    public ImmutableArray<AccidentAt> Hits { get; init; } = [];
+    public ImmutableArray<FaultAt> Hits { get; init; } = [];
 
     /// <summary>The real time that it took with its audit; 0 if that is not known.</summary>
     public long ElapsedNs { get; init; }
 
     /// <summary>Those that are possible in its activity on this system.</summary>
-    public ImmutableArray<Accident> Accidents { get; init; } = [];
+    public ImmutableArray<FuzzFault> PossibleFaults { get; init; } = [];
 }

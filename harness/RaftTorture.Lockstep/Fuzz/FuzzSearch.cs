@@ -26,7 +26,7 @@ internal sealed class FuzzSearch(
     private const double ReserveSeconds = 20, MaxReserveShare = 1.0 / 3;
 
     /// <summary>A failure gets its id only when the ledger is read, because later replays decide it.</summary>
-    private readonly List<(LedgerEntry Entry, Finding? Failure)> _entries = [];
+    private readonly List<(LedgerEntry Entry, FailureShrinker? Failure)> _entries = [];
 
     private readonly List<EpisodeReplay> _replays =
     [
@@ -34,7 +34,7 @@ internal sealed class FuzzSearch(
             .Select(same => new EpisodeReplay([.. same])),
     ];
 
-    private readonly Dictionary<string, (string Trial, int Repeats)> _unresolved = [];
+    private readonly Dictionary<string, (string Trial, int Repeats)> _inconclusive = [];
     private readonly Queue<Episode> _repeats = new();
     private readonly HashSet<string> _stalls = [], _completed = [];
     private int _trials;
@@ -45,14 +45,14 @@ internal sealed class FuzzSearch(
 
     public override Ledger Ledger => new([
         .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new LedgerEntry(
-            tally.Activity.Id, tally.IsUntestable ? new TrialOutcome.Needs(tally.WhyNot!) : new TrialOutcome.Missed("it had no trial"))),
+            tally.Activity.Id, tally.IsUntestable ? new TrialOutcome.MissingPrerequisite(tally.WhyNot!) : new TrialOutcome.NotTriggered("it had no trial"))),
         .. _entries.Select(each => each.Failure is { } failure ? EntryOf(each.Entry, failure) : each.Entry),
     ]);
 
     public override bool HasFinding => Triage.HasSettledFinding;
 
     public override IEnumerable<string> KeptTrials =>
-        Triage.Kept.Select(finding => finding.Failure.Trial).Union(_unresolved.Values.Select(each => each.Trial));
+        Triage.Kept.Select(finding => finding.Failure.Trial).Union(_inconclusive.Values.Select(each => each.Trial));
 
     public override IEnumerable<ReplayResult> ReplayResults => _replays.SelectMany(replay => replay.Results(Triage));
 
@@ -97,14 +97,14 @@ internal sealed class FuzzSearch(
         // Some doubts concern all episodes, such as a field that cannot be read.
         if (end.Verdict.Parts.FirstOrDefault(IsDoubt) is { } doubt)
             outcomes = outcomes.ConvertAll(outcome => outcome with { WhyNot = outcome.WhyNot ?? doubt.Summary });
-        if (trial?.WhyUnresolved(end) is { } why)
-            return [.. outcomes.Take(begun - 1), new(trial.AsRun(batch.Episodes)[begun - 1], why) { IsUnresolved = true }];
+        if (trial?.WhyInconclusive(end) is { } why)
+            return [.. outcomes.Take(begun - 1), new(trial.AsRun(batch.Episodes)[begun - 1], why) { IsInconclusive = true }];
         if (end.WhyStopped is not null || outcomes.Count == begun)
             return outcomes;
         var situation = RuleOutcome.From(end.Verdict, end.Result, rule: null);
-        var isNeed = situation.State == RuleState.Untestable;
-        var rest = batch.Episodes.Skip(outcomes.Count).Take(isNeed ? int.MaxValue : 1);
-        return [.. outcomes, .. rest.Select(episode => new EpisodeOutcome(episode, situation.Why) { IsNeed = isNeed })];
+        var lacksPrerequisite = situation.State == RuleState.Untestable;
+        var rest = batch.Episodes.Skip(outcomes.Count).Take(lacksPrerequisite ? int.MaxValue : 1);
+        return [.. outcomes, .. rest.Select(episode => new EpisodeOutcome(episode, situation.Why) { LacksPrerequisite = lacksPrerequisite })];
 
         static bool IsDoubt(Verdict part) =>
             part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) };
@@ -114,7 +114,7 @@ internal sealed class FuzzSearch(
     private static EpisodeOutcome AsRepeatOf(Episode episode, EpisodeOutcome repeat) => repeat with
     {
         Episode = episode,
-        WhyNot = repeat.WhyNot ?? (repeat.Episode.Accidents.Length < episode.Accidents.Length ? "not all of its faults had a step" : null),
+        WhyNot = repeat.WhyNot ?? (repeat.Episode.Faults.Length < episode.Faults.Length ? "not all of its faults had a step" : null),
     };
 
     /// <summary>Explaining comes before searching, so no new episode begins while a failure waits for a replay.</summary>
@@ -124,10 +124,10 @@ internal sealed class FuzzSearch(
         return !IsOutOfTime && !Triage.HasBacklog && !(plan.StopAtViolation && Triage.All.Count > 0);
     }
 
-    private LedgerEntry EntryOf(LedgerEntry entry, Finding failure) => Triage.DoubtAbout(failure) is { } other
+    private LedgerEntry EntryOf(LedgerEntry entry, FailureShrinker failure) => Triage.DoubtAbout(failure) is { } other
         ? entry with
         {
-            Outcome = new TrialOutcome.Unresolved(
+            Outcome = new TrialOutcome.Inconclusive(
                 $"{failure.Failure.Episodes[^1]} failed, and the time was up before replays could show whether that is {other}"),
             Trial = failure.First.Trial,
         }
@@ -144,11 +144,11 @@ internal sealed class FuzzSearch(
 
         ImmutableArray<Episode> AsRun() => trial?.AsRun(batch.Episodes) ?? batch.Episodes;
 
-        SteppedTrial CreateTrial(ILockstepCluster cluster, Habits known)
+        SteppedTrial CreateTrial(ILockstepCluster cluster, SystemProfile known)
         {
             trial = new EpisodeTrial(own, cluster, known, batch.Planned) { AskForNext = batch.IsOpen ? AskForNext : null };
             trial.Conductor.KnownStalls = stalls;
-            Enter(_ => trial.Conductor.Habits = episodes.Learn(trial.Conductor));
+            Enter(_ => trial.Conductor.Profile = episodes.Learn(trial.Conductor));
             return trial;
         }
 
@@ -165,8 +165,8 @@ internal sealed class FuzzSearch(
 
         string Add(TrialEnd end)
         {
-            var (obstacle, begun) = (RuleOutcome.ObstacleOf(end.Verdict, end.Result), AsRun()[..Math.Max(1, trial?.Begun ?? 0)]);
-            var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Obstacle = obstacle });
+            var (blocker, begun) = (RuleOutcome.BlockerOf(end.Verdict, end.Result), AsRun()[..Math.Max(1, trial?.Begun ?? 0)]);
+            var outcomes = OutcomesOf(batch, trial, end).ConvertAll(outcome => outcome with { Blocker = blocker });
             EpisodeFailure[] failures =
             [
                 .. TrialFailure.AllIn(end.Verdict, begun[^1])
@@ -178,7 +178,7 @@ internal sealed class FuzzSearch(
             if (failures is [_, ..])
             {
                 _stalls.Add(Symptoms.Find(end.Verdict));
-                _unresolved.Remove($"{begun[^1]}");
+                _inconclusive.Remove($"{begun[^1]}");
             }
 
             if (trial is not null)
@@ -203,7 +203,7 @@ internal sealed class FuzzSearch(
     }
 
     /// <summary>Any other failure that an attempt meets is a finding of its own.</summary>
-    private void EndAttempt(Finding finding, EpisodeBatch attempt, EndedTrial ended)
+    private void EndAttempt(FailureShrinker finding, EpisodeBatch attempt, EndedTrial ended)
     {
         var same = Array.Find(ended.Failures, failure => failure.Symptom == finding.Symptom);
         episodes.CountEpisodes(ended.Failures.FirstOrDefault()?.Episodes.Length ?? ended.Outcomes.Count);
@@ -223,15 +223,15 @@ internal sealed class FuzzSearch(
         var findings = ended.Failures.Select(failure => Record(
             failure, replay.Known.FirstOrDefault(known => EpisodeReplay.IsSame(known, failure) && known.Trigger is not null)?.Trigger));
         replay.End(isNeighbour, ended.Outcomes, [.. findings], ended.Abilities);
-        if (isNeighbour || ended.Outcomes is not [.., var last] || !(last.IsUnresolved || last.WhyNot is null))
+        if (isNeighbour || ended.Outcomes is not [.., var last] || !(last.IsInconclusive || last.WhyNot is null))
             return;
-        TrialOutcome outcome = last.IsUnresolved
-            ? new TrialOutcome.Unresolved($"{last.Episode}: {last.WhyNot}")
+        TrialOutcome outcome = last.IsInconclusive
+            ? new TrialOutcome.Inconclusive($"{last.Episode}: {last.WhyNot}")
             : new TrialOutcome.Passed(CountsForSubject: false);
         _entries.Add((new(Ledger.WholeMethod, outcome) { Trial = replay.Known[0].Id }, null));
     }
 
-    private Finding Record(EpisodeFailure failure, TriggerEvidence? known = null)
+    private FailureShrinker Record(EpisodeFailure failure, TriggerEvidence? known = null)
     {
         var finding = Triage.Add(failure, known);
         _entries.Add((EntryOf(failure.Episodes[^1], new TrialOutcome.Failed(failure.Symptom, failure.Observed.Harm)), finding));
@@ -241,22 +241,22 @@ internal sealed class FuzzSearch(
     private void Record(EpisodeOutcome outcome, string trial)
     {
         var (episode, text) = (outcome.Episode, $"{outcome.Episode}");
-        if (outcome.IsUnresolved)
-            _unresolved[text] = (trial, _unresolved.GetValueOrDefault(text).Repeats);
+        if (outcome.IsInconclusive)
+            _inconclusive[text] = (trial, _inconclusive.GetValueOrDefault(text).Repeats);
         _entries.Add((EntryOf(episode, outcome switch
         {
-            { IsUnresolved: true } => new TrialOutcome.Unresolved($"{text}: {outcome.WhyNot}"),
-            { WhyNot: { } why } => new TrialOutcome.Missed(why),
-            _ => new TrialOutcome.Passed(CountsForSubject: !episode.Accidents.IsEmpty),
+            { IsInconclusive: true } => new TrialOutcome.Inconclusive($"{text}: {outcome.WhyNot}"),
+            { WhyNot: { } why } => new TrialOutcome.NotTriggered(why),
+            _ => new TrialOutcome.Passed(CountsForSubject: !episode.Faults.IsEmpty),
         }), null));
         if (outcome.WhyNot is null)
         {
-            _unresolved.Remove(text);
+            _inconclusive.Remove(text);
         }
-        else if (_unresolved.TryGetValue(text, out var open) && _unresolved.Values.All(each => each.Repeats < MaxRepeats))
+        else if (_inconclusive.TryGetValue(text, out var open) && _inconclusive.Values.All(each => each.Repeats < MaxRepeats))
         {
             // Once an episode has stayed unresolved, no repeat of another can change the verdict.
-            _unresolved[text] = open with { Repeats = open.Repeats + 1 };
+            _inconclusive[text] = open with { Repeats = open.Repeats + 1 };
             _repeats.Enqueue(episode);
         }
     }
@@ -274,10 +274,10 @@ internal sealed class FuzzSearch(
     private void RecordChecks(Episode episode, IEnumerable<TrialOutcome> outcomes) => _entries.AddRange(
         from outcome in outcomes
         where outcome is not TrialOutcome.Checked(var check) || _completed.Add(check)
-        select (new LedgerEntry(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")), (Finding?)null));
+        select (new LedgerEntry(SubjectOf(episode), outcome.WithCommand($"fuzz --episode '{episode}'")), (FailureShrinker?)null));
 
     private LedgerEntry EntryOf(Episode episode, TrialOutcome outcome) =>
-        new(SubjectOf(episode), outcome) { Trial = _unresolved.ContainsKey($"{episode}") ? $"{episode}" : "" };
+        new(SubjectOf(episode), outcome) { Trial = _inconclusive.ContainsKey($"{episode}") ? $"{episode}" : "" };
 
     /// <summary>A replay, or a weaker form of a failure, can have an activity that the search was not asked to decide.</summary>
     private string SubjectOf(Episode episode) =>

@@ -1,4 +1,4 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -13,15 +13,15 @@ internal static class LeaderActivities
             c.Lose([leader], [successor]);
         else
             c.EqualizeLogs(leader);
-        run.Count(successor, leader, $"{leader} receives requests, and transfers leadership to {successor}", IsDone, until =>
+        run.RunActivity(successor, leader, $"{leader} receives requests, and transfers leadership to {successor}", IsDone, until =>
         {
             c.Clients.Read(leader, key);
             c.Clients.Write(leader, key);
             c.Clients.Operate(leader, Commands.Transfer, successor);
-            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), until);
+            c.Elapse(c.All, c.Profile.ElectionsFor(Commands.Transfer), until);
         });
 
-        bool IsDone() => CommandMoves.HasTransferred(c, leader, successor);
+        bool IsDone() => CommandActions.HasTransferred(c, leader, successor);
     }
 
     /// <summary>The transfer is still open when the leader would step down. Its successor stays away, and the rest must serve.</summary>
@@ -30,21 +30,21 @@ internal static class LeaderActivities
         var (c, leader, successor, follower) = run;
 
         // This transfer is meant to fail, so it would look the same with a command that does nothing.
-        var hasWorked = c.Habits.CommandNs.GetValueOrDefault(Commands.Transfer) is not null;
-        NotBuiltException.Need(hasWorked, "a 'transfer' that works on an undisturbed cluster");
+        var hasWorked = c.Profile.CommandNs.GetValueOrDefault(Commands.Transfer) is not null;
+        SetupFailedException.RequirePrerequisite(hasWorked, "a 'transfer' that works on an undisturbed cluster");
         c.Commit(leader, c.Others(leader));
         c.EqualizeLogs(leader);
-        c.Elapse([leader], ((double)(c.Habits.StepDownNs ?? 0) / c.Habits.ElectionNs) - 0.75);
+        c.Elapse([leader], ((double)(c.Profile.StepDownNs ?? 0) / c.Profile.ElectionNs) - 0.75);
         c.Clients.Operate(leader, Commands.Transfer, successor);
-        c.Elapse([leader], c.Habits.ElectionsFor(Commands.Transfer));
-        c.Say($"{leader} is isolated, and is asked to transfer leadership to {successor}. Its messages are lost.");
+        c.Elapse([leader], c.Profile.ElectionsFor(Commands.Transfer));
+        c.AddToTimeline($"{leader} is isolated, and is asked to transfer leadership to {successor}. Its messages are lost.");
         CutOff(run, successor);
         c.Lose([leader], c.All);
         var received = leader.CountFrom(follower);
-        run.Count(
+        run.RunActivity(
             leader, follower, $"{successor} stays cut off, and {Member.Names(run.Reachable)} are connected",
             () => received() > 0 && run.CurrentLeader is not null, until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
-        c.Say($"{c.AwaitService(c.Others(successor))} acknowledges a write.");
+        c.AddToTimeline($"{c.AwaitWrite(c.Others(successor))} acknowledges a write.");
     }
 
     /// <summary>Only the node with the lower term can win, and it learns of the higher one only from refusals.</summary>
@@ -76,12 +76,12 @@ internal static class LeaderActivities
         List<Request> open = [c.Clients.Read(old, key), .. c.Write(old, 2)];
         if (isReplicated)
             c.Release(c.Waiting([old], [successor]));
-        c.Say($"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
+        c.AddToTimeline($"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
         c.Elect(successor, c.Others(old, successor));
         key = Commit(run, successor, c.Others(old, successor)).Operation.Key;
         c.CatchUpClock(old, isPause: false);
         open.AddRange([c.Clients.Read(old, key), .. c.Write(old)]);
-        c.Say($"The clock of {old} catches up with the others. It then receives a read of {key} and another write.");
+        c.AddToTimeline($"The clock of {old} catches up with the others. It then receives a read of {key} and another write.");
         HearOfSuccessor(run);
         c.Elapse(c.All, elections: 0.5, () => !open.Exists(request => request.IsOpen));
     }
@@ -99,15 +99,15 @@ internal static class LeaderActivities
     /// <returns>That follower. With pre-votes it is whichever comes first, and only once.</returns>
     public static Member RaiseTerm(Conductor c, Member leader, Member follower, int times)
     {
-        NotBuiltException.Require(c.Habits.HasTerms, "a higher term does not show without 'term' in the target file");
-        if (c.Habits.HasPreVotes)
+        SetupFailedException.Require(c.Profile.HasTerms, "a higher term does not show without 'term' in the target file");
+        if (c.Profile.HasPreVotes)
             follower = AwaitCandidate(c, leader);
         else
             c.Campaign(follower);
-        for (var time = 1; time < times && !c.Habits.HasPreVotes; time++)
+        for (var time = 1; time < times && !c.Profile.HasPreVotes; time++)
             c.TimeOut(follower);
         c.Lose(c.Others(leader), c.All);
-        c.Say($"{follower} becomes a candidate for term {follower.Term}, and its requests are lost.");
+        c.AddToTimeline($"{follower} becomes a candidate for term {follower.Term}, and its requests are lost.");
         return follower;
     }
 
@@ -119,7 +119,7 @@ internal static class LeaderActivities
         if (run.Start.Lag is > 0 and var lag)
         {
             run.Conductor.Chains.Extend(leader, followers, lag);
-            run.Conductor.Say($"{leader} commits {lag} more writes with {Member.Names(followers)}.");
+            run.Conductor.AddToTimeline($"{leader} commits {lag} more writes with {Member.Names(followers)}.");
         }
 
         return write;
@@ -135,13 +135,13 @@ internal static class LeaderActivities
         c.Awaited = "a follower to become a candidate";
         var (followers, term) = (c.Others(leader), leader.Term);
         c.Elapse(followers, 4 * LongestTimeout, () => followers.Any(node => node.Term > term));
-        return Array.Find(followers, node => node.Term > term) ?? throw new NotBuiltException("no follower became a candidate");
+        return Array.Find(followers, node => node.Term > term) ?? throw new SetupFailedException("no follower became a candidate");
     }
 
     private static void HearOfSuccessor(EpisodeRun run)
     {
         var (c, old, successor, _) = run;
-        run.Count(old, successor, $"{old} hears from the others again", IsDone, until => c.Elapse(c.All, 2 * LongestTimeout, until));
+        run.RunActivity(old, successor, $"{old} hears from the others again", IsDone, until => c.Elapse(c.All, 2 * LongestTimeout, until));
 
         bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term && !(old.Applied < leader.Applied);
     }
@@ -152,10 +152,10 @@ internal static class LeaderActivities
         var c = run.Conductor;
         CutOff(run, leader);
         var term = Math.Max(node.Term, peer.Term);
-        run.Count(
+        run.RunActivity(
             node, peer, $"{leader} is cut off, and {Member.Names(run.Reachable)} hold an election",
             () => run.CurrentLeader?.Term > term, until => c.Elapse(run.Reachable, 4 * LongestTimeout, until));
-        c.Say($"{c.AwaitService(c.Others(leader))} acknowledges a write.");
+        c.AddToTimeline($"{c.AwaitWrite(c.Others(leader))} acknowledges a write.");
     }
 
     private static void CutOff(EpisodeRun run, Member node)

@@ -1,6 +1,6 @@
 using RaftTorture.Scenarios.Faults;
-using static RaftTorture.Lockstep.Habits;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SystemProfile;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -26,9 +26,9 @@ internal static class LogActivities
         count = Math.Max(1, run.Start.Lag ?? count);
         c.Chains.Extend(leader, c.Others(leader, behind), count);
         c.Lose([leader, behind], [leader, behind]);
-        c.Say($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. Its messages to {behind} are lost.");
+        c.AddToTimeline($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. Its messages to {behind} are lost.");
         var (isDone, move) = CatchingUp(run, leader, behind);
-        run.Count(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
+        run.RunActivity(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
     }
 
     /// <param name="snapshots">How many the leader takes while the node is away.</param>
@@ -39,7 +39,7 @@ internal static class LogActivities
         var (leader, behind) = Separate(run);
         var lag = BuildLag(c, leader, behind, count, snapshots, run.Start.Lag);
         var (isDone, move) = CatchingUp(run, leader, behind);
-        run.Count(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
+        run.RunActivity(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
 
         // The bytes that the node has received show a snapshot only with the default sizes.
         if (!run.Start.HasDefaultData)
@@ -47,7 +47,7 @@ internal static class LogActivities
 
         // A node that takes snapshots by itself needs more or fewer entries for the next one, depending on its last.
         if (!lag.IsSnapshot && !run.IsInterrupted)
-            c.Habits = c.Habits with { SnapshotEntries = Math.Min(2 * count, Lag.ManyWrites) };
+            c.Profile = c.Profile with { SnapshotEntries = Math.Min(2 * count, Lag.ManyWrites) };
         run.Observe(lag.IsSnapshot, $"{count} writes caused no visible snapshot");
     }
 
@@ -55,7 +55,7 @@ internal static class LogActivities
     public static void InstallLargeSnapshot(EpisodeRun run)
     {
         var c = run.Conductor;
-        Need(c.Clients.ValueBytes(LargeValueBytes) == LargeValueBytes, $"values of {LargeValueBytes:N0} bytes");
+        RequirePrerequisite(c.Clients.ValueBytes(LargeValueBytes) == LargeValueBytes, $"values of {LargeValueBytes:N0} bytes");
         var count = LearnSnapshotEntries(run);
         var (leader, behind) = Separate(run);
         var rest = c.Others(leader, behind);
@@ -65,13 +65,13 @@ internal static class LogActivities
             c.Lose([leader], [behind]);
         }
 
-        c.Say($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {Member.Names(rest)}.");
+        c.AddToTimeline($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {Member.Names(rest)}.");
         BuildLag(c, leader, behind, count, snapshots: 1, run.Start.Lag);
         foreach (var node in rest)
             TryCompact(c, node, c.Others(node, behind));
         var lag = Lag.Begin(c, leader, rest, behind, LargeKeys * WritesOfLargeKey, LargeValueBytes);
         var (isDone, move) = CatchingUp(run, leader, behind);
-        run.Count(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
+        run.RunActivity(behind, leader, $"{leader} brings {behind} up to date with a snapshot", isDone, move);
         run.Observe(lag.IsSnapshot || !run.Start.HasDefaultData, $"{count} writes caused no visible snapshot");
     }
 
@@ -91,8 +91,8 @@ internal static class LogActivities
         for (var taken = 0; taken <= earlier; taken++)
         {
             c.Chains.Extend(leader, c.Others(leader), count);
-            c.Elapse(c.All, elections: 1, () => !(node.Applied < leader.Applied) || c.Habits.AppliedLags);
-            c.Say($"{leader} commits {count} writes.");
+            c.Elapse(c.All, elections: 1, () => !(node.Applied < leader.Applied) || c.Profile.AppliedLags);
+            c.AddToTimeline($"{leader} commits {count} writes.");
             Require(taken == earlier || TryCompact(c, node, c.Others(node)), $"{node} took no snapshot");
         }
 
@@ -101,14 +101,14 @@ internal static class LogActivities
         {
             c.Chains.Extend(leader, c.Others(leader), Chains.Count);
             c.Elapse(c.All, elections: 1, () => node.Applied > node.Snapshot);
-            c.Say($"{leader} commits {Chains.Count} more writes.");
+            c.AddToTimeline($"{leader} commits {Chains.Count} more writes.");
         }
 
         var (before, command) = (node.Snapshot, (Request?)null);
-        run.Count(node, node == leader ? second : leader, $"{node} takes a snapshot", IsDone, until =>
+        run.RunActivity(node, node == leader ? second : leader, $"{node} takes a snapshot", IsDone, until =>
         {
             command = c.Clients.Operate(node, Commands.Snapshot, node);
-            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Snapshot), until);
+            c.Elapse(c.All, c.Profile.ElectionsFor(Commands.Snapshot), until);
         }, countsMessages: false);
         if (run.HasRestartedNode || node.IsLeaving || run.Start.WorstCrash == CrashLimit.None)
             return;
@@ -116,7 +116,7 @@ internal static class LogActivities
         run.Restart(node, PowerTail.Metadata);
 
         // The command may time out while the node goes on writing.
-        bool IsDone() => CommandMoves.HasSnapshot(node, command, before) || (command is { IsOpen: false } && node.Snapshot > before);
+        bool IsDone() => CommandActions.HasSnapshot(node, command, before) || (command is { IsOpen: false } && node.Snapshot > before);
     }
 
     /// <summary>Asks a node for a snapshot, or else gives it the time to take one by itself.</summary>
@@ -126,10 +126,10 @@ internal static class LogActivities
         var before = node.Snapshot;
         var command = c.Abilities.CanSnapshot ? c.Clients.Operate(node, Commands.Snapshot, node) : null;
         c.Elapse(
-            [node, .. peers], c.Habits.ElectionsFor(Commands.Snapshot),
-            () => command is { IsOpen: false, IsOk: false } || CommandMoves.HasSnapshot(node, command, before));
-        var isTaken = command is { IsOk: true } && !CommandMoves.HasNoSnapshots(c);
-        c.Say(isTaken ? $"{node} takes a snapshot." : $"{node} has time to take a snapshot.");
+            [node, .. peers], c.Profile.ElectionsFor(Commands.Snapshot),
+            () => command is { IsOpen: false, IsOk: false } || CommandActions.HasSnapshot(node, command, before));
+        var isTaken = command is { IsOk: true } && !CommandActions.HasNoSnapshots(c);
+        c.AddToTimeline(isTaken ? $"{node} takes a snapshot." : $"{node} has time to take a snapshot.");
         return command is null || isTaken;
     }
 
@@ -169,7 +169,7 @@ internal static class LogActivities
         for (var time = 0; time < times; time++)
             c.TimeOut(node);
         c.Lose([node], c.All);
-        c.Say($"{node} is isolated for several election timeouts, and its messages are lost.");
+        c.AddToTimeline($"{node} is isolated for several election timeouts, and its messages are lost.");
     }
 
     private static Lag FallBehindAndCatchUp(EpisodeRun run, Member leader, Member node, int count)
@@ -179,7 +179,7 @@ internal static class LogActivities
         var (isDone, move) = CatchingUp(run, leader, node);
         move(isDone);
         Require(isDone(), $"{node} did not catch up on {count} writes");
-        c.Say($"{node} catches up{(lag.IsSnapshot ? " from a snapshot" : "")}.");
+        c.AddToTimeline($"{node} catches up{(lag.IsSnapshot ? " from a snapshot" : "")}.");
         return lag;
     }
 
@@ -191,13 +191,13 @@ internal static class LogActivities
         for (var taken = 0; taken < snapshots; taken++)
         {
             c.Chains.Extend(leader, rest, count, ValueBytes);
-            c.Say($"{leader} commits {count} writes with {Member.Names(rest)}.");
+            c.AddToTimeline($"{leader} commits {count} writes with {Member.Names(rest)}.");
             TryCompact(c, leader, rest);
         }
 
         c.Chains.Extend(leader, rest, after ?? Chains.Count);
         var lag = Lag.Begin(c, leader, rest, behind, count * snapshots, ValueBytes);
-        c.Say($"{leader} commits {after ?? Chains.Count} more writes. All its messages to {behind} so far are lost.");
+        c.AddToTimeline($"{leader} commits {after ?? Chains.Count} more writes. All its messages to {behind} so far are lost.");
         return lag;
     }
 
@@ -205,9 +205,9 @@ internal static class LogActivities
     private static (Func<bool> IsDone, Action<Func<bool>> Move) CatchingUp(EpisodeRun run, Member leader, Member behind)
     {
         var (c, applied, write) = (run.Conductor, leader.Applied, (Request?)null);
-        if (c.Habits.IsAppliedComparable)
+        if (c.Profile.IsAppliedComparable)
         {
-            var peersAfter = c.Habits.ApplyNs > 0 ? 0 : LongestTimeout;
+            var peersAfter = c.Profile.ApplyNs > 0 ? 0 : LongestTimeout;
             return (HasApplied, until => Drive(c.Others(leader), until, peersAfter));
         }
 
@@ -233,11 +233,11 @@ internal static class LogActivities
                 if (c.Drive(leader, peers, until, elections, round == 0 ? peersAfter : 0))
                 {
                     var ns = round > 0 && c.WasDisturbed == wasDisturbed ? leader.TickedNs - startNs : 0;
-                    c.Habits = c.Habits with { CatchUpNs = Math.Max(c.Habits.CatchUpNs, ns) };
+                    c.Profile = c.Profile with { CatchUpNs = Math.Max(c.Profile.CatchUpNs, ns) };
                     return;
                 }
 
-                if (received() < Clients.LargeBytes / 2 * elections * c.Habits.ElectionNs / c.Habits.HeartbeatNs)
+                if (received() < Clients.LargeBytes / 2 * elections * c.Profile.ElectionNs / c.Profile.HeartbeatNs)
                     return;
             }
         }
@@ -248,14 +248,14 @@ internal static class LogActivities
     {
         var (c, leader) = (run.Conductor, run.CurrentLeader ?? run.Leader);
         int[] guesses = c.Abilities.CanSnapshot ? [SomeWrites, Lag.FewWrites, Lag.ManyWrites] : [Lag.FewWrites, Lag.ManyWrites];
-        foreach (var count in guesses.TakeWhile(_ => c.Habits.SnapshotEntries is null))
+        foreach (var count in guesses.TakeWhile(_ => c.Profile.SnapshotEntries is null))
         {
             var lag = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
             if (lag.IsSnapshot || count == Lag.ManyWrites)
-                c.Habits = c.Habits with { SnapshotEntries = lag.IsSnapshot ? count : 0 };
+                c.Profile = c.Profile with { SnapshotEntries = lag.IsSnapshot ? count : 0 };
         }
 
-        Need(c.Habits.SnapshotEntries > 0, Lag.NoSnapshots);
-        return c.Habits.SnapshotEntries!.Value;
+        RequirePrerequisite(c.Profile.SnapshotEntries > 0, Lag.NoSnapshots);
+        return c.Profile.SnapshotEntries!.Value;
     }
 }

@@ -9,7 +9,7 @@ internal static class RecoveryActivities
     public static void FirstStart(EpisodeRun run)
     {
         var node = run.Conductor.All[^1];
-        run.CountStart(node, run.Leader, $"{node} starts for the first time", _ => { });
+        run.RunNodeStart(node, run.Leader, $"{node} starts for the first time", _ => { });
     }
 
     /// <summary>A follower ends before it flushes an entry that only it and the leader have. It starts, and acknowledges that.</summary>
@@ -24,28 +24,28 @@ internal static class RecoveryActivities
             c.Commit(leader, followers);
             c.Lose([leader], c.Others([leader, .. followers]));
             run.Steps.Add(new(StepId.End));
-            Accident.CutOff(run, leader);
+            FuzzFault.CutOff(run, leader);
             return;
         }
 
-        c.HoldFlushes(node);
+        c.StallFsyncs(node);
         var write = c.Write(leader, bytes: Clients.TearingBytes)[0];
         var key = write.Operation.Key;
         run.LargeKeys.Add(key);
         c.Elapse([leader, .. followers], elections: 0.3, () => !write.IsOpen || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
         var flush = c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call ? $" {node} is about to call {call}." : "";
-        c.Say($"{leader} receives a write to {key}, and can reach only {Member.Names(followers)}.{flush}");
+        c.AddToTimeline($"{leader} receives a write to {key}, and can reach only {Member.Names(followers)}.{flush}");
         if (!c.Stop(node, tail).IsTorn && tail is not null && c.WorstCrash == CrashLimit.Any)
             c.Checks.Waive(Waivers.DiskFaultMissed,
                 $"a torn write needs {(c.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");
 
-        run.CountStart(node, leader, $"{node} restarts", Resend);
+        run.RunNodeStart(node, leader, $"{node} restarts", Resend);
         if (!write.IsOk && !run.IsInterrupted)
             c.Checks.Waive(Waivers.DiskFaultMissed, "the write that waited for the restart of a node was not acknowledged");
         if (!write.IsOk || !run.IsDisturbed)
             return;
-        c.Say($"{leader} has acknowledged the write of {key}.");
-        Accident.CutOff(run, leader);
+        c.AddToTimeline($"{leader} has acknowledged the write of {key}.");
+        FuzzFault.CutOff(run, leader);
 
         void Resend(Func<bool> until) => c.Drive(leader, followers, () => until() || !write.IsOpen);
     }

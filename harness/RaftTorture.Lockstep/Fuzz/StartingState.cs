@@ -20,20 +20,20 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The values of <see cref="Crash"/>, in the order of <see cref="CrashLimit"/>.</summary>
     private static readonly string[] CrashLimits = ["none", "kill", "power-cut"];
 
-    /// <summary>The settings that have a <see cref="Past"/>, in the order of <see cref="EpisodeRun"/>'s nodes.</summary>
+    /// <summary>The settings that have a <see cref="EarlierEvent"/>, in the order of <see cref="EpisodeRun"/>'s nodes.</summary>
     private static readonly string[] Roles = ["leader", "second", "third"];
 
     private static readonly Quantity[] Quantities =
     [
-        new("lag", Min: 0, MaxDrawn: 200, MaxEntries, activity => activity is { IsRecovery: false, Id: not "transfer/no-majority" }),
-        new("tail", Min: 1, MaxDrawn: 300, MaxEntries, activity => activity is { HasConflict: true, Name: not "failover" }),
-        new("terms", Min: 1, MaxDrawn: 3, Max: 20, activity => activity.IsCatchUp),
-        new("ahead", Min: 1, MaxDrawn: 3, Max: 20, activity => activity.IsCatchUp || activity.Id == "election/higher-term"),
-        new("values", Min: 100, MaxDrawn: Clients.TearingBytes, Max: 60_000, activity => !activity.IsRecovery),
-        new("buffer", Min: 4096, MaxDrawn: 16_384, Max: LinkFaults.OrdinaryBufferBytes, activity => !activity.IsRecovery),
+        new("lag", Min: 0, MaxRandom: 200, MaxEntries, activity => activity is { IsRecovery: false, Id: not "transfer/no-majority" }),
+        new("tail", Min: 1, MaxRandom: 300, MaxEntries, activity => activity is { HasConflict: true, Name: not "failover" }),
+        new("terms", Min: 1, MaxRandom: 3, Max: 20, activity => activity.IsCatchUp),
+        new("ahead", Min: 1, MaxRandom: 3, Max: 20, activity => activity.IsCatchUp || activity.Id == "election/higher-term"),
+        new("values", Min: 100, MaxRandom: Clients.TearingBytes, Max: 60_000, activity => !activity.IsRecovery),
+        new("buffer", Min: 4096, MaxRandom: 16_384, Max: LinkFaults.OrdinaryBufferBytes, activity => !activity.IsRecovery),
 
         // A recovery has its own write in flight, and further ones would hide its loss.
-        new(Load, Min: 1, MaxDrawn: 0, Max: 20, activity => activity is { IsRecovery: false, IsWalk: false, Id: not "failover/idle" }),
+        new(Load, Min: 1, MaxRandom: 0, Max: 20, activity => activity is { IsRecovery: false, IsWalk: false, Id: not "failover/idle" }),
     ];
 
     /// <summary>The writes that a node lacks, or that come before the activity. Each number is null for the activity's default.</summary>
@@ -62,22 +62,22 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public CrashLimit WorstCrash => Text(Crash) is { } limit ? (CrashLimit)Array.IndexOf(CrashLimits, limit) : CrashLimit.Any;
 
     /// <summary>What the nodes go through before the episode, each with the index of its role.</summary>
-    public IEnumerable<(int Role, Past Past)> Pasts =>
+    public IEnumerable<(int Role, EarlierEvent Past)> EarlierEvents =>
         from setting in Settings
         where Roles.Contains(setting.Name)
         from name in setting.Value.Split('+')
-        select (Array.IndexOf(Roles, setting.Name), Past.All.First(past => past.Name == name));
+        select (Array.IndexOf(Roles, setting.Name), EarlierEvent.All.First(past => past.Name == name));
 
     /// <summary>The default start with active clients, if the activity can have them.</summary>
     public static StartingState WithClients(Activity activity) => Default.With(Load, "2").For(activity);
 
     /// <summary>Draws about half of the numbers, each order of magnitude equally often. One start in four gives a node a past.</summary>
-    public static StartingState Draw(Activity activity, bool hasTerms, IReadOnlyList<Past> possible, ref SeededRandom random)
+    public static StartingState CreateRandom(Activity activity, bool hasTerms, IReadOnlyList<EarlierEvent> possible, ref SeededRandom random)
     {
         var settings = new List<(string, string)>();
-        foreach (var each in Quantities.Where(each => each.MaxDrawn > 0 && each.Applies(activity) && (hasTerms || each.Name != "ahead")))
+        foreach (var each in Quantities.Where(each => each.MaxRandom > 0 && each.Applies(activity) && (hasTerms || each.Name != "ahead")))
         {
-            var number = (int)((each.Min + 1) * Math.Pow((each.MaxDrawn + 2.0) / (each.Min + 1), random.Fraction())) - 1;
+            var number = (int)((each.Min + 1) * Math.Pow((each.MaxRandom + 2.0) / (each.Min + 1), random.Fraction())) - 1;
             if (random.Below(2) == 0)
                 settings.Add((each.Name, $"{number}"));
         }
@@ -104,8 +104,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
                 throw refusal($"'{name}' must be a number from {quantity.Min} to {quantity.Max}, not '{value}'");
             if (name == Crash && !CrashLimits.Contains(value))
                 throw refusal($"'{Crash}' must be power-cut, kill or none, not '{value}'");
-            if (Roles.Contains(name) && value.Split('+').Except(Past.All.Select(past => past.Name)).FirstOrDefault() is { } unknown)
-                throw refusal($"unknown past '{unknown}': choose from {string.Join(", ", Past.All)}, joined by '+'");
+            if (Roles.Contains(name) && value.Split('+').Except(EarlierEvent.All.Select(past => past.Name)).FirstOrDefault() is { } unknown)
+                throw refusal($"unknown past '{unknown}': choose from {string.Join(", ", EarlierEvent.All)}, joined by '+'");
             settings.Add((name, value));
         }
 
@@ -119,10 +119,10 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public StartingState For(Activity activity) => new(Settings.RemoveAll(each => !NamesFor(activity).Contains(each.Name)));
 
     /// <summary>This start, and those at the boundaries of a snapshot installation, where implementations take another branch.</summary>
-    public StartingState[] AndBoundaries(Activity activity, Habits habits)
+    public StartingState[] AndBoundaries(Activity activity, SystemProfile profile)
     {
         // The snapshot has the new leader's first entry, and the writes with their decoys.
-        var entries = 1 + (((habits.SnapshotEntries ?? 0) + Chains.Count - 1) / Chains.Count * (Chains.Count + 1));
+        var entries = 1 + (((profile.SnapshotEntries ?? 0) + Chains.Count - 1) / Chains.Count * (Chains.Count + 1));
         return activity.Id switch
         {
             "install-snapshot/behind" => [this, With("lag", "0")],
@@ -145,7 +145,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
 
     private int? Number(string name) => Text(name) is { } value ? int.Parse(value, CultureInfo.InvariantCulture) : null;
 
-    private sealed record Quantity(string Name, int Min, int MaxDrawn, int Max, Predicate<Activity> Applies)
+    private sealed record Quantity(string Name, int Min, int MaxRandom, int Max, Predicate<Activity> Applies)
     {
         public bool Allows(string text) =>
             int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n >= Min && n <= Max;

@@ -20,9 +20,9 @@ internal static class Walk
     private static readonly string[] Essential = ["isolate", "heal", "writes", "rejoin"];
 
     /// <summary>Draws moves from about half of the kinds, so that each of them comes often (swarm testing, Groce et al. 2012).</summary>
-    public static AccidentAt[] Draw(Activity activity, IEnumerable<Accident> possible, int count, ref SeededRandom random)
+    public static FaultAt[] CreateRandom(Activity activity, IEnumerable<FuzzFault> possible, int count, ref SeededRandom random)
     {
-        var bag = new List<Accident>();
+        var bag = new List<FuzzFault>();
         foreach (var move in possible.Where(each => each.Steps.HasFlag(StepKind.Move)))
         {
             if (Essential.Contains(move.Name) || random.Below(2) == 0)
@@ -30,7 +30,7 @@ internal static class Walk
         }
 
         List<string> roles = [Leader, Same, activity.IsWalk ? Same : Subject, .. Roles.Take(activity.MinNodes)];
-        var moves = new AccidentAt[bag is [] ? 0 : count];
+        var moves = new FaultAt[bag is [] ? 0 : count];
         for (var n = 0; n < moves.Length; n++)
         {
             var deliveries = random.Below(4) == 0 ? 20 + random.Below(20) : random.Below(7);
@@ -45,25 +45,25 @@ internal static class Walk
         var c = run.Conductor;
         c.Chains.Extend(run.Leader, c.Others(run.Leader), run.Start.Lag ?? Chains.Count);
         run.Steps.Add(new(StepId.End));
-        foreach (var move in run.Episode.Accidents)
-            Make(run, move);
+        foreach (var move in run.Episode.Faults)
+            RunAction(run, move);
         if (c.Links.HasAny)
-            LastingAccidents.End(run);
+            LastingFaults.End(run);
     }
 
     /// <summary>Makes a move, in a walk or after an accident of any other episode.</summary>
-    public static void Make(EpisodeRun run, AccidentAt move)
+    public static void RunAction(EpisodeRun run, FaultAt move)
     {
         var c = run.Conductor;
         var leader = run.CurrentLeader ?? c.Others().MaxBy(node => node.Term)!;
         Member[] nodes = [leader, .. c.Others(leader)];
         var named = move.Role == Same ? run.Node : move.Role == Subject ? run.Subject : null;
         var node = named is { IsWiped: false } ? named : nodes[Roles.IndexOf(move.Role!) % nodes.Length];
-        var burst = move.Accident.NeedsBurst ? FindBurst(c, node, leader) : null;
-        if (burst is not null || !move.Accident.NeedsBurst)
-            run.Strike(move, node, node == leader ? nodes[1 % nodes.Length] : leader, burst);
+        var burst = move.Kind.NeedsBurst ? FindBurst(c, node, leader) : null;
+        if (burst is not null || !move.Kind.NeedsBurst)
+            run.Inject(move, node, node == leader ? nodes[1 % nodes.Length] : leader, burst);
         var connected = Array.FindAll(c.All, each => each != run.Absent);
-        Deliver(c, connected, move.Step.Number, new SeededRandom(move.Step.Number).Fork(move.Accident.Name));
+        Deliver(c, connected, move.Step.Number, new SeededRandom(move.Step.Number).Fork(move.Kind.Name));
     }
 
     /// <summary>The largest burst from or to a node. If there is none, the leader gets a write.</summary>
@@ -80,7 +80,7 @@ internal static class Walk
     private static void Deliver(Conductor c, Member[] nodes, int count, SeededRandom random)
     {
         const int maxEmptyBursts = 200;
-        for (var (ticks, empty) = (0, 0); count > 0 && ticks < c.Habits.Ticks(2 * Habits.LongestTimeout) && empty < maxEmptyBursts;)
+        for (var (ticks, empty) = (0, 0); count > 0 && ticks < c.Profile.Ticks(2 * SystemProfile.LongestTimeout) && empty < maxEmptyBursts;)
         {
             if (c.Waiting(nodes, nodes).DistinctBy(burst => (burst.Connection, burst.From)).ToList() is [_, ..] oldest)
             {

@@ -1,7 +1,7 @@
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
 using static RaftTorture.Lockstep.Member;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
@@ -13,18 +13,18 @@ internal static class ClientScenarios
     {
         var (c, old, successor, voter) = trial;
         var key = c.Commit(old, [successor]).Operation.Key;
-        var committed = c.Habits.SlowStatusNs > 0 ? null : old.Applied; // A slow status still has the index from before the write.
+        var committed = c.Profile.SlowStatusNs > 0 ? null : old.Applied; // A slow status still has the index from before the write.
         c.Lose([old], c.All);
         c.Elect(successor, voter);
         c.StatusLag.RequireFreshWin(successor);
         if (c.Abilities.OwnsClocks)
             c.CatchUpClock(old, isPause: true); // A client program may ask it instead.
         trial.BeginTest();
-        if (trial.MakesDecisiveMove)
+        if (trial.TakesDecisiveAction)
         {
             var isEarly = successor.Leads && !(successor.Applied >= committed);
             var read = c.TryRead(successor, [voter], key);
-            c.Say($"Before {successor} has committed anything, a client reads {key} from it. Response: {AnswerOf(read)}.");
+            c.AddToTimeline($"Before {successor} has committed anything, a client reads {key} from it. Response: {AnswerOf(read)}.");
             trial.Observe(isEarly,
                 $"{successor} received a read of {key} before it knew that the write was committed (response: {AnswerOf(read)})");
             if (!IsStale(read))
@@ -48,19 +48,19 @@ internal static class ClientScenarios
             c.Release(c.Waiting([old], [successor, voter]));
             firstReply = c.Park(successor, old);
             Require(c.Park(voter, old).Any(burst => burst.HasMessage), $"{voter} did not answer a heartbeat");
-            c.Say("Its followers answer a heartbeat, but their replies are delayed.");
+            c.AddToTimeline("Its followers answer a heartbeat, but their replies are delayed.");
         }
 
         var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
             return;
         c.Release(firstReply); // So that the old leader does not step down for lack of replies.
         var read = c.Clients.Read(old, key);
         var late = c.Unpark();
         AwaitAnswer(trial, read, []);
-        Need(!hasLateReplies || late.Length > 0, "delayed replies, but a deposed leader closes its connections first");
+        RequirePrerequisite(!hasLateReplies || late.Length > 0, "delayed replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
-            c.Say($"{old} serves reads without contacting a quorum. "
+            c.AddToTimeline($"{old} serves reads without contacting a quorum. "
                 + "If it uses a lease, that is safe only if no node is paused (thesis, section 6.4.1).");
     }
 
@@ -70,7 +70,7 @@ internal static class ClientScenarios
         var (c, old, companion, successor) = trial;
         var hasLease = ReadAsLeader(trial, [companion, successor]);
         var key = Depose(trial, successor, trial.Nodes[3..], isPause: hasLease ? true : null);
-        AwaitAnswer(trial, c.Clients.Read(old, key), trial.MakesDecisiveMove ? [companion] : []);
+        AwaitAnswer(trial, c.Clients.Read(old, key), trial.TakesDecisiveAction ? [companion] : []);
     }
 
     /// <summary>
@@ -84,9 +84,9 @@ internal static class ClientScenarios
         var kept = c.Write(old)[0];
         c.Release(c.Waiting([old], [successor]));
         c.Lose([successor], [old]);
-        c.Say($"{old} receives a write of {kept.Operation.Key}, which reaches only {successor}. The reply is lost.");
+        c.AddToTimeline($"{old} receives a write of {kept.Operation.Key}, which reaches only {successor}. The reply is lost.");
         Request[] writes = [kept, .. c.WriteAlone(old, leadsAgain ? 6 : 3, clientsWait: true)];
-        c.Clients.Abandon(trial.MakesDecisiveMove ? [] : writes);
+        c.Clients.Abandon(trial.TakesDecisiveAction ? [] : writes);
         c.Elect(successor, voter);
         if (!leadsAgain)
             c.Commit(successor, [voter], 4);
@@ -109,7 +109,7 @@ internal static class ClientScenarios
         c.Drive(leadsAgain ? old : successor, [leadsAgain ? voter : old], () => !writes.Any(write => write.IsOpen), elections: 0.5);
         if (writes.Any(write => write.IsOpen))
             c.AwaitApplier(old);
-        c.Say($"The clients of {old} get these responses: "
+        c.AddToTimeline($"The clients of {old} get these responses: "
             + $"{string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
         trial.Control(isReplaced, $"other writes are committed in their place in the log of {old}");
 
@@ -127,16 +127,16 @@ internal static class ClientScenarios
         var isSlowOk = first.IsOpen && c.Clients.FinishSlowWrite(first) && c.Drive(old, [successor, voter], () => !first.IsOpen);
         trial.Control(isSlowOk && first.IsOk, "such a write succeeded while it was the leader");
         c.EqualizeLogs(old);
-        var write = c.Clients.Write(old, c.Clients.NewKey(isAudited: true), isSlow: true);
-        c.Say($"A client sends a write of {write.Operation.Key} to {old}, except for its last byte.");
+        var write = c.Clients.Write(old, c.Clients.NewKey(isReadBack: true), isSlow: true);
+        c.AddToTimeline($"A client sends a write of {write.Operation.Key} to {old}, except for its last byte.");
         c.Elect(successor, voter);
         c.Commit(successor, [voter]);
         trial.BeginTest();
-        var follows = c.HearOneConnection(old, successor, trial.Variant(0, 1));
-        if (!trial.MakesDecisiveMove)
+        var follows = c.DeliverOnOneConnection(old, successor, trial.Variant(0, 1));
+        if (!trial.TakesDecisiveAction)
             return;
         var isCompleted = write.IsOpen && c.Clients.FinishSlowWrite(write);
-        c.Say($"{old} learns of the new leader {successor} on one connection. Then the last byte of the write arrives.");
+        c.AddToTimeline($"{old} learns of the new leader {successor} on one connection. Then the last byte of the write arrives.");
         trial.Observe(follows && isCompleted,
             $"the last byte of a write reached {old} just after it had learned of the new leader {successor}");
     }
@@ -168,9 +168,9 @@ internal static class ClientScenarios
         var key = c.Commit(successor, voters).Operation.Key;
         trial.BeginTest();
         if (isPause is { } jumps)
-            c.Say($"{old} was {(jumps ? "paused" : "cut off")} meanwhile, for {c.CatchUpClock(old, jumps) / 1e6:0} ms.");
+            c.AddToTimeline($"{old} was {(jumps ? "paused" : "cut off")} meanwhile, for {c.CatchUpClock(old, jumps) / 1e6:0} ms.");
         else
-            c.Say(
+            c.AddToTimeline(
                 $"Meanwhile the clock of {old} was frozen, as in a suspended VM. It uses no lease: it contacts other nodes before a read.");
         return key;
     }
@@ -182,7 +182,7 @@ internal static class ClientScenarios
         var replies = companions.Select(old.CountFrom).ToArray();
         c.Drive(old, companions, () => !read.IsOpen, elections: 0.5);
         var company = companions.Length > 0 ? $", which still reaches {Names(companions)}," : "";
-        c.Say($"A client asks {old}{company} for {key}. Response: {AnswerOf(read)}.");
+        c.AddToTimeline($"A client asks {old}{company} for {key}. Response: {AnswerOf(read)}.");
 
         // A leader that refuses at once has no need to ask anybody.
         var isHeard = !read.IsOpen || replies.All(count => count() > 0);

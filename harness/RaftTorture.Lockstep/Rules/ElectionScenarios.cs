@@ -1,5 +1,5 @@
-using static RaftTorture.Lockstep.Habits;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SystemProfile;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
@@ -21,14 +21,14 @@ internal static class ElectionScenarios
 
         var key = c.Commit(leader, [voter]).Operation.Key;
         c.Lose([leader, candidate], c.All);
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
         {
             c.CommitWithRepair(leader, candidate);
             return;
         }
 
         var mayLead = c.TimeOut(voter); // From now on only its log keeps it from voting.
-        if (c.Abilities.ReportsLeader && !c.Habits.HasPreVotes && candidate.Leads)
+        if (c.Abilities.ReportsLeader && !c.Profile.HasPreVotes && candidate.Leads)
         {
             // A voter may ignore an old leader, which would then never become a candidate.
             c.Drive(voter, [candidate], () => !candidate.Leads);
@@ -39,10 +39,10 @@ internal static class ElectionScenarios
         trial.BeginTest();
         var (answered, term) = (candidate.CountFrom(voter), voter.Term);
         var hasWon = c.TryElect(candidate, [voter], 3 * LongestTimeout, votersGetTime: false);
-        c.Say($"{candidate}, which lacks {key}, asks {voter} for its vote, and {(hasWon ? "wins" : "does not win")}.");
+        c.AddToTimeline($"{candidate}, which lacks {key}, asks {voter} for its vote, and {(hasWon ? "wins" : "does not win")}.");
 
         // The voter has voted for itself in its own term, so only a request of a later one is refused for the log.
-        var isAsked = c.Habits is { HasTerms: true, HasPreVotes: false } ? voter.Term > term : answered() > 0;
+        var isAsked = c.Profile is { HasTerms: true, HasPreVotes: false } ? voter.Term > term : answered() > 0;
         trial.Observe(isAsked && !hasWon,
             $"{voter} received a vote request from {candidate}, which lacked the committed {key}, and did not elect it");
         if (hasWon)
@@ -52,9 +52,9 @@ internal static class ElectionScenarios
         }
 
         Require(mayLead, $"{voter} never asks for votes, so it cannot bring {candidate} up to date");
-        c.Say($"Time passes for both. {voter} has {(isLonger ? "the shorter log, but " : "")}the later entry, so it must be elected.");
+        c.AddToTimeline($"Time passes for both. {voter} has {(isLonger ? "the shorter log, but " : "")}the later entry, so it must be elected.");
         if (!c.TryElect(voter, [candidate]) || !c.TryCommit(voter, [candidate]).IsOk)
-            c.AwaitService(candidate, voter);
+            c.AwaitWrite(candidate, voter);
         c.Exchange(voter, [candidate]);
         trial.Control(candidate.Leads || c.TryElectWithRestart(candidate, voter), $"{voter} elects it once it has {key}");
     }
@@ -67,8 +67,8 @@ internal static class ElectionScenarios
         var voter = trial.Nodes[3];
         trial.BeginTest();
         var answered = candidate.CountFrom(voter);
-        var hasWon = trial.MakesDecisiveMove && c.TryElect(candidate, [voter]);
-        c.Say($"{candidate} can reach only {voter}, and {(hasWon ? "is" : "is not")} elected.");
+        var hasWon = trial.TakesDecisiveAction && c.TryElect(candidate, [voter]);
+        c.AddToTimeline($"{candidate} can reach only {voter}, and {(hasWon ? "is" : "is not")} elected.");
         trial.Forbid(hasWon, $"{candidate} became the leader with only two of four votes");
         trial.Observe(answered() > 0 && !hasWon, $"{candidate} got a reply from one of its three peers, and did not win");
         if (hasWon)
@@ -81,9 +81,9 @@ internal static class ElectionScenarios
         trial.Control(c.TryElect(candidate, [voter, follower]), "it wins with the votes of two peers");
     }
 
-    public static void OldLeader(RuleTrial trial) => ReturnOfOldLeader(trial, returns: trial.MakesDecisiveMove, restarts: false);
+    public static void OldLeader(RuleTrial trial) => ReturnOfOldLeader(trial, returns: trial.TakesDecisiveAction, restarts: false);
 
-    public static void DurableTerm(RuleTrial trial) => ReturnOfOldLeader(trial, returns: true, restarts: trial.MakesDecisiveMove);
+    public static void DurableTerm(RuleTrial trial) => ReturnOfOldLeader(trial, returns: true, restarts: trial.TakesDecisiveAction);
 
     /// <summary>A deposed leader sends entries to a node that has voted for its successor, and perhaps has entries of that.</summary>
     private static void ReturnOfOldLeader(RuleTrial trial, bool returns, bool restarts)
@@ -110,7 +110,7 @@ internal static class ElectionScenarios
         var (largest, term, bytes) = (voter.LargestFrom(old), old.Term, c.Clients.MarkedBytes);
         var write = c.Write(old, bytes: bytes)[0];
         c.Drive(old, [voter], () => write.IsOk || !old.Leads);
-        c.Say($"{old} receives a write of {write.Operation.Key} and can reach only {voter}. Response: {Clients.AnswerOf(write)}.");
+        c.AddToTimeline($"{old} receives a write of {write.Operation.Key} and can reach only {voter}. Response: {Clients.AnswerOf(write)}.");
         c.Clients.Abandon(write); // A wrong answer after the step-down would break deposed-answer, and not this rule.
 
         // Only the voter can have told it the later term. A voter may also ignore an old leader; then the entry must have reached it.

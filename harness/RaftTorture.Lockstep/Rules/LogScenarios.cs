@@ -2,7 +2,7 @@ using RaftTorture.Scenarios.Faults;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
@@ -32,14 +32,14 @@ internal static class LogScenarios
     {
         var (c, leader, follower, _) = trial;
         var bytes = c.Clients.MarkedBytes;
-        Need(c.Clients.CanMarkEntries, $"values of {bytes} bytes, to distinguish AppendEntries with an entry from other messages");
+        RequirePrerequisite(c.Clients.CanMarkEntries, $"values of {bytes} bytes, to distinguish AppendEntries with an entry from other messages");
         var key = c.Write(leader, bytes: bytes)[0].Operation.Key;
         if (trial.Variant(false, true))
             c.Lose([leader], [follower]);
         c.Drive(leader, [follower], () => c.Waiting([leader], [follower]).Any(HasEntry), elections: 0.5);
         var late = c.ParkAndCut(leader, follower).FirstOrDefault(HasEntry);
         Require(late is not null, $"{leader} sent no request with {key} that could be delayed");
-        c.Say($"{leader} receives a write of {key}. Its request to {follower} is delayed, and it makes a new connection.");
+        c.AddToTimeline($"{leader} receives a write of {key}. Its request to {follower} is delayed, and it makes a new connection.");
         c.Commit(leader, [follower], 2);
         ReleaseLate(trial, late!, "request");
 
@@ -56,7 +56,7 @@ internal static class LogScenarios
         c.CommitMany(old, [successor, voter], common, common == ManyEntries ? LargeBytes : 0);
         c.Commit(old, [successor, voter]);
         c.EqualizeLogs(old);
-        c.Say($"All logs have these {common + 1} entries.");
+        c.AddToTimeline($"All logs have these {common + 1} entries.");
         WriteConflict(trial, old, 8);
         if (leaders > 1 && c.Abilities.WhyNoRestart is null)
             c.Restart(old); // It forgets what is committed, so a leader may go back further than one request reaches.
@@ -73,19 +73,19 @@ internal static class LogScenarios
 
         c.Lose([successor, old], [successor, old]);
         trial.BeginTest();
-        var follows = c.HearOneConnection(old, successor, connection);
-        c.Say($"{old} hears from {successor}, whose commit index lies within the entries that only {old} has.");
+        var follows = c.DeliverOnOneConnection(old, successor, connection);
+        c.AddToTimeline($"{old} hears from {successor}, whose commit index lies within the entries that only {old} has.");
         trial.Observe(follows, $"it then heard from {successor}, which had committed other entries at those indexes");
 
         // Entries that it has wrongly committed do harm only if it applies them before the next request replaces them.
         var (received, seen, applied) = (old.CountFrom(successor), -1L, successor.Applied);
-        c.Drive(successor, [old], HasCaughtUp, elections: applied is null ? 1 : Habits.LongestTimeout);
+        c.Drive(successor, [old], HasCaughtUp, elections: applied is null ? 1 : SystemProfile.LongestTimeout);
         trial.Control(c.TryCommit(successor, [voter]).IsOk, $"{successor} goes on to commit");
 
         bool HasCaughtUp()
         {
             if (seen != received())
-                c.Tick(old, Math.Clamp(c.Habits.ApplyNs, Habits.MsNs, Math.Max(Habits.MsNs, c.Habits.ElectionNs / 2)));
+                c.Tick(old, Math.Clamp(c.Profile.ApplyNs, SystemProfile.MsNs, Math.Max(SystemProfile.MsNs, c.Profile.ElectionNs / 2)));
             seen = received();
             return old.Applied >= applied;
         }
@@ -106,7 +106,7 @@ internal static class LogScenarios
         c.Elect(first, voter);
 
         trial.BeginTest();
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
         {
             c.CommitWithRepair(first, voter);
             return;
@@ -132,7 +132,7 @@ internal static class LogScenarios
         var isCommitted = first.Applied != applied;
         if (c.TryElect(rival, [voter], 6))
         {
-            c.Say($"{rival}, whose last entry has a later term, is elected{c.ForTerm(rival)} by {voter}.");
+            c.AddToTimeline($"{rival}, whose last entry has a later term, is elected{c.ForTerm(rival)} by {voter}.");
             isCommitted |= c.TryCommit(rival, [voter]).IsOk;
         }
 
@@ -160,10 +160,10 @@ internal static class LogScenarios
         }
 
         for (var step = 0; step < 10; step++)
-            c.Tick(late, Habits.MsNs); // A node that writes asynchronously seems to rest before it has answered.
+            c.Tick(late, SystemProfile.MsNs); // A node that writes asynchronously seems to rest before it has answered.
         var reply = c.Park(late, leader).LastOrDefault(burst => burst.HasMessage);
         Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not acknowledge {count} entries");
-        c.Say($"{leader} receives {count} writes, which reach only {late}. Its reply is delayed.");
+        c.AddToTimeline($"{leader} receives {count} writes, which reach only {late}. Its reply is delayed.");
         c.Clients.Abandon(writes);
         c.Lose([leader], c.Others(leader, late));
         c.Elect(successor, fourth, fifth);
@@ -175,12 +175,12 @@ internal static class LogScenarios
 
         trial.BeginTest();
         var write = c.Write(leader)[0];
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
             c.LoseParked();
         var hasArrived = c.Unpark().Contains(reply);
         c.Exchange(leader, [fourth], () => !write.IsOpen, rounds: 2 * count);
         c.AwaitApplier(leader);
-        c.Say($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}. Response: {AnswerOf(write)}.");
+        c.AddToTimeline($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}. Response: {AnswerOf(write)}.");
         c.Clients.Abandon(write);
         if (write.IsOk)
         {
@@ -189,7 +189,7 @@ internal static class LogScenarios
                 c.TryCommit(successor, [late, fifth]);
         }
 
-        Need(hasArrived || !trial.MakesDecisiveMove, "a late reply, but a leader closes its connection before the next term");
+        RequirePrerequisite(hasArrived || !trial.TakesDecisiveAction, "a late reply, but a leader closes its connection before the next term");
         trial.Observe(!write.IsOk, $"a reply for {count} replaced entries reached {leader} two terms later, and did not commit a write");
         trial.Control(c.TryCommit(leader, [fourth, fifth]).IsOk, "two replies from the current term commit it");
     }
@@ -203,32 +203,32 @@ internal static class LogScenarios
         var (c, leader, follower, third) = trial;
         var (victim, fails) = trial.Variant((follower, false), (leader, false), (follower, true), (leader, true));
         var other = victim == leader ? follower : leader;
-        var isSeen = fails && trial.MakesDecisiveMove && c.CutsPower && c.Abilities.OwnsClocks
-            ? WriteWhileFlushFails(trial, victim)
-            : WriteWhileFlushHangs(trial, victim);
+        var isSeen = fails && trial.TakesDecisiveAction && c.CutsPower && c.Abilities.OwnsClocks
+            ? WriteWhileFsyncFails(trial, victim)
+            : WriteWhileFsyncStalls(trial, victim);
 
         c.Lose([leader], [third]);
         trial.BeginTest();
-        if (trial.MakesDecisiveMove)
+        if (trial.TakesDecisiveAction)
             c.Restart(victim, fails ? PowerTail.Metadata : PowerTail.Lost);
-        c.AllowFlushes();
+        c.ResumeFsyncs();
         c.Lose([other], c.All);
         var (successor, voter) = c.TryElect(victim, [third]) ? (victim, third) : (third, victim);
         c.Elect(successor, voter);
         var commits = c.TryCommit(successor, [voter]).IsOk;
         var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not restart after one";
-        Need(c.CutsPower || !trial.MakesDecisiveMove, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
+        RequirePrerequisite(c.CutsPower || !trial.TakesDecisiveAction, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
 
         // Data that survive prove nothing by themselves: an asynchronous flush may have ended after the acknowledgement.
         var unseen = c.Cluster.Nodes.UsesIoUring ? "it uses io_uring, which is not traced" : "an fsync through io_submit cannot be stalled";
-        Need(isSeen || !trial.MakesDecisiveMove, $"an fsync that a write waits for, but none was seen on {victim}; {unseen}");
+        RequirePrerequisite(isSeen || !trial.TakesDecisiveAction, $"an fsync that a write waits for, but none was seen on {victim}; {unseen}");
         trial.Control(commits, $"the cluster continues without {other}, which had the only other copy");
     }
 
     /// <summary>Gives a leader entries that will conflict with those of its successor, unless this is the baseline.</summary>
     internal static void WriteConflict(RuleTrial trial, Member leader, int count)
     {
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
             return;
         var taken = trial.Conductor.WriteAlone(leader, count).Count(write => write.Completion is not Completion.Fail);
         trial.Observe(taken >= Math.Min(count, 4), $"{leader} accepted {taken} writes that reached no other node");
@@ -242,31 +242,31 @@ internal static class LogScenarios
         var (c, leader, follower, third) = trial;
         c.Lose([leader], [follower, third]);
         trial.BeginTest();
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
             c.LoseParked();
         var bytes = late.Bytes;
         var hasArrived = c.Unpark().Contains(late);
-        Need(hasArrived || !trial.MakesDecisiveMove, $"a late {what}, but a follower closes the old connection when there is a new one");
-        c.Say($"The delayed {what} {(hasArrived ? $"reaches {follower}" : "is lost")}, and {leader} is cut off.");
+        RequirePrerequisite(hasArrived || !trial.TakesDecisiveAction, $"a late {what}, but a follower closes the old connection when there is a new one");
+        c.AddToTimeline($"The delayed {what} {(hasArrived ? $"reaches {follower}" : "is lost")}, and {leader} is cut off.");
         trial.Observe(hasArrived, $"a {what} of {bytes} bytes reached {follower} after later entries that only it and {leader} had");
         c.Elect(follower, third);
         trial.Control(c.TryCommit(follower, [third]).IsOk, $"{follower} leads and commits without {leader}");
     }
 
     /// <returns>Whether the write was seen to wait for the flush.</returns>
-    private static bool WriteWhileFlushHangs(RuleTrial trial, Member victim)
+    private static bool WriteWhileFsyncStalls(RuleTrial trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
-        c.HoldFlushes(victim);
-        var write = WriteUntilFlush(trial, victim, Hangs);
+        c.StallFsyncs(victim);
+        var write = WriteUntilFsync(trial, victim, Hangs);
         var hasWaited = Hangs() && !write.IsOk;
         if (write.IsOk)
         {
-            c.Say($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no fsync on {victim} has returned.");
+            c.AddToTimeline($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no fsync on {victim} has returned.");
         }
         else
         {
-            c.AllowFlushes();
+            c.ResumeFsyncs();
             write = c.Commit(leader, [follower]);
         }
 
@@ -279,19 +279,19 @@ internal static class LogScenarios
 
     /// <summary>An acknowledgement is no mistake yet, because the node may have written the entry again.</summary>
     /// <returns>Whether a flush has failed, or else has hung.</returns>
-    private static bool WriteWhileFlushFails(RuleTrial trial, Member victim)
+    private static bool WriteWhileFsyncFails(RuleTrial trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
         Request write = null!;
-        if (c.WhileFlushesFail(victim, spared: 0, () => write = WriteUntilFlush(trial, victim, () => victim.HasDiskFailed)) is not { } call)
+        if (c.WhileFsyncsFail(victim, spared: 0, () => write = WriteUntilFsync(trial, victim, () => victim.HasDiskFailed)) is not { } call)
         {
             c.Checks.Waive(Waivers.DiskFaultMissed, "no fsync of an entry in the data directory was seen, so none could fail");
-            return WriteWhileFlushHangs(trial, victim);
+            return WriteWhileFsyncStalls(trial, victim);
         }
 
         // It may refuse the entry at first, and then find it in its memory when the leader sends it again.
-        c.Drive(leader, [follower], () => !write.IsOpen || c.HasEnded(victim), elections: 0.5);
-        c.Say($"{leader} can reach only {follower}, and the client of {write.Operation.Key} gets: {AnswerOf(write)}.");
+        c.Drive(leader, [follower], () => !write.IsOpen || c.HasExited(victim), elections: 0.5);
+        c.AddToTimeline($"{leader} can reach only {follower}, and the client of {write.Operation.Key} gets: {AnswerOf(write)}.");
         trial.Observe(victim.HasDiskFailed, $"{call} failed at {victim}, the client got: {AnswerOf(write)}, and {victim} lost power");
         c.Clients.Abandon(write);
         if (!write.IsOk)
@@ -299,12 +299,12 @@ internal static class LogScenarios
         return true;
     }
 
-    private static Request WriteUntilFlush(RuleTrial trial, Member victim, Func<bool> hasFlushBegun)
+    private static Request WriteUntilFsync(RuleTrial trial, Member victim, Func<bool> hasFsyncBegun)
     {
         var (c, leader, follower, _) = trial;
         var write = c.Write(leader)[0];
         c.Drive(leader, [follower], () => !write.IsOpen, elections: 0.2);
-        for (var tick = 0; tick < c.Habits.Ticks(0.5) && write.IsOpen && !hasFlushBegun(); tick++)
+        for (var tick = 0; tick < c.Profile.Ticks(0.5) && write.IsOpen && !hasFsyncBegun(); tick++)
         {
             c.Tick(victim); // It may flush on a timer.
             c.Exchange(leader, [follower]);
@@ -324,8 +324,8 @@ internal static class LogScenarios
         {
             if (c.Waiting([leader], [follower]) is [var next, ..])
             {
-                if (c.Release(next, pieceBytes) > 0 && c.Habits.ReactionNs > 0)
-                    c.Tick(follower, c.Habits.ReactionNs);
+                if (c.Release(next, pieceBytes) > 0 && c.Profile.ReactionNs > 0)
+                    c.Tick(follower, c.Profile.ReactionNs);
             }
             else if (idleTicks++ < 8)
             {
@@ -345,7 +345,7 @@ internal static class LogScenarios
 
         var outcome = leader.Applied != applied ? $"as soon as {leader} applies entries, it is cut off" : $"then {leader} is cut off";
         c.Lose([leader], c.All);
-        c.Say($"{leader} sends its old entries to {follower} piece by piece; {outcome}.");
+        c.AddToTimeline($"{leader} sends its old entries to {follower} piece by piece; {outcome}.");
         return (earlier, received() - earlier);
     }
 }

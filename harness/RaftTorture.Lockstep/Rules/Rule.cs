@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Plans;
-using static RaftTorture.Lockstep.RuleNeeds;
+using static RaftTorture.Lockstep.RulePrerequisites;
 
 namespace RaftTorture.Lockstep;
 
@@ -16,52 +16,52 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A node voted twice in one term.",
             Prevents = [Harm.TwoLeaders],
-            Scenario = VoteScenarios.OneVote, DecisiveMove = "the second candidate's request", Needs = Terms,
+            Scenario = VoteScenarios.OneVote, DecisiveAction = "the second candidate's request", Prerequisites = Terms,
         },
         new("durable-vote", "A vote survives a restart.", "figure 2")
         {
             Violation = "A node forgot its vote after a restart.",
             Prevents = [Harm.TwoLeaders],
-            Scenario = VoteScenarios.DurableVote, DecisiveMove = "the restart", Needs = Terms | Restarts,
+            Scenario = VoteScenarios.DurableVote, DecisiveAction = "the restart", Prerequisites = Terms | Restarts,
             Cases = ["after a power cut", "after a failed flush", null], FollowsFrom = ["one-vote", "durable-term"],
         },
         new("own-vote", "A candidate that voted for itself votes for no other, even after a restart.", "figure 2")
         {
             Violation = "A node counted its own vote, and also voted for a rival.",
             Prevents = [Harm.TwoLeaders],
-            Scenario = VoteScenarios.OwnVote, DecisiveMove = "the rival's request", Needs = Terms | Restarts,
+            Scenario = VoteScenarios.OwnVote, DecisiveAction = "the rival's request", Prerequisites = Terms | Restarts,
             Cases = ["after a restart", null, "while it waits for votes"], FollowsFrom = ["durable-vote"],
         },
         new("durable-term", "The term survives a restart.", "figure 2")
         {
             Violation = "A node forgot its term after a restart.",
             Prevents = [Harm.WrongData, Harm.TwoLeaders],
-            Scenario = ElectionScenarios.DurableTerm, DecisiveMove = "the restart", Needs = Leader | Restarts, FollowsFrom = ["old-leader"],
+            Scenario = ElectionScenarios.DurableTerm, DecisiveAction = "the restart", Prerequisites = Leader | Restarts, FollowsFrom = ["old-leader"],
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
         },
         new("old-vote", "Votes from an earlier term do not count.", "§5.1")
         {
             Violation = "A candidate counted a vote from an earlier term.",
             Prevents = [Harm.TwoLeaders],
-            Scenario = VoteScenarios.OldVote, DecisiveMove = "the late vote", Needs = Terms,
+            Scenario = VoteScenarios.OldVote, DecisiveAction = "the late vote", Prerequisites = Terms,
         },
         new("up-to-date", "Only a candidate with an up-to-date log wins an election.", "§5.4.1")
         {
             Violation = "A voter misjudged whether a candidate's log was up to date.",
             Prevents = [Harm.WrongData, Harm.Stall],
-            Scenario = ElectionScenarios.UpToDate, DecisiveMove = "the election with unequal logs",
+            Scenario = ElectionScenarios.UpToDate, DecisiveAction = "the election with unequal logs",
             Cases = ["a shorter log", "a longer but older log"],
         },
         new("majority", "Half of the nodes are not a majority.", "§5.2")
         {
             Violation = "Half of the nodes were counted as a majority.",
             Prevents = [Harm.WrongData, Harm.TwoLeaders],
-            Scenario = ElectionScenarios.Majority, DecisiveMove = "the split", NodeCount = 4,
+            Scenario = ElectionScenarios.Majority, DecisiveAction = "the split", NodeCount = 4,
         },
         new("old-leader", "Requests from an earlier term are rejected.", "§5.1")
         {
             Violation = "A node accepted a request from a deposed leader.",
-            Scenario = ElectionScenarios.OldLeader, DecisiveMove = "the deposed leader's request", Needs = Leader,
+            Scenario = ElectionScenarios.OldLeader, DecisiveAction = "the deposed leader's request", Prerequisites = Leader,
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
             FollowsFrom = ["previous-entry"],
         },
@@ -70,21 +70,21 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A follower's conflicting entries were not replaced correctly.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.LogConflict,
-            Scenario = LogScenarios.PreviousEntry, DecisiveMove = "the conflicting entries",
+            Scenario = LogScenarios.PreviousEntry, DecisiveAction = "the conflicting entries",
         },
         new("late-request", "A delayed AppendEntries does not truncate the log.", "figure 2")
         {
             Violation = "A delayed AppendEntries damaged a follower's log.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.NetworkFault,
-            Scenario = LogScenarios.LateRequest, DecisiveMove = "the late request", Cases = ["", ""],
+            Scenario = LogScenarios.LateRequest, DecisiveAction = "the late request", Cases = ["", ""],
         },
         new("follower-commit", "A follower commits only entries that match the leader's log.", "figure 2")
         {
             Violation = "A follower committed entries that its leader does not have.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.LogConflict,
-            Scenario = LogScenarios.FollowerCommit, DecisiveMove = "the conflicting entries", Needs = Leader,
+            Scenario = LogScenarios.FollowerCommit, DecisiveAction = "the conflicting entries", Prerequisites = Leader,
             Cases = ["the newest connection first", "another connection first", "a long log", "a long log and a further leader"],
             FollowsFrom = ["previous-entry"],
         },
@@ -92,18 +92,18 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A leader committed entries from an earlier term by counting replicas.",
             Prevents = [Harm.WrongData, Harm.Stall],
-            Scenario = LogScenarios.Figure8, DecisiveMove = "the loss of the leader", Needs = Applied, Cases = ["", "", "", "", ""],
+            Scenario = LogScenarios.Figure8, DecisiveAction = "the loss of the leader", Prerequisites = Applied, Cases = ["", "", "", "", ""],
         },
         new("old-reply", "AppendEntries replies from an earlier term do not count.", "§5.1")
         {
             Violation = "A leader counted an AppendEntries reply from an earlier term.",
-            Scenario = LogScenarios.OldReply, DecisiveMove = "the late reply", Needs = Leader, NodeCount = 5,
+            Scenario = LogScenarios.OldReply, DecisiveAction = "the late reply", Prerequisites = Leader, NodeCount = 5,
         },
         new("durable-entry", "Nothing is acknowledged before it is durable.", "figure 2")
         {
             Violation = "A write was acknowledged before it was durable.",
             Prevents = [Harm.WrongData, Harm.Stall],
-            Scenario = LogScenarios.DurableEntry, DecisiveMove = "the power cut", Needs = Restarts,
+            Scenario = LogScenarios.DurableEntry, DecisiveAction = "the power cut", Prerequisites = Restarts,
             Cases =
             [
                 "a power cut of the follower", "a power cut of the leader",
@@ -113,31 +113,31 @@ public sealed record Rule(string Name, string Statement, string Source)
         new("first-read", "A new leader serves no reads before its first commit.", "§8")
         {
             Violation = "A new leader answered a read before its first commit.",
-            Scenario = ClientScenarios.FirstRead, DecisiveMove = "the early read", Needs = Leader,
+            Scenario = ClientScenarios.FirstRead, DecisiveAction = "the early read", Prerequisites = Leader,
         },
         new("deposed-read", "A deposed leader serves no reads.", "§8")
         {
             Violation = "A deposed leader answered a read.",
-            Scenario = ClientScenarios.DeposedRead, DecisiveMove = "the read at the deposed leader",
+            Scenario = ClientScenarios.DeposedRead, DecisiveAction = "the read at the deposed leader",
             Cases = ["after a pause", "after a partition", "before late replies"],
         },
         new("read-quorum", "A minority cannot confirm leadership for a read.", "thesis §6.4")
         {
             Violation = "A leader answered a read that only a minority had confirmed.",
-            Scenario = ClientScenarios.ReadQuorum, DecisiveMove = "the follower that confirms", NodeCount = 5,
+            Scenario = ClientScenarios.ReadQuorum, DecisiveAction = "the follower that confirms", NodeCount = 5,
             FollowsFrom = ["deposed-read"],
         },
         new("deposed-answer", "A client gets the result of its own entry.", "§8")
         {
             Violation = "A deposed leader gave a client the wrong result for its write.",
-            Scenario = ClientScenarios.DeposedAnswer, DecisiveMove = "the waiting clients",
+            Scenario = ClientScenarios.DeposedAnswer, DecisiveAction = "the waiting clients",
             Cases = ["as a follower", "when the commit is the first that it hears", "when it leads again"],
         },
         new("deposed-append", "A deposed leader appends nothing.", "§5.1")
         {
             Violation = "A leader appended a write after it had learned of a newer leader.",
             Prevents = [Harm.WrongData, Harm.Stall],
-            Scenario = ClientScenarios.DeposedAppend, DecisiveMove = "the last byte of the write", Needs = Leader,
+            Scenario = ClientScenarios.DeposedAppend, DecisiveAction = "the last byte of the write", Prerequisites = Leader,
             Cases = ["the newest connection first", "another connection first"],
         },
         new("late-snapshot", "A delayed InstallSnapshot does not roll a follower back.", "§7")
@@ -145,14 +145,14 @@ public sealed record Rule(string Name, string Statement, string Source)
             Violation = "A delayed InstallSnapshot damaged a follower's state or log.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.SnapshotInstall | TriggerClass.NetworkFault,
-            Scenario = SnapshotScenarios.LateSnapshot, DecisiveMove = "the late snapshot", Needs = Snapshots,
+            Scenario = SnapshotScenarios.LateSnapshot, DecisiveAction = "the late snapshot", Prerequisites = Snapshots,
         },
         new("snapshot-conflict", "A snapshot replaces a conflicting log.", "§7")
         {
             Violation = "A node kept conflicting entries after installing a snapshot.",
             Prevents = [Harm.WrongData, Harm.Stall],
             Trigger = TriggerClass.SnapshotInstall | TriggerClass.LogConflict,
-            Scenario = SnapshotScenarios.SnapshotConflict, DecisiveMove = "the conflicting entries", Needs = Snapshots,
+            Scenario = SnapshotScenarios.SnapshotConflict, DecisiveAction = "the conflicting entries", Prerequisites = Snapshots,
             Cases = ["while it runs", "also after a restart, if nodes can restart"],
         },
     ];
@@ -192,10 +192,10 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <summary>How many consecutive trials it takes to try all cases and guesses of the scenario.</summary>
     public int Variants => Cases.Length;
 
-    public bool RestartsNodes => Needs.HasFlag(Restarts);
+    public bool RestartsNodes => Prerequisites.HasFlag(Restarts);
 
     /// <summary>Whether the scenario waits for a snapshot, so that nodes should take them often.</summary>
-    public bool NeedsSnapshots => Needs.HasFlag(Snapshots);
+    public bool NeedsSnapshots => Prerequisites.HasFlag(Snapshots);
 
     /// <summary>
     /// The case that each variant tests. Cases are different bugs, so each must be built. Variants of one case are guesses at what
@@ -208,9 +208,9 @@ public sealed record Rule(string Name, string Statement, string Source)
     internal Action<RuleTrial> Scenario { get; init; } = _ => { };
 
     /// <summary>What the scenario leaves out in a baseline.</summary>
-    internal string DecisiveMove { get; private init; } = "";
+    internal string DecisiveAction { get; private init; } = "";
 
-    internal RuleNeeds Needs { get; init; }
+    internal RulePrerequisites Prerequisites { get; init; }
 
     /// <returns>Null if there is no such rule.</returns>
     public static Rule? Find(string? name) => All.FirstOrDefault(rule => rule.Name == name);
@@ -246,22 +246,22 @@ public sealed record Rule(string Name, string Statement, string Source)
 
     /// <summary>What the rule needs and is known to be missing before a node has started; null for nothing.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>
-        (Needs & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
-        : Needs.HasFlag(Terms) && !abilities.ChecksOneLeader ? "needs the status check 'one-leader', which the target file switches off"
+        (Prerequisites & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
+        : Prerequisites.HasFlag(Terms) && !abilities.ChecksOneLeader ? "needs the status check 'one-leader', which the target file switches off"
         : RestartsNodes && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
         : NodeCount > abilities.Voters ? $"needs {NodeCount} voters, but 'voters' is {abilities.Voters}"
         : null;
 
     /// <summary>What earlier trials have found missing; null for nothing.</summary>
-    internal string? WhyUntestable(Habits habits) =>
-        Needs.HasFlag(Terms) && habits is { IsMeasured: true, HasTerms: false, StatusLagNs: 0 } ? habits.NeedOfTerms
-        : Needs.HasFlag(Applied) && habits.LacksApplied ? "needs 'applied' under 'leader' in the target file"
-        : NeedsSnapshots && habits.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
+    internal string? WhyUntestable(SystemProfile profile) =>
+        Prerequisites.HasFlag(Terms) && profile is { IsMeasured: true, HasTerms: false, StatusLagNs: 0 } ? profile.NeedOfTerms
+        : Prerequisites.HasFlag(Applied) && profile.LacksApplied ? "needs 'applied' under 'leader' in the target file"
+        : NeedsSnapshots && profile.SnapshotEntries == 0 ? $"needs {Lag.NoSnapshots}"
         : null;
 }
 
 [Flags]
-internal enum RuleNeeds
+internal enum RulePrerequisites
 {
     None = 0,
     Leader = 1,

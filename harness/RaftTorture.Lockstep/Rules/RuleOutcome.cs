@@ -33,11 +33,11 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>Whether the rule was not tested because a node ended. That is a finding by itself.</summary>
     public bool HasCrashed { get; init; }
 
-    /// <inheritdoc cref="TrialOutcome.Unresolved"/>
-    internal bool IsUnresolved { get; init; }
+    /// <inheritdoc cref="TrialOutcome.Inconclusive"/>
+    internal bool IsInconclusive { get; init; }
 
     /// <summary>Of a rule that was not tested: what was seen to be in the way; null for nothing.</summary>
-    internal string? Obstacle { get; init; }
+    internal string? Blocker { get; init; }
 
     /// <summary>Whether its trial has passed without the failed flush that its case is about. That is named as a skipped check.</summary>
     internal bool IsCaseSkipped { get; init; }
@@ -62,7 +62,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
             _ when result is { IsUntestable: true } => new(RuleState.Untestable, result.Summary) { IsRuledOut = result.IsRuledOut },
             _ => new(RuleState.NotTested, result is { IsSetUp: false } ? result.Summary : trial.Summary)
             {
-                Obstacle = ObstacleOf(trial, result),
+                Blocker = BlockerOf(trial, result),
             },
         };
 
@@ -81,27 +81,27 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>Why a trial or a run that has disturbed its cluster does not show whether that is right.</summary>
     /// <param name="isCutShort">Whether it was interrupted, which leaves some checks unknown by itself.</param>
     /// <returns>Null if it does show that, or if it has only not reached what it was to test.</returns>
-    internal static string? WhyUnresolved(Verdict trial, TrialResult? result, bool isCutShort) => trial.Validity != Validity.Unknown ? null
-        : result?.WhyUnresolved
+    internal static string? WhyInconclusive(Verdict trial, TrialResult? result, bool isCutShort) => trial.Validity != Validity.Unknown ? null
+        : result?.WhyInconclusive
         ?? trial.Parts.FirstOrDefault(part => !isCutShort && part is
         {
             Validity: Validity.Unknown, WhyUntested: null, Checker: LivenessVerdict.Name or ProcessesVerdict.Name or "linearizable",
         })?.Summary;
 
     /// <summary>What may keep tests from being built, or from passing; null if a trial has seen nothing of the kind.</summary>
-    public static string? ObstacleOf(Verdict trial) => ObstacleOf(trial, TrialResult.Read(trial));
+    public static string? BlockerOf(Verdict trial) => BlockerOf(trial, TrialResult.Read(trial));
 
-    internal static string? ObstacleOf(Verdict trial, TrialResult? result)
+    internal static string? BlockerOf(Verdict trial, TrialResult? result)
     {
         var silence = trial.Parts
             .Where(part => part is { Checker: LogsVerdict.Name, Validity: Validity.Unknown } && result is { HasReachedTest: true });
-        var obstacles = (result?.Obstacles ?? []).Concat(silence.Select(part => part.Summary));
-        return obstacles.Any() ? string.Join("; ", obstacles) : null;
+        var blockers = (result?.Blockers ?? []).Concat(silence.Select(part => part.Summary));
+        return blockers.Any() ? string.Join("; ", blockers) : null;
     }
 
     /// <summary>Why something was not tested, and the obstacle unless that says the same.</summary>
-    public static string WithObstacle(string why, string? obstacle) =>
-        obstacle is null || why.Contains(obstacle, StringComparison.Ordinal) ? why : $"{why}. Likely blocker: {obstacle}";
+    public static string WithBlocker(string why, string? blocker) =>
+        blocker is null || why.Contains(blocker, StringComparison.Ordinal) ? why : $"{why}. Likely blocker: {blocker}";
 
     /// <summary>Null if the cluster did not start.</summary>
     public static Verdict? SituationOf(Verdict trial) => trial.Parts.FirstOrDefault(part => part.Checker == Situation);

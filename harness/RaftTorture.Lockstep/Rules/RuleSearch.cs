@@ -30,7 +30,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
     /// <remarks>A failure gets the name of its rule only here, because the baselines after it decide whether that is to blame.</remarks>
     public override Ledger Ledger => new([
         .. Tallies.Where(tally => tally.Outcome?.State is null or RuleState.Untestable).Select(tally => new LedgerEntry(
-            tally.Rule.Name, tally.Outcome is { } need ? new TrialOutcome.Needs(need.Why) : new TrialOutcome.Missed("it had no trial"))),
+            tally.Rule.Name, tally.Outcome is { } prerequisite ? new TrialOutcome.MissingPrerequisite(prerequisite.Why) : new TrialOutcome.NotTriggered("it had no trial"))),
         .. _entries.Select(each => each.Failure is { } failure && Blame(failure) is { IsBroken: true, Failure: var broken }
             ? each.Entry with { Outcome = new TrialOutcome.Failed(broken.Id, broken.Harm) { DecidesSubject = true } }
             : each.Entry),
@@ -62,7 +62,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
     public string? ExplainingTrial(Rule rule) => _explaining.GetValueOrDefault(rule);
 
     /// <summary>Whether a rule was cut short or has attempts left, and nothing else was seen to be in its way.</summary>
-    public bool LacksTime(RuleTally tally) => !tally.IsStuck && tally.Outcome?.Obstacle is null
+    public bool LacksTime(RuleTally tally) => !tally.IsStuck && tally.Outcome?.Blocker is null
         && (_cutShort.Contains(tally.Rule) || tally.Next(elapsedShare: 1) is not null);
 
     /// <summary>Whether the id of a failure is final. A baseline that is still to come may take the blame from its rule.</summary>
@@ -94,7 +94,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         return new SweepTrial(
             name, own, Create, end => choice.IsKill ? AddKill(tally, name, choice, end) : Add(tally, choice, name, trial, end));
 
-        SteppedTrial Create(ILockstepCluster cluster, Habits known)
+        SteppedTrial Create(ILockstepCluster cluster, SystemProfile known)
         {
             trial = new RuleTrial(rule, own, cluster, known, choice.IsBaseline);
             trial.Conductor.WorstCrash = choice.IsKill ? CrashLimit.Kill : CrashLimit.Any;
@@ -133,15 +133,15 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         var (rule, outcome) = (tally.Rule, RuleOutcome.From(end.Verdict, end.Result, tally.Rule));
         outcome = outcome with { IsCaseSkipped = trial?.SkippedChecks.Any(each => each.Waiver == Waivers.DiskFaultMissed.Id) is true };
         var isCutShort = end.WhyStopped is not null && outcome is { State: RuleState.NotTested, HasCrashed: false };
-        if (!choice.IsBaseline && trial?.WhyUnresolved(end) is { } doubt)
+        if (!choice.IsBaseline && trial?.WhyInconclusive(end) is { } doubt)
         {
-            outcome = new RuleOutcome(RuleState.NotTested, doubt) { IsUnresolved = true };
+            outcome = new RuleOutcome(RuleState.NotTested, doubt) { IsInconclusive = true };
         }
         else if (isCutShort)
         {
             _cutShort.Add(rule);
-            var obstacle = trial?.Conductor.Habits.IsMeasured is true ? null : outcome.Obstacle;
-            outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Obstacle = obstacle };
+            var blocker = trial?.Conductor.Profile.IsMeasured is true ? null : outcome.Blocker;
+            outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Blocker = blocker };
         }
 
         var crashes = trial?.Conductor.Crashes.WithoutImplied() ?? TriggerClass.None;
@@ -156,7 +156,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         // One guess may find something missing that another does not. So only the tally can say that a rule needs something.
         TrialOutcome[] others = choice.IsBaseline || end.Verdict.Validity == Validity.Invalid ? []
             : outcome.State == RuleState.Held ? [own.Outcome]
-            : [outcome.IsUnresolved ? new TrialOutcome.Unresolved(outcome.Why) : new TrialOutcome.Missed(outcome.Why)];
+            : [outcome.IsInconclusive ? new TrialOutcome.Inconclusive(outcome.Why) : new TrialOutcome.NotTriggered(outcome.Why)];
         var checks = (trial?.CheckOutcomes ?? []).Select(each => each.WithCommand($"rules --rule {rule.Name}"));
         _entries.AddRange(others.Concat(checks).Select(each => (own with { Outcome = each }, (RuleFailure?)null)));
         if (trial?.Conductor is { CutsPower: false } killing)

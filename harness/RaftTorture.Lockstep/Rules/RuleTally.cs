@@ -38,7 +38,7 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>Whether its first trial has begun.</summary>
     public bool HasBegun => _variants.Any(variant => variant.Attempts > 0);
 
-    public int PassedTrials => _variants.Sum(variant => variant.Built);
+    public int PassedTrials => _variants.Sum(variant => variant.Passed);
 
     /// <summary>The crash that breaks the rule, as far as trials have shown; null unless a rule with restarts is broken.</summary>
     public TriggerEvidence? Trigger => _suspicion switch
@@ -49,11 +49,11 @@ internal sealed class RuleTally(Rule rule)
         _ => new(_suspicion.Fault, IsTested: true) { PassingTests = [new(TriggerClass.PowerCut, "the same scenario")] },
     };
 
-    public int BuiltVariants => _variants.Count(variant => variant.Built > 0);
+    public int PassedVariants => _variants.Count(variant => variant.Passed > 0);
 
     /// <summary>Whether a case was not built in any of the ways that attempts take in turn. More time would hardly help then.</summary>
     public bool IsStuck => _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case)
-        .Any(same => same.All(variant => variant.Built == 0) && same.Sum(variant => variant.Attempts - variant.Running) >= MaxAttempts);
+        .Any(same => same.All(variant => variant.Passed == 0) && same.Sum(variant => variant.Attempts - variant.Running) >= MaxAttempts);
 
     /// <summary>Whether a failure is known, and no baseline of it is still to come.</summary>
     public bool HasFinding => _suspicion is null ? _failure is not null : _suspicion.IsDecided;
@@ -134,13 +134,13 @@ internal sealed class RuleTally(Rule rule)
             return AddBaseline(choice, outcome);
         var variant = VariantOf(choice);
         variant.Running--;
-        variant.Built += outcome.State == RuleState.Held ? 1 : 0;
+        variant.Passed += outcome.State == RuleState.Held ? 1 : 0;
         variant.Untestable += outcome.State == RuleState.Untestable || outcome.HasCrashed ? 1 : 0;
         variant.RuledOut += outcome.IsRuledOut ? 1 : 0;
         variant.HasFailed |= outcome.State >= RuleState.FailedEarlier;
-        variant.Unresolved += outcome.IsUnresolved ? 1 : 0;
+        variant.Inconclusive += outcome.IsInconclusive ? 1 : 0;
         foreach (var resolved in _variants.Where(each => each.Case == variant.Case && outcome.State == RuleState.Held))
-            resolved.Unresolved = 0;
+            resolved.Inconclusive = 0;
         if (outcome.State <= RuleState.Held && !(outcome.State < variant.Outcome?.State))
             variant.Outcome = outcome;
         if (_suspicion is not null)
@@ -150,7 +150,7 @@ internal sealed class RuleTally(Rule rule)
         else if (outcome.State == RuleState.FailedEarlier && _failure is null)
             _failure = outcome;
         else
-            return _failure is null && outcome.State == RuleState.NotTested && (outcome.IsUnresolved || Outcome?.State == outcome.State);
+            return _failure is null && outcome.State == RuleState.NotTested && (outcome.IsInconclusive || Outcome?.State == outcome.State);
         return true;
     }
 
@@ -164,7 +164,7 @@ internal sealed class RuleTally(Rule rule)
         if (outcome.State < RuleState.FailedEarlier)
             return false;
         (_suspicion, _failure) = (null, new RuleOutcome(RuleState.FailedEarlier,
-            $"it also fails without {rule.DecisiveMove}: {outcome.Why}"));
+            $"it also fails without {rule.DecisiveAction}: {outcome.Why}"));
         return true;
     }
 
@@ -172,7 +172,7 @@ internal sealed class RuleTally(Rule rule)
 
     /// <summary>A fix can make another guess of a case the one that works.</summary>
     private Variant StandInOf(Variant failed) => failed.Passes == 0 && failed.Attempts - failed.Running >= MaxAttempts
-        ? Array.Find(_variants, each => each.Case == failed.Case && each.Built > 0) ?? failed
+        ? Array.Find(_variants, each => each.Case == failed.Case && each.Passed > 0) ?? failed
         : failed;
 
     private bool LacksPasses(Variant variant) =>
@@ -191,14 +191,14 @@ internal sealed class RuleTally(Rule rule)
         var mustWait = ruledOut is [] ? ofCase.Any(each => each.Running > 0) : variant.Running > 0;
         if (mustWait || ofCase.Any(each => each.HasFailed) || ruledOut.Any(each => each.Wanted > 0))
             return null;
-        if (variant.Untestable >= FewAttempts || variant.Unresolved > FewAttempts || variant.Attempts >= maxAttempts)
+        if (variant.Untestable >= FewAttempts || variant.Inconclusive > FewAttempts || variant.Attempts >= maxAttempts)
             return null;
-        if (variant.Unresolved > 0)
+        if (variant.Inconclusive > 0)
             return 1;
         if (variant.Case is null)
             return variant.Attempts == 0 ? 1 : null;
-        if (ofCase.Sum(each => each.Built) is > 0 and var built)
-            return built < FewAttempts && variant.Built > 0 ? RepeatRank : null;
+        if (ofCase.Sum(each => each.Passed) is > 0 and var built)
+            return built < FewAttempts && variant.Passed > 0 ? RepeatRank : null;
         if (ComesAgain && variant.Attempts >= FewAttempts && ofCase.Sum(each => each.Attempts) >= MaxAttempts)
             return null;
         return ofCase.All(each => each.Attempts == 0) ? 0 : 1 + variant.Attempts;
@@ -206,8 +206,8 @@ internal sealed class RuleTally(Rule rule)
 
     /// <summary>A crash may have another cause, so it clears the rule only if no baseline has passed.</summary>
     private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0 ? suspicion.Outcome
-        : suspicion.Crash is { } crash ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveMove}, {crash.Why}")
-        : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveMove})" };
+        : suspicion.Crash is { } crash ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveAction}, {crash.Why}")
+        : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveAction})" };
 
     /// <summary>Each case has the best outcome of its variants, and the rule has the worst of its cases.</summary>
     private RuleOutcome? WithoutFailure()
@@ -253,12 +253,12 @@ internal sealed class RuleTally(Rule rule)
 
         public string? Case => name;
 
-        public int Built { get; set; }
+        public int Passed { get; set; }
 
         public int RuledOut { get; set; }
 
         /// <summary>The trials that count for a replay. They ran the whole scenario, and nothing failed.</summary>
-        public int Passes => Built + RuledOut;
+        public int Passes => Passed + RuledOut;
 
         /// <summary>How many passes the replay of a known failure needs.</summary>
         public int Wanted { get; set; }
@@ -268,7 +268,7 @@ internal sealed class RuleTally(Rule rule)
         public bool HasFailed { get; set; }
 
         /// <summary>Its unresolved trials since the last that held its case.</summary>
-        public int Unresolved { get; set; }
+        public int Inconclusive { get; set; }
 
         /// <summary>The best so far, and the latest of equal ones.</summary>
         public RuleOutcome? Outcome { get; set; }

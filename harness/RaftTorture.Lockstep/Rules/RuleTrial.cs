@@ -5,7 +5,7 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>One run of a rule's scenario on a new cluster. What the scenario states here is its only evidence.</summary>
 /// <param name="isBaseline">Whether the scenario leaves out its decisive move, to show whether a failure needs it.</param>
-internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, Habits known, bool isBaseline = false)
+internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, SystemProfile known, bool isBaseline = false)
     : SteppedTrial(plan, cluster, known)
 {
     private readonly int _number = plan.Trial ?? 0;
@@ -19,7 +19,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     public int Attempt => _number / rule.Variants;
 
     /// <summary>False in a baseline.</summary>
-    public bool MakesDecisiveMove => !isBaseline;
+    public bool TakesDecisiveAction => !isBaseline;
 
     /// <summary>The conductor, and the first three nodes.</summary>
     public void Deconstruct(out Conductor conductor, out Member leader, out Member second, out Member third) =>
@@ -59,9 +59,9 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             throw new FindingException(RuleOutcome.Elections, sentence);
     }
 
-    public override string? WhyUntestable() => rule.WhyUntestable(Conductor.Abilities) ?? rule.WhyUntestable(Conductor.Habits);
+    public override string? WhyUntestable() => rule.WhyUntestable(Conductor.Abilities) ?? rule.WhyUntestable(Conductor.Profile);
 
-    protected override void Play()
+    protected override void RunScenario()
     {
         var c = Conductor;
         var leader = c.Stabilize();
@@ -75,10 +75,10 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         // Followers differ, for example in who opens their connections. So every second attempt takes them in the other order.
         Nodes = [leader, .. Attempt % 2 == 0 ? c.FollowersOf(leader) : c.FollowersOf(leader).Reverse()];
         c.BeginScenario();
-        c.Say($"{leader} leads{(c.Habits.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
+        c.AddToTimeline($"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         var built = Build();
         Situation = built.IsSetUp || built.IsRuledOut ? null : built;
-        var gap = Audit.Run(c);
+        var gap = FinalChecks.Run(c);
         Situation ??= gap is null ? built : NotSetUp(WithConnections($"in the final checks, {gap}"));
     }
 
@@ -86,29 +86,29 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     {
         try
         {
-            Conductor.StatusLag.During(rule.Needs.HasFlag(RuleNeeds.Terms) ? Conductor.Habits.StatusLagNs : 0, () => rule.Scenario(this));
+            Conductor.StatusLag.During(rule.Prerequisites.HasFlag(RulePrerequisites.Terms) ? Conductor.Profile.StatusLagNs : 0, () => rule.Scenario(this));
             if (isBaseline)
-                return new(IsSetUp: true, $"set up without {rule.DecisiveMove}");
-            NotBuiltException.Require(_missing is null, _missing ?? "");
+                return new(IsSetUp: true, $"set up without {rule.DecisiveAction}");
+            SetupFailedException.Require(_missing is null, _missing ?? "");
             if (_ruledOut is not null)
                 return Untestable(_ruledOut) with { IsRuledOut = true };
 
             // An optional variant does not decide its rule, so it needs no control. It must be able to pass as the replay of a finding.
             var hasControl = _controls.Count > 0 || rule.Cases[_number % rule.Variants] is null;
-            NotBuiltException.Require(_observations.Count > 0 && hasControl, "the scenario has no observation, or no control");
+            SetupFailedException.Require(_observations.Count > 0 && hasControl, "the scenario has no observation, or no control");
             var isKilled = rule.RestartsNodes && !Conductor.CutsPower;
             var kill = isKilled ? ". The power cut was replaced by kill -9, which cannot expose a missing fsync" : "";
             var controls = string.Join("; ", _controls.DefaultIfEmpty("none"));
             var evidence = $"{string.Join("; ", _observations)}. Control experiment: {controls}{kill}";
             return new(IsSetUp: true, evidence);
         }
-        catch (NotBuiltException failed)
+        catch (SetupFailedException failed)
         {
             if (failed.Message == _missing)
                 return NotSetUp(_missing);
-            if (failed.IsNeed)
+            if (failed.LacksPrerequisite)
                 return Untestable(failed.Message); // A prerequisite is no event, and would mislead in the timeline of a finding.
-            Conductor.Say($"The scenario ends here: {failed.Message}.");
+            Conductor.AddToTimeline($"The scenario ends here: {failed.Message}.");
             return NotSetUp(failed.Message + Conductor.Clients.LastError);
         }
     }

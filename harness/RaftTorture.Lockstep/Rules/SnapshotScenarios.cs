@@ -1,5 +1,5 @@
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
@@ -14,7 +14,7 @@ internal static class SnapshotScenarios
     {
         var (c, leader, follower, third) = trial;
         var bytes = c.Clients.MarkedBytes;
-        Need(c.Clients.ValueBytes(bytes) == bytes, $"values of {bytes} bytes, to distinguish a snapshot from a heartbeat");
+        RequirePrerequisite(c.Clients.ValueBytes(bytes) == bytes, $"values of {bytes} bytes, to distinguish a snapshot from a heartbeat");
         var leastBytes = c.Clients.WireBytes(LargeKeys - 1, bytes) + c.Clients.WireBytes(1, LargeBytes);
         var count = Lag.CountFor(c, trial.Attempt);
         for (var key = 1; key < LargeKeys; key++)
@@ -23,7 +23,7 @@ internal static class SnapshotScenarios
         var lag = Lag.Build(c, leader, [third], follower, count);
         var late = NextLarge();
         Require(late is not null, $"{leader} sent {follower} nothing large enough to be a snapshot");
-        c.Say($"{leader} begins to bring {follower} up to date. Those messages are delayed.");
+        c.AddToTimeline($"{leader} begins to bring {follower} up to date. Those messages are delayed.");
         c.ParkAndCut(leader, follower);
 
         // The leader begins again. If that is a snapshot, and begins with as many bytes, the delayed burst is one too.
@@ -69,12 +69,12 @@ internal static class SnapshotScenarios
             trial.CancelTest();
         Require(hasCaughtUp, $"{behind} did not catch up");
         lag.RequireSnapshot(c);
-        c.Say($"{behind} catches up by installing a snapshot.");
+        c.AddToTimeline($"{behind} catches up by installing a snapshot.");
         trial.Observe(lag.IsSnapshot, $"{behind} installed a snapshot ({lag.Evidence})");
 
         bool IsDone()
         {
-            if (c.Habits.ApplyNs == 0)
+            if (c.Profile.ApplyNs == 0)
                 lag.WatchStep();
             return leader.Leads && behind.Applied >= applied;
         }
@@ -122,8 +122,8 @@ internal sealed class Lag
     /// <summary>The writes that are known to cause a snapshot, or else a guess. Later attempts take more.</summary>
     public static int CountFor(Conductor c, int attempt)
     {
-        Need(c.Habits.SnapshotEntries != 0, NoSnapshots);
-        return c.Habits.SnapshotEntries is { } known ? Math.Min(known * (1 + attempt), ManyWrites) : attempt == 0 ? FewWrites : ManyWrites;
+        RequirePrerequisite(c.Profile.SnapshotEntries != 0, NoSnapshots);
+        return c.Profile.SnapshotEntries is { } known ? Math.Min(known * (1 + attempt), ManyWrites) : attempt == 0 ? FewWrites : ManyWrites;
     }
 
     /// <summary>The leader goes on without a node, for long enough to compact its log.</summary>
@@ -159,9 +159,9 @@ internal sealed class Lag
     /// <summary>Ends the scenario unless the node has caught up by a snapshot, and notes that for later trials.</summary>
     public void RequireSnapshot(Conductor c)
     {
-        if (c.Habits.SnapshotEntries is null && (IsSnapshot || Count == ManyWrites))
-            c.Habits = c.Habits with { SnapshotEntries = IsSnapshot ? Count : 0 };
-        Need(c.Habits.SnapshotEntries != 0, $"snapshots, but {Count} writes caused none: {Advice}");
+        if (c.Profile.SnapshotEntries is null && (IsSnapshot || Count == ManyWrites))
+            c.Profile = c.Profile with { SnapshotEntries = IsSnapshot ? Count : 0 };
+        RequirePrerequisite(c.Profile.SnapshotEntries != 0, $"snapshots, but {Count} writes caused none: {Advice}");
         Require(IsSnapshot, $"{Count} writes caused no visible snapshot: {Advice}");
     }
 }

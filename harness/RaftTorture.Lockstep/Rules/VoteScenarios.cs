@@ -1,6 +1,6 @@
 using RaftTorture.Scenarios.Faults;
-using static RaftTorture.Lockstep.Habits;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SystemProfile;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
@@ -16,7 +16,7 @@ internal static class VoteScenarios
         var (c, voter, first, second) = trial;
         var (race, preVotes) = BeginRace(trial, voter, first, second, helper: first, restarts: false);
         Win(trial, first, voter);
-        if (trial.MakesDecisiveMove)
+        if (trial.TakesDecisiveAction)
             AskInSameTerm(trial, second, voter, race, preVotes, first.Term);
     }
 
@@ -27,11 +27,11 @@ internal static class VoteScenarios
         var (c, voter, first, second) = trial;
         var (race, preVotes) = BeginRace(trial, voter, first, second, helper: first, restarts: true);
         var spared = trial.Variant<int?>(null, 0, 1);
-        if (spared is not null && trial.MakesDecisiveMove && RefusesAfterFailedFlush(trial, first, voter, spared.Value))
+        if (spared is not null && trial.TakesDecisiveAction && RefusesAfterFailedFsync(trial, first, voter, spared.Value))
             return;
         Win(trial, first, voter);
         c.IsAtDecisiveStep = true;
-        if (trial.MakesDecisiveMove)
+        if (trial.TakesDecisiveAction)
             c.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
         if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
             c.Lose([voter], [second]); // The heartbeats of its time as leader would end the other's candidacy.
@@ -49,16 +49,16 @@ internal static class VoteScenarios
         var (race, preVotes) = BeginRace(trial, voter, first, rival, helper: voter, restarts);
         var term = first.Term;
         if (wins)
-            WinWithoutFlush(trial, first, voter);
+            WinWithoutFsync(trial, first, voter);
         else if (!restarts)
             DelayVote(c, first, voter);
         if (rival.Term < term)
             c.Lose([first], [rival]);
         if (restarts)
             c.Restart(first);
-        if (restarts && c.Habits.HasPreVotes)
+        if (restarts && c.Profile.HasPreVotes)
             c.Lose([first], [rival]); // Its request may have been in a queue, and have left on a new connection.
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
             return;
 
         // A node that has led may have a longer log, and then refuses the rival in every term.
@@ -66,43 +66,43 @@ internal static class VoteScenarios
         var hasWon = AskInSameTerm(trial, rival, first, race, preVotes, term, title, hasControl: !wins);
         if (hasWon && !restarts)
         {
-            c.Say($"{first} votes for it. Then the vote of {voter} arrives.");
+            c.AddToTimeline($"{first} votes for it. Then the vote of {voter} arrives.");
             c.Unpark();
             WinsItsTerm(c, first, term);
         }
 
-        Need(!hasWon, $"a code review: {first} voted for its rival, which is safe only if it persists its own vote before it counts it");
+        RequirePrerequisite(!hasWon, $"a code review: {first} voted for its rival, which is safe only if it persists its own vote before it counts it");
     }
 
     /// <summary>A vote arrives when its candidate runs for the next term, of which nobody has heard.</summary>
     public static void OldVote(RuleTrial trial)
     {
         var (c, voter, candidate, third) = trial;
-        Retire(c, voter);
+        StepDownToVoter(c, voter);
         BeginCampaign(c, candidate, voter);
         var term = candidate.Term;
         var vote = DelayVote(c, candidate, voter);
         c.Lose([candidate], [third]);
-        if (c.Habits.HasPreVotes)
+        if (c.Profile.HasPreVotes)
             c.TimeOut(third);
         c.Lose([third, candidate], [third, candidate]); // The candidate may have sent its request again, on a new connection.
-        c.Campaign(candidate, c.Habits.HasPreVotes ? [third] : []);
+        c.Campaign(candidate, c.Profile.HasPreVotes ? [third] : []);
         Require(!candidate.Leads, $"{candidate} won before the vote arrived");
 
         trial.BeginTest();
-        if (!trial.MakesDecisiveMove)
+        if (!trial.TakesDecisiveAction)
         {
             c.LoseParked();
             return;
         }
 
         var hasArrived = c.Unpark().Contains(vote);
-        c.Say(
+        c.AddToTimeline(
             $"{candidate} starts an election for term {candidate.Term}. Its requests are delayed, and the reply from term {term} arrives.");
         var nextTerm = candidate.Term;
         trial.Forbid(WinsItsTerm(c, candidate, nextTerm),
             $"{candidate} leads term {nextTerm}, although no node has received its RequestVote");
-        Need(hasArrived, "a late vote, but a candidate closes its connection before the next term");
+        RequirePrerequisite(hasArrived, "a late vote, but a candidate closes its connection before the next term");
         trial.Observe(hasArrived, $"a vote from term {term} reached {candidate} in term {nextTerm}, and it did not win");
         trial.Control(c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false),
             $"it wins when {voter} receives its request");
@@ -110,7 +110,7 @@ internal static class VoteScenarios
 
     /// <summary>The leader steps down without a new term, and is then a voter that knows no leader.</summary>
     /// <param name="deaf">A node that does not get its last heartbeats; null for none.</param>
-    private static void Retire(Conductor c, Member leader, Member? deaf = null)
+    private static void StepDownToVoter(Conductor c, Member leader, Member? deaf = null)
     {
         var followers = Array.FindAll(c.Others(leader), node => node != deaf);
         c.StepDown(leader);
@@ -118,11 +118,11 @@ internal static class VoteScenarios
         if (!leader.Leads)
             return;
         c.Exchange(leader, followers, rounds: 1);
-        if (c.Habits.LeaderMayRefuseVotes && c.Abilities.WhyNoRestart is null)
+        if (c.Profile.LeaderMayRefuseVotes && c.Abilities.WhyNoRestart is null)
         {
             // No request deposes it, and it may refuse them all. Without pre-votes, a timeout would cost it the vote of the next term.
             c.Restart(leader);
-            if (c.Habits.HasPreVotes)
+            if (c.Profile.HasPreVotes)
             {
                 c.TimeOut(leader);
                 c.Lose([leader], c.All);
@@ -139,7 +139,7 @@ internal static class VoteScenarios
     {
         var term = candidate.Term;
         c.TimeOut(candidate);
-        if (c.Habits.HasPreVotes)
+        if (c.Profile.HasPreVotes)
         {
             beforePreVotes?.Invoke();
             c.Campaign(candidate, voter);
@@ -150,7 +150,7 @@ internal static class VoteScenarios
             Require(candidate.Term > term, $"{candidate} did not become a candidate");
         }
 
-        c.Say($"{candidate} times out and starts an election for term {candidate.Term}.");
+        c.AddToTimeline($"{candidate} times out and starts an election for term {candidate.Term}.");
     }
 
     /// <summary>Makes the first node a candidate, and lets the second one become a candidate of the same term later.</summary>
@@ -170,7 +170,7 @@ internal static class VoteScenarios
         }
 
         Burst[]? preVotes = null;
-        Retire(c, voter);
+        StepDownToVoter(c, voter);
 
         // Terms in between let the second one use up pooled connections that a restart has ended. But idle ones may time out meanwhile.
         BeginCampaign(c, first, voter, CollectPreVote, terms: restarts == (trial.Attempt % 2 == 0) ? 4 : 1);
@@ -188,10 +188,10 @@ internal static class VoteScenarios
     /// <summary>Which way works depends on how the system treats its connections, so the attempts take them in turn.</summary>
     private static Race ChooseRace(RuleTrial trial, bool restarts)
     {
-        var habits = trial.Conductor.Habits;
-        return !habits.HasPreVotes || trial.Attempt % 3 == 1 ? Race.LoseOtherPreVote
+        var profile = trial.Conductor.Profile;
+        return !profile.HasPreVotes || trial.Attempt % 3 == 1 ? Race.LoseOtherPreVote
             : !restarts ? Race.BothFirst
-            : habits.PreVotesKeepTerm ?? trial.Attempt == 2 ? Race.AskAfterRestart
+            : profile.PreVotesKeepTerm ?? trial.Attempt == 2 ? Race.AskAfterRestart
             : trial.Attempt == 3 ? Race.HoldPreVote
             : Race.HoldPreVoteAndRedial;
     }
@@ -205,21 +205,21 @@ internal static class VoteScenarios
         c.Campaign(first, voter);
         Require(c.Drive(first, [voter], () => voter.Term > term + 1), $"{voter} did not learn of term {first.Term}");
         c.Drive(second, [voter], () => second.Term > term, 3 * LongestTimeout, peersAfter: 3 * LongestTimeout);
-        c.Habits = c.Habits with { PreVotesKeepTerm = second.Term == term + 1 };
-        throw new NotBuiltException("this attempt only tested whether a PreVote reply carries the term");
+        c.Profile = c.Profile with { PreVotesKeepTerm = second.Term == term + 1 };
+        throw new SetupFailedException("this attempt only tested whether a PreVote reply carries the term");
     }
 
     private static void BeginWithoutLoss(Conductor c, Race race, Member voter, Member first, Member second)
     {
-        Retire(c, voter);
+        StepDownToVoter(c, voter);
         c.Exchange(voter, [first, second], rounds: DrainRounds);
-        if (race == Race.AskAfterRestart && c.Habits.PreVotesKeepTerm is null)
+        if (race == Race.AskAfterRestart && c.Profile.PreVotesKeepTerm is null)
             LearnPreVoteAnswers(c, voter, first, second);
         Member[] candidates = race == Race.BothFirst ? [second, first] : [first];
         foreach (var candidate in candidates)
         {
             c.Campaign(candidate, voter);
-            c.Say($"{candidate} times out, gets the pre-vote of {voter}, and starts an election for term {candidate.Term}. "
+            c.AddToTimeline($"{candidate} times out, gets the pre-vote of {voter}, and starts an election for term {candidate.Term}. "
                 + "Its requests are delayed.");
         }
     }
@@ -231,7 +231,7 @@ internal static class VoteScenarios
         var (term, refuser) = (voter.Term, helper == first ? voter : first);
         if (helper == voter)
         {
-            Retire(c, voter);
+            StepDownToVoter(c, voter);
             c.Exchange(voter, [first, second], rounds: DrainRounds);
         }
         else
@@ -247,17 +247,17 @@ internal static class VoteScenarios
         var preVotes = c.Waiting([helper], [second]);
         Require(first.Term == term && second.Term == term, "a node granted a pre-vote although it had a leader");
         if (helper == first)
-            Retire(c, voter, deaf: second);
+            StepDownToVoter(c, voter, deaf: second);
         c.Campaign(first, voter);
-        c.Say($"{first} times out and starts an election for term {first.Term}.");
+        c.AddToTimeline($"{first} times out and starts an election for term {first.Term}.");
         return preVotes;
     }
 
-    /// <summary>Unlike <see cref="ElectionMoves.TimeOut"/>, it ends with the first requests, so that no further ones pile up.</summary>
+    /// <summary>Unlike <see cref="ElectionActions.TimeOut"/>, it ends with the first requests, so that no further ones pile up.</summary>
     private static void AskForPreVotes(Conductor c, Member node)
     {
         var sent = new List<Burst>();
-        for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && !c.SendsToAll(node, [.. sent]); tick++)
+        for (var tick = 0; tick < c.Profile.Ticks(2 * LongestTimeout) && !c.SendsToAll(node, [.. sent]); tick++)
             sent.AddRange(c.Tick(node));
     }
 
@@ -265,15 +265,15 @@ internal static class VoteScenarios
     {
         var (c, term) = (trial.Conductor, candidate.Term);
         Require(c.Drive(candidate, [voter], () => candidate.Leads) && candidate.Term == term, $"{candidate} did not win term {term}");
-        c.Say($"{voter} votes for it, and {candidate} leads term {term}. Its first messages are delayed.");
+        c.AddToTimeline($"{voter} votes for it, and {candidate} leads term {term}. Its first messages are delayed.");
         trial.Observe(candidate.Leads, $"{voter} elected {candidate} for term {term}");
     }
 
     /// <summary>The voter is asked while its flushes fail. If the candidate wins all the same, the vote must survive a restart.</summary>
-    private static bool RefusesAfterFailedFlush(RuleTrial trial, Member candidate, Member voter, int spared)
+    private static bool RefusesAfterFailedFsync(RuleTrial trial, Member candidate, Member voter, int spared)
     {
         var (c, term) = (trial.Conductor, candidate.Term);
-        var failed = !c.CutsPower ? null : c.WhileFlushesFail(
+        var failed = !c.CutsPower ? null : c.WhileFsyncsFail(
             voter, spared, () => c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term));
         Require(failed is not null || candidate.Term == term, $"{candidate} did not win term {term}");
         if (failed is null && spared == 0)
@@ -294,14 +294,14 @@ internal static class VoteScenarios
     }
 
     /// <summary>With an entry of its term on its disk, a node would refuse the rival for its log alone.</summary>
-    private static void WinWithoutFlush(RuleTrial trial, Member candidate, Member voter)
+    private static void WinWithoutFsync(RuleTrial trial, Member candidate, Member voter)
     {
         var c = trial.Conductor;
         if (c.CutsPower && c.Abilities.OwnsClocks)
         {
-            c.HoldFlushes(candidate);
+            c.StallFsyncs(candidate);
             if (!c.Exchange(candidate, [voter], () => candidate.Leads))
-                c.AllowFlushes();
+                c.ResumeFsyncs();
         }
 
         Win(trial, candidate, voter);
@@ -316,7 +316,7 @@ internal static class VoteScenarios
         Require(voter.Term == term && candidate.Term == term && !candidate.Leads, $"{voter} did not receive the RequestVote");
         var vote = c.Park(voter, candidate).LastOrDefault(burst => burst.HasMessage);
         Require(vote is not null, $"{voter} did not reply to the RequestVote");
-        c.Say($"{voter} replies to its RequestVote, but the reply is delayed.");
+        c.AddToTimeline($"{voter} replies to its RequestVote, but the reply is delayed.");
         return vote!;
     }
 
@@ -341,7 +341,7 @@ internal static class VoteScenarios
         Require(candidate.Term == term, $"{candidate} did not become a candidate of term {term}{despite}");
 
         trial.BeginTest();
-        c.Say($"{candidate} also starts an election for term {term}, and asks {voter} for its vote.");
+        c.AddToTimeline($"{candidate} also starts an election for term {term}, and asks {voter} for its vote.");
         var (asked, answered) = (voter.CountFrom(candidate), candidate.CountFrom(voter));
 
         // Each look at a status that lags costs the candidate time, and it may time out before a vote arrives.
@@ -362,7 +362,7 @@ internal static class VoteScenarios
         trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
         trial.Control(isWilling, $"{voter} votes for {candidate} right away in a later term");
         if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
-            c.Habits = c.Habits with { VoterWaitNs = voter.TickedNs - sinceNs };
+            c.Profile = c.Profile with { VoterWaitNs = voter.TickedNs - sinceNs };
         return false;
     }
 
@@ -370,28 +370,28 @@ internal static class VoteScenarios
     private static void Redial(Conductor c, Member candidate, Member voter)
     {
         c.Drive(candidate, [], () => false, elections: 2);
-        c.Drive(candidate, [], () => c.Waiting([candidate], [voter]).Any(burst => burst.HasMessage), ElectionMoves.RedialElections);
+        c.Drive(candidate, [], () => c.Waiting([candidate], [voter]).Any(burst => burst.HasMessage), ElectionActions.RedialElections);
     }
 
     /// <summary>Lets candidate and voter connect again, and gives the voter the time that it is known to need before it votes.</summary>
     private static void Prepare(Conductor c, Member candidate, Member voter, long term, long sinceNs, bool isCandidate)
     {
         // With pre-votes the wait is harmless, but they must be lost. Without, it comes last, because the voter must not time out.
-        if (c.Habits.HasPreVotes && Wait())
+        if (c.Profile.HasPreVotes && Wait())
             c.Lose([voter], [candidate]);
         if (!isCandidate)
             c.Drive(candidate, [voter], () => candidate.Term >= term, elections: 0.25);
         Wait();
-        if (voter.Term > term && c.Habits.VoterWaitNs > c.Habits.ElectionNs)
-            c.Habits = c.Habits with { VoterWaitNs = c.Habits.ElectionNs };
+        if (voter.Term > term && c.Profile.VoterWaitNs > c.Profile.ElectionNs)
+            c.Profile = c.Profile with { VoterWaitNs = c.Profile.ElectionNs };
         Require(voter.Term <= term, $"{voter} timed out before it was ready to vote");
         Require(candidate.Term < term || isCandidate, $"{candidate} was in term {term} too early");
 
         bool Wait()
         {
-            var leftNs = sinceNs + c.Habits.VoterWaitNs - voter.TickedNs;
-            for (var ns = 0L; ns < leftNs; ns += c.Habits.TickNs)
-                c.Tick(voter, Math.Min(c.Habits.TickNs, leftNs - ns));
+            var leftNs = sinceNs + c.Profile.VoterWaitNs - voter.TickedNs;
+            for (var ns = 0L; ns < leftNs; ns += c.Profile.TickNs)
+                c.Tick(voter, Math.Min(c.Profile.TickNs, leftNs - ns));
             return leftNs > 0;
         }
     }
@@ -400,7 +400,7 @@ internal static class VoteScenarios
     private static bool WinsAfterWait(Conductor c, Member candidate, Member voter)
     {
         // With pre-votes it keeps its term however long it waits, so the steps may be large.
-        var (stepNs, steps) = c.Habits.HasPreVotes ? (c.Habits.ElectionNs, 12) : (c.Habits.TickNs, c.Habits.Ticks(LongestTimeout));
+        var (stepNs, steps) = c.Profile.HasPreVotes ? (c.Profile.ElectionNs, 12) : (c.Profile.TickNs, c.Profile.Ticks(LongestTimeout));
         for (var step = 0; step < steps; step++)
         {
             if (c.SendsToAll(voter, c.Tick(voter, stepNs)))
@@ -427,7 +427,7 @@ internal static class VoteScenarios
         /// <summary>The same, with more timeouts after the restart: it may find a connection ended only by using it.</summary>
         HoldPreVoteAndRedial,
 
-        /// <summary>It asks for pre-votes only after the restart. That needs <see cref="Habits.PreVotesKeepTerm"/>.</summary>
+        /// <summary>It asks for pre-votes only after the restart. That needs <see cref="SystemProfile.PreVotesKeepTerm"/>.</summary>
         AskAfterRestart,
     }
 }

@@ -140,7 +140,7 @@ internal static class ValidationPage
     private static Html Matrix(IReadOnlyList<TestedItem> activities)
     {
         var tried = activities.Where(item => item.Validity != Validity.Unknown).ToList();
-        var accidents = Accident.All.Select(each => each.Name).Intersect(tried.SelectMany(item => item.Accidents.Keys)).ToList();
+        var accidents = FuzzFault.All.Select(each => each.Name).Intersect(tried.SelectMany(item => item.Accidents.Keys)).ToList();
         return Html.Of(
             $"""
             <div class="scroll" tabindex="0" role="region" aria-label="Activities by faults"><table class="hits">

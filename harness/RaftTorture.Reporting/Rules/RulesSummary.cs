@@ -65,10 +65,10 @@ internal static class RulesSummary
 
         WriteFact(console, hasReport ? "report" : "files", hasReport ? Path.Combine(runDirectory, "report.html") : runDirectory);
         WriteFact(console, "repeat", RepeatCommand.For(record));
-        var obstacle = validity == Validity.Unknown ? RuleOutcome.ObstacleOf(record.Verdict) : null;
+        var obstacle = validity == Validity.Unknown ? RuleOutcome.BlockerOf(record.Verdict) : null;
         var why = validity == Validity.Invalid
             ? Headline.WithErrorLine(record.Verdict)
-            : RuleOutcome.WithObstacle(RuleOutcome.From(record.Verdict, rule: null).Why, obstacle);
+            : RuleOutcome.WithBlocker(RuleOutcome.From(record.Verdict, rule: null).Why, obstacle);
         var trial = record.Plan.Episodes is null ? $"trial {record.Plan.Trial} of {record.Plan.Rules?[0]}: " : "";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))

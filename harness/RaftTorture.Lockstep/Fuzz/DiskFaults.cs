@@ -1,11 +1,11 @@
 using RaftTorture.Scenarios.Faults;
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The accidents whose harm shows only at a later start. Each returns whether it was seen to hit.</summary>
 /// <remarks>They spare a node that is being removed, because that need not start again.</remarks>
-internal static class DiskAccidents
+internal static class DiskFaults
 {
     /// <summary>A node that only skips a torn record starts once. It then appends behind that record, and loses the rest.</summary>
     public static bool Tear(EpisodeRun run, PowerTail tail)
@@ -28,7 +28,7 @@ internal static class DiskAccidents
         if (run.CurrentLeader is { } leader)
         {
             c.Drive(leader, run.FollowersWithNode(leader), () => false, elections: 0.5);
-            c.Say($"{leader} talks to {(leader == node ? "its followers" : node)} for half an election timeout.");
+            c.AddToTimeline($"{leader} talks to {(leader == node ? "its followers" : node)} for half an election timeout.");
         }
 
         run.Restart(node, PowerTail.Lost);
@@ -51,14 +51,14 @@ internal static class DiskAccidents
 
         c.FailDisk(node, fault);
         c.Step(() => nodes.HoldDisk(node.Name, DiskHold.None));
-        c.Drive(node, [], () => c.HasEnded(node), elections: 0.1);
-        var hasHit = SayIfHit();
+        c.Drive(node, [], () => c.HasExited(node), elections: 0.1);
+        var hasHit = RecordIfHit();
         var other = CommitWithNode(run);
-        hasHit = hasHit || SayIfHit();
+        hasHit = hasHit || RecordIfHit();
         if (fault != DiskFault.IoError)
         {
             c.Step(() => nodes.FailDisk(node.Name, DiskFault.None));
-            c.Say("The disk works again.");
+            c.AddToTimeline("The disk works again.");
             other = CommitWithNode(run) ?? other;
         }
 
@@ -76,11 +76,11 @@ internal static class DiskAccidents
         CutPowerAndCutOff(run, PowerTail.Metadata, other);
         return hasHit;
 
-        bool SayIfHit()
+        bool RecordIfHit()
         {
             if (nodes.FailedDiskCall(node.Name) is not { } call)
                 return false;
-            c.SayFailure(node, call, fault);
+            c.AddFailureToTimeline(node, call, fault);
             return true;
         }
     }
@@ -101,13 +101,13 @@ internal static class DiskAccidents
         if (run.Conductor.WorstCrash != CrashLimit.None || run.Activity.IsFirstStart)
             run.Restart(run.Node, tail);
         if (other is not null)
-            Accident.CutOff(run, other);
+            FuzzFault.CutOff(run, other);
     }
 
     /// <inheritdoc cref="CommitWithNode"/>
     private static Member? CommitAfterRestart(EpisodeRun run)
     {
-        if (run.CurrentLeader is null && !run.Conductor.IsFounding)
+        if (run.CurrentLeader is null && !run.Conductor.IsBootstrapping)
             run.Conductor.Elapse(run.Reachable, 2 * LongestTimeout, () => run.CurrentLeader is not null);
         return CommitWithNode(run);
     }
@@ -117,12 +117,12 @@ internal static class DiskAccidents
     private static Member? CommitWithNode(EpisodeRun run)
     {
         var c = run.Conductor;
-        if (c.HasEnded(run.Node) || run.CurrentLeader is not { } leader || run.FollowersWithNode(leader) is not [var first, ..] followers)
+        if (c.HasExited(run.Node) || run.CurrentLeader is not { } leader || run.FollowersWithNode(leader) is not [var first, ..] followers)
             return null;
         var isCommitted = c.Chains.TryExtend(leader, followers, Chains.Count, elections: 0.5);
         c.Lose([leader], c.Others([leader, .. followers]));
         var outcome = isCommitted ? "commits" : "does not commit";
-        c.Say($"{leader} reaches only {Member.Names(followers)}, and {outcome} {Chains.Count} writes.");
+        c.AddToTimeline($"{leader} reaches only {Member.Names(followers)}, and {outcome} {Chains.Count} writes.");
         return !isCommitted ? null : leader == run.Node ? first : leader;
     }
 }

@@ -6,7 +6,7 @@ namespace RaftTorture.Lockstep;
 /// What is known about a system's times, and about those of its ways in which correct Rafts differ. <see cref="Calibration"/> measures
 /// most of it once for a sweep, and trials add what they meet.
 /// </summary>
-internal sealed record Habits
+internal sealed record SystemProfile
 {
     /// <summary>Within so many election times every node has timed out. The measured one may be the shortest of a random range.</summary>
     public const double LongestTimeout = 2.5;
@@ -171,7 +171,7 @@ internal sealed record Habits
     public long TickAfter(long waitedNs) => IsMeasured ? TickNs : Math.Clamp(waitedNs / 20, Math.Min(TickNs, 50 * MsNs), 2000 * MsNs);
 
     /// <summary>Adds what a trial has learned. Trials run side by side, so it may have begun with less than is known now.</summary>
-    public Habits Merge(Habits before, Habits after) => !after.IsMeasured ? this : !IsMeasured ? after : this with
+    public SystemProfile Merge(SystemProfile before, SystemProfile after) => !after.IsMeasured ? this : !IsMeasured ? after : this with
     {
         HasTerms = HasTerms && after.HasTerms,
         StatusLagNs = Math.Min(StatusLagNs, after.StatusLagNs),
@@ -193,7 +193,7 @@ internal sealed record Habits
 
     /// <summary>What a later sweep of the same system can begin with. What has failed is tried anew.</summary>
     /// <remarks>Rules and episodes write values of different sizes, so only the absence of snapshots holds for both.</remarks>
-    public Habits ForNextSweep() => IsNeverWhole ? new() : this with
+    public SystemProfile ForNextSweep() => IsNeverWhole ? new() : this with
     {
         SnapshotEntries = SnapshotEntries == 0 ? 0 : null,
         FailsAfterPowerCut = false,

@@ -1,11 +1,11 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
 /// <summary>The moves that give time to one node, and decide who leads. Their limits are multiples of the election time.</summary>
-internal static class ElectionMoves
+internal static class ElectionActions
 {
     /// <summary>A system need never fall silent, because each reply may cause another message.</summary>
     public const int MaxRoundTrips = 4;
@@ -36,20 +36,20 @@ internal static class ElectionMoves
         double peersAfter = LongestTimeout)
     {
         var (timedOut, rivals) = (new HashSet<Member>(), new List<Member>());
-        for (var tick = 0; tick < c.Habits.Ticks(elections); tick++)
+        for (var tick = 0; tick < c.Profile.Ticks(elections); tick++)
         {
             if (c.Exchange(node, Heard(), until))
                 return true;
             c.Tick(node);
-            var getTime = tick >= c.Habits.Ticks(peersAfter);
+            var getTime = tick >= c.Profile.Ticks(peersAfter);
             var slowed = tick % 4 == 0 ? [] : timedOut;
             foreach (var peer in Heard().Where(peer => peer.ReconnectTicks > 0 || (getTime && !slowed.Contains(peer) && !IsLeader(peer))))
             {
                 if (until())
                     return true;
-                var (isReconnecting, term) = (peer.ReconnectTicks-- > 0, peer.LastReport.Term);
+                var (isReconnecting, term) = (peer.ReconnectTicks-- > 0, peer.LastStatus.Term);
                 if (c.SendsToAll(peer, c.Tick(peer)) && !node.Leads)
-                    Outdo(peer, peer.Term > term, isReconnecting);
+                    SuppressRival(peer, peer.Term > term, isReconnecting);
             }
         }
 
@@ -62,9 +62,9 @@ internal static class ElectionMoves
         }
 
         // A rival of a known term waits until the node has a later one. Otherwise its requests are lost, which ends its connections.
-        void Outdo(Member peer, bool hasNewTerm, bool isReconnecting)
+        void SuppressRival(Member peer, bool hasNewTerm, bool isReconnecting)
         {
-            var isTermKnown = c.HasTerms && !c.Habits.HasPreVotes;
+            var isTermKnown = c.HasTerms && !c.Profile.HasPreVotes;
             if (isTermKnown ? !hasNewTerm : isReconnecting)
                 return;
             timedOut.Add(peer);
@@ -85,23 +85,23 @@ internal static class ElectionMoves
     {
         c.Awaited = $"{node} to time out";
         var (term, hasAsked) = (node.Term, false);
-        for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && node.Term == term; tick++)
+        for (var tick = 0; tick < c.Profile.Ticks(2 * LongestTimeout) && node.Term == term; tick++)
         {
             var asks = c.SendsToAll(node, c.Tick(node));
             hasAsked |= asks;
-            if (asks && tick >= c.Habits.Ticks(LongestTimeout))
+            if (asks && tick >= c.Profile.Ticks(LongestTimeout))
                 return true;
         }
 
-        return node.Term != term || (hasAsked && c.Habits.HasPreVotes);
+        return node.Term != term || (hasAsked && c.Profile.HasPreVotes);
     }
 
     /// <summary>Time passes for a leader that hears nobody. Many step down then (thesis, section 6.2), but none has to.</summary>
     public static void StepDown(this Conductor c, Member leader)
     {
         // Without pre-votes a later term deposes it, so a late step-down is not worth its idle connections.
-        if (c.Habits.StepDownNs is not { } ns || (ns > 2 * LongestTimeout * c.Habits.ElectionNs && !c.Habits.HasPreVotes))
-            ns = c.Abilities.ReportsLeader ? 0 : c.Habits.ElectionNs;
+        if (c.Profile.StepDownNs is not { } ns || (ns > 2 * LongestTimeout * c.Profile.ElectionNs && !c.Profile.HasPreVotes))
+            ns = c.Abilities.ReportsLeader ? 0 : c.Profile.ElectionNs;
         var limitNs = leader.TickedNs + (LongestTimeout * ns);
         while (leader.TickedNs < limitNs && leader.Leads)
             c.Tick(leader);
@@ -132,27 +132,27 @@ internal static class ElectionMoves
         if (c.Abilities.ReportsLeader)
         {
             var startNs = node.TickedNs;
-            var peersAfter = !votersGetTime ? elections : c.Habits.VotersNeedTime ? 0 : LongestTimeout;
+            var peersAfter = !votersGetTime ? elections : c.Profile.VotersNeedTime ? 0 : LongestTimeout;
 
             // Each timeout of a voter ends its connection, and may cost its next answers. So at last its clock stands.
             var isDecided = c.Drive(node, voters, IsDecided, elections, peersAfter);
-            if (!isDecided && votersGetTime && c.Habits.HasPreVotes && !voters.Any(voter => voter.Leads))
+            if (!isDecided && votersGetTime && c.Profile.HasPreVotes && !voters.Any(voter => voter.Leads))
                 c.Drive(node, voters, IsDecided, RedialElections, peersAfter: RedialElections);
-            if (HasWon() && votersGetTime && node.TickedNs - startNs > LongestTimeout * c.Habits.ElectionNs)
-                c.Habits = c.Habits with { VotersNeedTime = true };
+            if (HasWon() && votersGetTime && node.TickedNs - startNs > LongestTimeout * c.Profile.ElectionNs)
+                c.Profile = c.Profile with { VotersNeedTime = true };
             if (!node.IsClaimDoubtful)
                 return HasWon();
         }
 
         // Time passes for this node, and the last leader is not reached. So if a write succeeds, this node leads.
         // A node that forwards writes may first wait for the old leader.
-        elections += c.Habits is { FollowersForward: true } ? 2.0 * c.Habits.ReconnectNs / c.Habits.ElectionNs : 0;
+        elections += c.Profile is { FollowersForward: true } ? 2.0 * c.Profile.ReconnectNs / c.Profile.ElectionNs : 0;
         if (!c.WriteUntilOk(node, voters, elections, votersGetTime ? LongestTimeout : elections))
             return false;
         if (c.Abilities.ReportsLeader)
             c.ConfirmClaim(node);
         else
-            c.Presume(node);
+            c.AssumeLeader(node);
         return node.Leads;
 
         bool IsDecided()
@@ -169,7 +169,7 @@ internal static class ElectionMoves
     {
         if (c.TryElect(node, voters))
             return true;
-        if (!c.Habits.LeaderMayRefuseVotes || c.Abilities.WhyNoRestart is not null
+        if (!c.Profile.LeaderMayRefuseVotes || c.Abilities.WhyNoRestart is not null
             || voters.FirstOrDefault(voter => voter.Leads) is not { } leader)
             return false;
         c.Restart(leader);
@@ -179,17 +179,17 @@ internal static class ElectionMoves
     public static void Elect(this Conductor c, Member node, params Member[] voters)
     {
         Require(c.TryElectWithRestart(node, voters), $"{node} did not win an election with {Names(voters)}");
-        c.Say($"{node} is elected{c.ForTerm(node)} by {Names(voters)}.");
+        c.AddToTimeline($"{node} is elected{c.ForTerm(node)} by {Names(voters)}.");
     }
 
     /// <summary>Makes a node the leader of a healthy cluster, by a transfer or else by an election.</summary>
     public static bool TryMakeLeader(this Conductor c, Member node)
     {
-        var leader = Service.LeaderAmong(c.All) ?? c.Stabilize();
+        var leader = ClusterActions.LeaderAmong(c.All) ?? c.Stabilize();
         if (leader != node && c.Abilities.CanTransfer)
         {
             var transfer = c.Clients.Operate(leader, Commands.Transfer, node);
-            c.Elapse(c.All, c.Habits.ElectionsFor(Commands.Transfer), () => CommandMoves.HasTransferred(c, leader, node));
+            c.Elapse(c.All, c.Profile.ElectionsFor(Commands.Transfer), () => CommandActions.HasTransferred(c, leader, node));
             leader = c.Stabilize();
             c.Clients.Abandon(transfer);
         }
@@ -204,8 +204,8 @@ internal static class ElectionMoves
         if (leader != node)
         {
             // One node need not be able to win, but those without the leader must elect somebody.
-            c.Say($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");
-            c.TryAwaitService(c.Others(leader));
+            c.AddToTimeline($"{node} is not elected. {leader} is cut off, and time passes for {Names(c.Others(leader))}.");
+            c.TryAwaitWrite(c.Others(leader));
             leader = c.Stabilize();
         }
 
@@ -215,10 +215,10 @@ internal static class ElectionMoves
     /// <summary>Lets a node hear a leader on one connection alone. Heartbeats often have their own, so which one is a guess.</summary>
     /// <param name="guess">Counts from the newest connection.</param>
     /// <returns>Whether it follows that leader afterwards; or has a message from it, if its status is too slow to show that.</returns>
-    public static bool HearOneConnection(this Conductor c, Member node, Member leader, int guess)
+    public static bool DeliverOnOneConnection(this Conductor c, Member node, Member leader, int guess)
     {
         Burst[] bursts = [];
-        for (var tick = 0; tick < c.Habits.Ticks(0.3) && (tick < 2 || bursts.Length == 0); tick++)
+        for (var tick = 0; tick < c.Profile.Ticks(0.3) && (tick < 2 || bursts.Length == 0); tick++)
         {
             c.Tick(leader);
             bursts = [.. c.Waiting([leader], [node]).Where(burst => burst.HasMessage)];
@@ -228,7 +228,7 @@ internal static class ElectionMoves
         int[] connections = [.. bursts.Reverse().Select(burst => burst.Connection).Distinct()];
         if (connections.Length > 0)
             c.Release(c.Waiting([leader], [node]).Where(burst => burst.Connection == connections[guess % connections.Length]));
-        return c.Drive(leader, [node], () => c.Habits.SlowStatusNs > 0 ? heard() > 0 : !node.Leads && c.IsInTermOf(node, leader));
+        return c.Drive(leader, [node], () => c.Profile.SlowStatusNs > 0 ? heard() > 0 : !node.Leads && c.IsInTermOf(node, leader));
     }
 
     /// <summary>
@@ -239,14 +239,14 @@ internal static class ElectionMoves
     /// <returns>The time that it got.</returns>
     public static long CatchUpClock(this Conductor c, Member node, bool isPause)
     {
-        var lagNs = c.All.Max(each => each.CausalNs) - node.TickedNs + c.Habits.TickNs;
+        var lagNs = c.All.Max(each => each.CausalNs) - node.TickedNs + c.Profile.TickNs;
 
         // No heartbeat reaches the node meanwhile, so a long lag acts like a delay of the leader's messages, and may force an election.
         if (lagNs > TransferCheck.MaxDelayNs(c))
             c.Checks.Publish(new ClusterEvent.Disrupted());
         if (isPause)
             c.Jump(node, lagNs);
-        for (var ns = 0L; !isPause && ns < lagNs; ns += c.Habits.TickNs)
+        for (var ns = 0L; !isPause && ns < lagNs; ns += c.Profile.TickNs)
             c.Tick(node);
         return lagNs;
     }
@@ -262,9 +262,9 @@ internal static class ElectionMoves
         c.Others(node).All(other => sent.Any(burst => burst.To == other.Name));
 
     /// <summary>Notes who leads, for a system that reports no roles.</summary>
-    public static void Presume(this Conductor c, Member? leader)
+    public static void AssumeLeader(this Conductor c, Member? leader)
     {
         foreach (var node in c.All)
-            node.LastReport = node.LastReport with { Leads = node == leader };
+            node.LastStatus = node.LastStatus with { Leads = node == leader };
     }
 }

@@ -17,16 +17,16 @@ internal enum CrashLimit
 }
 
 /// <summary>The moves that make a disk fail. The node may then end or stop working, so it must be restarted before the audit.</summary>
-internal static class DiskMoves
+internal static class DiskActions
 {
     /// <summary>Makes the disk of a node fail. It takes no step of the conductor, so a watcher may call it.</summary>
     public static void FailDisk(this Conductor c, Member node, DiskFault fault)
     {
         c.Cluster.AllowExit(node.Name);
-        (node.HasDiskFailed, node.IsReportOld) = (true, true);
+        (node.HasDiskFailed, node.IsStatusStale) = (true, true);
         c.Crashes |= TriggerClass.DiskError;
         foreach (var peer in c.Others(node))
-            peer.Miss(node.Name);
+            peer.LoseContact(node.Name);
         var text = fault switch
         {
             DiskFault.IoError => $"{c.Cluster.Nodes.HeldDiskCall(node.Name)?.Name} fails",
@@ -40,9 +40,9 @@ internal static class DiskMoves
     /// <summary>Makes moves while each flush of new data fails. A flush that is only repeated succeeds, as it does on Linux.</summary>
     /// <param name="spared">So many flushes succeed first.</param>
     /// <returns>The first that has failed; null if none has.</returns>
-    public static DiskCall? WhileFlushesFail(this Conductor c, Member node, int spared, Action moves)
+    public static DiskCall? WhileFsyncsFail(this Conductor c, Member node, int spared, Action moves)
     {
-        var failing = new FailingFlushes(c, node, spared);
+        var failing = new FailingFsyncs(c, node, spared);
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
         c.Watcher = failing;
         try
@@ -56,13 +56,13 @@ internal static class DiskMoves
 
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
         if (failing.First is { } call)
-            c.SayFailure(node, call, DiskFault.IoError);
+            c.AddFailureToTimeline(node, call, DiskFault.IoError);
         return failing.First;
     }
 
-    public static bool HasEnded(this Conductor c, Member node) => c.Cluster.Nodes.HasEnded(node.Name);
+    public static bool HasExited(this Conductor c, Member node) => c.Cluster.Nodes.HasEnded(node.Name);
 
-    public static void SayFailure(this Conductor c, Member node, DiskCall call, DiskFault fault)
+    public static void AddFailureToTimeline(this Conductor c, Member node, DiskCall call, DiskFault fault)
     {
         var result = fault switch
         {
@@ -70,15 +70,15 @@ internal static class DiskMoves
             DiskFault.Full => "fails with ENOSPC (disk full)",
             _ => "writes only its first pages (a short write)",
         };
-        c.Say($"{node} calls {call}, which {result}. {node} {(c.HasEnded(node) ? "exits" : "keeps running")}.");
+        c.AddToTimeline($"{node} calls {call}, which {result}. {node} {(c.HasExited(node) ? "exits" : "keeps running")}.");
     }
 
-    private sealed class FailingFlushes(Conductor c, Member node, int spared) : IStepWatcher
+    private sealed class FailingFsyncs(Conductor c, Member node, int spared) : IStepWatcher
     {
         /// <summary>A sound node may write and flush again and again, until that works.</summary>
         private const int MaxCalls = 16;
 
-        private int _calls, _flushesOfData;
+        private int _calls, _dataFsyncs;
 
         public DiskCall? First { get; private set; }
 
@@ -90,12 +90,12 @@ internal static class DiskMoves
         {
             while (c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call)
             {
-                node.IsReportOld = true;
+                node.IsStatusStale = true;
                 if (++_calls > MaxCalls)
                 {
                     c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None);
                 }
-                else if (call is { CanFail: true, HasNewData: true } && ++_flushesOfData > spared)
+                else if (call is { CanFail: true, HasNewData: true } && ++_dataFsyncs > spared)
                 {
                     First ??= call;
                     c.FailDisk(node, DiskFault.IoError);

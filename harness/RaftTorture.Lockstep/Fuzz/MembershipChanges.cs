@@ -1,4 +1,4 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -7,7 +7,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// A reply proves nothing. A change is committed when a leader has listed it, and has then acknowledged a write in the same term. Only then
 /// does a removed node lose its disk.
 /// </remarks>
-internal sealed class MemberChanges(Conductor c)
+internal sealed class MembershipChanges(Conductor c)
 {
     /// <summary>A leader may refuse a change for a while, as etcd does for 5 s after it has lost contact to a member.</summary>
     private const long MaxChangeNs = 20_000 * MsNs;
@@ -23,31 +23,31 @@ internal sealed class MemberChanges(Conductor c)
     public bool IsOpen => Open.Any();
 
     /// <summary>False while it is not known whether these changes work without an accident.</summary>
-    public bool DemandsChanges { get; set; } = true;
+    public bool MustSucceed { get; set; } = true;
 
     public bool HasAny => _all.Count > 0;
 
-    /// <summary>Whether <see cref="Pursue"/> only waits to ask again after a refusal. What nodes send meanwhile is no step.</summary>
+    /// <summary>Whether <see cref="RequestUntil"/> only waits to ask again after a refusal. What nodes send meanwhile is no step.</summary>
     public bool IsWaitingToRetry { get; private set; }
 
     /// <summary>Those that are not complete, the furthest first, because most systems make one change at a time.</summary>
     private IEnumerable<Replacement> Open => _all.Where(each => each.Stage != Stage.Done).OrderByDescending(each => each.Stage);
 
     /// <summary>An operator shuts down a removed node, whose elections would disturb the others (thesis, section 4.2.3).</summary>
-    private Member[] Talkers =>
+    private Member[] ActiveNodes =>
         [.. c.Others([.. Open.Where(each => each is { Stage: Stage.Removing, IsShown: true, Node.Leads: false }).Select(e => e.Node)])];
 
-    private long LimitNs => Math.Max(MaxChangeNs, 20 * c.Habits.ElectionNs);
+    private long LimitNs => Math.Max(MaxChangeNs, 20 * c.Profile.ElectionNs);
 
     /// <summary>After a refusal the nodes are asked only after so many ticks, because a question costs more than a tick.</summary>
-    private int TicksOfRetry => c.Habits.Ticks(0.25);
+    private int TicksOfRetry => c.Profile.Ticks(0.25);
 
     /// <summary>Replaces a follower twice in a cluster that nothing has disturbed, to learn whether and how that works.</summary>
-    /// <exception cref="NotBuiltException">It does not.</exception>
+    /// <exception cref="SetupFailedException">It does not.</exception>
     public static void Learn(Conductor c)
     {
-        var (changes, node) = (new MemberChanges(c), c.Others(c.Stabilize())[^1]);
-        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(Commands.Remove, null) };
+        var (changes, node) = (new MembershipChanges(c), c.Others(c.Stabilize())[^1]);
+        c.Profile = c.Profile with { CommandNs = c.Profile.CommandNs.SetItem(Commands.Remove, null) };
         for (var round = 0; round < 2; round++)
         {
             var replacement = changes.Begin(node)!;
@@ -57,23 +57,23 @@ internal sealed class MemberChanges(Conductor c)
             c.Stabilize();
         }
 
-        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(Commands.Remove, changes._nowNs / 2) };
+        c.Profile = c.Profile with { CommandNs = c.Profile.CommandNs.SetItem(Commands.Remove, changes._nowNs / 2) };
     }
 
     /// <summary>Notes that a node is to be replaced. Nothing is asked for yet.</summary>
     /// <param name="leavesOneVoter">Whether it is the second of three to go, after the first has lost its disk.</param>
     /// <returns>Null if it is being replaced already, if too many others are, or if it <see cref="Member.WasOnlyVoter"/>.</returns>
-    /// <exception cref="NotBuiltException">The members cannot be read.</exception>
+    /// <exception cref="SetupFailedException">The members cannot be read.</exception>
     public Replacement? Begin(Member node, bool leavesOneVoter = false)
     {
         // Of five, two empty nodes and one that has missed their removal would be a majority without the data.
         if (node.WasOnlyVoter || Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 || leavesOneVoter ? 2 : 1))
             return null;
-        if (!HasAny && !c.WasDisturbed && Service.LeaderAmong(c.All) is { } leader)
+        if (!HasAny && !c.WasDisturbed && ClusterActions.LeaderAmong(c.All) is { } leader)
         {
             var members = c.Cluster.AskMembers(leader.Name);
-            NotBuiltException.Need(members is not null, "'voters' under 'leader' in the target file, with an entry for each node");
-            NotBuiltException.Require(c.All.All(each => members!.Has(each.Name)), $"{leader} lists only the {members}");
+            SetupFailedException.RequirePrerequisite(members is not null, "'voters' under 'leader' in the target file, with an entry for each node");
+            SetupFailedException.Require(c.All.All(each => members!.Has(each.Name)), $"{leader} lists only the {members}");
         }
 
         (node.IsLeaving, node.IsBeingReplaced, node.WasReplaced) = (true, true, true);
@@ -84,8 +84,8 @@ internal sealed class MemberChanges(Conductor c)
     }
 
     /// <summary>Like <see cref="Begin"/>, for a script that cannot go on without it.</summary>
-    /// <exception cref="NotBuiltException">The node cannot leave.</exception>
-    public Replacement Require(Member node, bool leavesOneVoter = false) => Begin(node, leavesOneVoter) ?? throw new NotBuiltException(
+    /// <exception cref="SetupFailedException">The node cannot leave.</exception>
+    public Replacement Require(Member node, bool leavesOneVoter = false) => Begin(node, leavesOneVoter) ?? throw new SetupFailedException(
         $"{node} cannot leave {(node.WasOnlyVoter ? "after it was the only voter" : "while another node is out")}");
 
     /// <summary>Asks a node once for the next change of a replacement.</summary>
@@ -108,15 +108,15 @@ internal sealed class MemberChanges(Conductor c)
             return false;
         while (next.Stage != Stage.Done && TryAdvance(next))
             Observe();
-        if (next.Stage == Stage.Done || Service.LeaderAmong(c.All) is not { } leader || !NeedsRequest(next))
+        if (next.Stage == Stage.Done || ClusterActions.LeaderAmong(c.All) is not { } leader || !NeedsRequest(next))
             return false;
         Ask(next, leader);
-        c.Say($"Meanwhile {leader} is asked to {next.Field} {next.Node}.");
+        c.AddToTimeline($"Meanwhile {leader} is asked to {next.Field} {next.Node}.");
         return true;
     }
 
     /// <summary>Asks for the present change of a replacement again and again, and lets time pass. It goes on to no further stage.</summary>
-    public void Pursue(Replacement replacement, Func<bool> until)
+    public void RequestUntil(Replacement replacement, Func<bool> until)
     {
         c.Awaited = $"'{replacement.Field}' of {replacement.Node}";
         for (var endNs = _nowNs + LimitNs; _nowNs < endNs && !until();)
@@ -125,8 +125,8 @@ internal sealed class MemberChanges(Conductor c)
             AskIfDue(replacement);
             IsWaitingToRetry = replacement is { WasRefused: true, IsShown: false };
             var ticks = IsWaitingToRetry ? TicksOfRetry : 1;
-            for (var tick = 0; tick < ticks; tick++, _nowNs += c.Habits.TickNs)
-                c.Elapse(c.All, (double)c.Habits.TickNs / c.Habits.ElectionNs, IsWaitingToRetry ? null : until);
+            for (var tick = 0; tick < ticks; tick++, _nowNs += c.Profile.TickNs)
+                c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs, IsWaitingToRetry ? null : until);
             IsWaitingToRetry = false;
         }
     }
@@ -142,38 +142,38 @@ internal sealed class MemberChanges(Conductor c)
     /// <summary>Reads the leader's list. Called before each accident too, which may hide what the leader has known.</summary>
     public void Observe()
     {
-        if (IsOpen && Service.LeaderAmong(Talkers) is { } leader && c.Cluster.AskMembers(leader.Name) is { } list)
+        if (IsOpen && ClusterActions.LeaderAmong(ActiveNodes) is { } leader && c.Cluster.AskMembers(leader.Name) is { } list)
         {
             _lastLeaderNs = _nowNs;
             foreach (var each in Open)
             {
                 each.IsShown = each.IsShownBy(list);
-                if (each is { Stage: Stage.Removing, IsShown: true, Attempts: > 0, Evidence: null } && c.Habits.ListsCommittedRemovals)
+                if (each is { Stage: Stage.Removing, IsShown: true, Attempts: > 0, Evidence: null } && c.Profile.ListsCommittedRemovals)
                     each.Evidence = $"{leader} has committed the removal of {each.Node}";
             }
         }
 
         // The removal may have been lost with its leader, and the node be needed for an election.
-        foreach (var each in Open.Where(_ => _nowNs - _lastLeaderNs > 2 * LongestTimeout * c.Habits.ElectionNs))
+        foreach (var each in Open.Where(_ => _nowNs - _lastLeaderNs > 2 * LongestTimeout * c.Profile.ElectionNs))
             each.IsShown = false;
     }
 
     /// <summary>Time passes for the members until a write has succeeded.</summary>
     /// <returns>The node that acknowledged it.</returns>
     /// <exception cref="FindingException">None does.</exception>
-    public Member AwaitService()
+    public Member AwaitWrite()
     {
         c.Awaited = "the members to serve";
         var deadline = new Deadline(c);
         var write = new ProbeWrite(c, deadline);
-        while (!write.IsOkAt(Talkers))
+        while (!write.IsOkAt(ActiveNodes))
         {
             Observe();
 
             // A voter that was added before its start may be needed.
             foreach (var each in Open.Where(each => each is { Stage: Stage.Empty, IsShown: true }).ToList())
                 Start(each);
-            Tick(deadline, () => $"no write succeeded at {Member.Names(Talkers)}, which are all members that are up");
+            Tick(deadline, () => $"no write succeeded at {Member.Names(ActiveNodes)}, which are all members that are up");
         }
 
         return write.Node;
@@ -183,13 +183,13 @@ internal sealed class MemberChanges(Conductor c)
     /// With the members as they are, and without asking for anything: what was committed must have stayed, and every majority must serve.
     /// </summary>
     /// <exception cref="FindingException">One of these is not so.</exception>
-    public void Audit()
+    public void RunChecks()
     {
         RequireKept();
         foreach (var each in Open.Where(each => each.Stage == Stage.Removing).ToList())
             TryAdvance(each);
         AwaitAgreedVoters();
-        var leader = Service.LeaderAmong(Talkers) ?? AwaitService();
+        var leader = ClusterActions.LeaderAmong(ActiveNodes) ?? AwaitWrite();
         if (c.Cluster.AskMembers(leader.Name) is not { } list)
             return;
         Member[] voters = [.. list.Voters.Select(c.Named)];
@@ -202,7 +202,7 @@ internal sealed class MemberChanges(Conductor c)
             return;
         }
 
-        c.Say($"The configuration on {leader} has {list}. A write is tried with each majority of the voters.");
+        c.AddToTimeline($"The configuration on {leader} has {list}. A write is tried with each majority of the voters.");
 
         // A system may complete a change by itself, long after the request.
         var change = Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) ? new OpenChange(IsListed, Completes) : null;
@@ -211,7 +211,7 @@ internal sealed class MemberChanges(Conductor c)
         AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
         RequireKept();
 
-        bool Completes() => c.Cluster.AskMembers(AwaitService().Name)?.Voters.SequenceEqual(list.Voters) is not true;
+        bool Completes() => c.Cluster.AskMembers(AwaitWrite().Name)?.Voters.SequenceEqual(list.Voters) is not true;
 
         bool IsListed() => voters.Any(voter =>
             (voter.Leads || voter.IsLeaving) && c.Cluster.AskMembers(voter.Name) is var own
@@ -225,7 +225,7 @@ internal sealed class MemberChanges(Conductor c)
     {
         for (var attempt = 0; ; attempt++)
         {
-            var leader = AwaitService();
+            var leader = AwaitWrite();
             if (c.Cluster.AskMembers(leader.Name) is not { } list || _all.Find(each => each.IsContradictedBy(list)) is not { } lost)
                 return leader;
             if (lost.WhyMayBeUndone is { } why)
@@ -236,7 +236,7 @@ internal sealed class MemberChanges(Conductor c)
                 throw new FindingException(RuleOutcome.Replicas, message) { Symptom = Symptoms.Members };
             }
 
-            c.Elapse(Talkers, elections: 1);
+            c.Elapse(ActiveNodes, elections: 1);
         }
     }
 
@@ -252,7 +252,7 @@ internal sealed class MemberChanges(Conductor c)
             if (each.Stage == Stage.Removing)
             {
                 Reach(each, Stage.Empty);
-                Audit();
+                RunChecks();
             }
 
             Reach(each, Stage.Done);
@@ -264,12 +264,12 @@ internal sealed class MemberChanges(Conductor c)
 
     /// <summary>Asks and waits until a replacement has reached a stage. Others go on meanwhile if they were begun before.</summary>
     /// <exception cref="FindingException">A change never works, although it has before the accidents.</exception>
-    /// <exception cref="NotBuiltException">A change never works, and may never have.</exception>
+    /// <exception cref="SetupFailedException">A change never works, and may never have.</exception>
     public void Reach(Replacement replacement, Stage stage)
     {
         while (replacement.Stage < stage)
         {
-            var isBlamed = DemandsChanges && c.WasDisturbed && c.Habits.CommandNs.GetValueOrDefault(Commands.Remove) is not null
+            var isBlamed = MustSucceed && c.WasDisturbed && c.Profile.CommandNs.GetValueOrDefault(Commands.Remove) is not null
                 && !(c.Abilities.JoinsByItself && replacement.Stage != Stage.Removing);
             var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = 2 * LimitNs };
             var startNs = _nowNs;
@@ -291,10 +291,10 @@ internal sealed class MemberChanges(Conductor c)
                 AskIfDue(replacement);
                 for (var end = tick + (replacement.WasRefused ? TicksOfRetry : 1); tick < end; tick++)
                 {
-                    if (tick % c.Habits.Ticks(LongestTimeout) == 0)
+                    if (tick % c.Profile.Ticks(LongestTimeout) == 0)
                         Unblock(replacement);
                     Tick(deadline, () => $"{Failure(replacement)}, although that worked before the faults");
-                    c.Flow(Talkers);
+                    c.Deliver(ActiveNodes);
                 }
             }
         }
@@ -303,7 +303,7 @@ internal sealed class MemberChanges(Conductor c)
     /// <summary>Whether one of the last two voters is being removed.</summary>
     private bool IsShrinking => c.All.Length == Episode.NodeCount && Open.Count() == 2 && Open.Any(each => each.Stage == Stage.Removing);
 
-    private bool IsOrderUnknown => c.Abilities.IsOrderGuessed && c.Habits.AddsBeforeStart is null;
+    private bool IsOrderUnknown => c.Abilities.IsOrderGuessed && c.Profile.AddsBeforeStart is null;
 
     private static string Failure(Replacement replacement) =>
         replacement is { IsBehind: true } or { Stage: Stage.Promoting, Applied: not null, Node.Applied: null }
@@ -317,30 +317,30 @@ internal sealed class MemberChanges(Conductor c)
     private void AwaitAgreedVoters()
     {
         for (var waited = 0; waited < 4 * LongestTimeout && !AreAgreed(); waited++)
-            c.Elapse(Talkers, elections: 1);
+            c.Elapse(ActiveNodes, elections: 1);
 
-        bool AreAgreed() => Service.LeaderAmong(Talkers) is { } leader && (c.Cluster.AskMembers(leader.Name) is not { } list
+        bool AreAgreed() => ClusterActions.LeaderAmong(ActiveNodes) is { } leader && (c.Cluster.AskMembers(leader.Name) is not { } list
             || list.Voters.All(voter => c.Cluster.AskMembers(voter)?.Voters.SequenceEqual(list.Voters) is not false));
     }
 
     /// <summary>Gives up a check, and with it the episode.</summary>
-    private NotBuiltException Excuse(Waiver waiver, string detail, string message)
+    private SetupFailedException Excuse(Waiver waiver, string detail, string message)
     {
         c.Checks.Waive(waiver, detail);
-        return new NotBuiltException(message) { IsExcused = true };
+        return new SetupFailedException(message) { IsWaived = true };
     }
 
     private void Tick(Deadline deadline, Func<string> whatFailed)
     {
         // A removed node may stop before the other has stored that the removal is committed. That one is then no majority of the two.
         var before = deadline.TickedNs;
-        if (IsShrinking && Math.Min(before, _nowNs - _lastLeaderNs) > 4 * LongestTimeout * c.Habits.ElectionNs
+        if (IsShrinking && Math.Min(before, _nowNs - _lastLeaderNs) > 4 * LongestTimeout * c.Profile.ElectionNs
             && c.Others().Any(node => !node.IsLeaving && c.Cluster.AskMembers(node.Name) is not { Voters.Count: 1 }))
         {
             throw Excuse(Waivers.CommandBlocked, "two voters lost their leader, and a removed node need not vote", whatFailed());
         }
 
-        deadline.Tick(Talkers, whatFailed);
+        deadline.Tick(ActiveNodes, whatFailed);
         _nowNs += deadline.TickedNs - before;
     }
 
@@ -351,8 +351,8 @@ internal sealed class MemberChanges(Conductor c)
     {
         if (waiting is { Stage: Stage.Removing, Evidence: not null })
             RequireKept();
-        else if (Service.LeaderAmong(Talkers) is { } leader)
-            c.WriteUntilOk(leader, [.. Talkers.Except([leader])], elections: 1);
+        else if (ClusterActions.LeaderAmong(ActiveNodes) is { } leader)
+            c.WriteUntilOk(leader, [.. ActiveNodes.Except([leader])], elections: 1);
         foreach (var other in Open.Where(each => each != waiting && each is { Attempts: > 0 }).ToList())
         {
             if (!TryAdvance(other))
@@ -364,21 +364,21 @@ internal sealed class MemberChanges(Conductor c)
     private bool TryAdvance(Replacement replacement)
     {
         var node = replacement.Node;
-        if (replacement.Stage == Stage.Empty && !(c.Habits.AddsBeforeStart ?? c.Abilities.AddsBeforeStart) && !replacement.IsAddedFirst)
-            return Service.LeaderAmong(Talkers) is not null && Start(replacement);
+        if (replacement.Stage == Stage.Empty && !(c.Profile.AddsBeforeStart ?? c.Abilities.AddsBeforeStart) && !replacement.IsAddedFirst)
+            return ClusterActions.LeaderAmong(ActiveNodes) is not null && Start(replacement);
         Observe();
-        if (!replacement.IsShown || replacement.IsBehind || (replacement.Stage == Stage.Adding && node.IsAway))
+        if (!replacement.IsShown || replacement.IsBehind || (replacement.Stage == Stage.Adding && node.IsIsolated))
             return false;
         if (replacement.Stage == Stage.Empty && c.Others() is [_])
             return Start(replacement); // The only voter commits nothing without a second one that it has added.
-        if (Service.LeaderAmong(Talkers) is not { } leader || !IsCommitted(leader))
+        if (ClusterActions.LeaderAmong(ActiveNodes) is not { } leader || !IsCommitted(leader))
             return false;
-        NotBuiltException.Require(
+        SetupFailedException.Require(
             replacement is { Stage: not Stage.Removing } or { Attempts: > 0 }, $"{node} is not listed, although nobody removed it");
         var list = c.Cluster.AskMembers(leader.Name)!;
-        c.Say($"The configuration on {leader} has {list}, and {leader} acknowledges a write.");
+        c.AddToTimeline($"The configuration on {leader} has {list}, and {leader} acknowledges a write.");
         replacement.Evidence = $"{leader} has acknowledged a write while it listed the {list}";
-        MemberListCheck.Compare(c, [.. Talkers.Where(each => each.IsPresent && !each.IsLeaving)]);
+        MemberListCheck.Compare(c, [.. ActiveNodes.Where(each => each.IsPresent && !each.IsLeaving)]);
         if (replacement.Stage == Stage.Removing)
         {
             c.Wipe(node);
@@ -388,18 +388,18 @@ internal sealed class MemberChanges(Conductor c)
         }
 
         if (IsOrderUnknown)
-            c.Habits = c.Habits with { AddsBeforeStart = replacement.Stage == Stage.Empty };
+            c.Profile = c.Profile with { AddsBeforeStart = replacement.Stage == Stage.Empty };
         if (replacement.Stage == Stage.Empty)
             return Start(replacement);
         node.IsBeingReplaced = false;
         Voters.ForgetSilence(c, node);
-        replacement.Applied = c.Habits.IsAppliedComparable ? leader.Applied : null;
+        replacement.Applied = c.Profile.IsAppliedComparable ? leader.Applied : null;
         replacement.Enter(list.Voters.Contains(node.Name) ? Stage.Done : Stage.Promoting);
 
         // An operator lets a new voter catch up before the next change, or the working nodes may be no majority (thesis, section 4.2.1).
         if (replacement.Stage == Stage.Done)
         {
-            c.Elapse(Talkers, (replacement.Applied is null ? 1 : 4) * LongestTimeout, () => node.Applied >= replacement.Applied);
+            c.Elapse(ActiveNodes, (replacement.Applied is null ? 1 : 4) * LongestTimeout, () => node.Applied >= replacement.Applied);
             AwaitAnswers(replacement);
         }
 
@@ -408,7 +408,7 @@ internal sealed class MemberChanges(Conductor c)
         bool IsCommitted(Member by)
         {
             var term = by.Term;
-            return !(by == node && replacement.Stage == Stage.Removing) && c.WriteUntilOk(by, [.. Talkers.Except([by])], elections: 1)
+            return !(by == node && replacement.Stage == Stage.Removing) && c.WriteUntilOk(by, [.. ActiveNodes.Except([by])], elections: 1)
                 && by.Leads && by.Term == term && c.Cluster.AskMembers(by.Name) is { } after && replacement.IsShownBy(after);
         }
     }
@@ -426,14 +426,14 @@ internal sealed class MemberChanges(Conductor c)
         if (taken.Exists(request => request.IsOpen))
         {
             c.Awaited = $"the answer to a command about {replacement.Node}";
-            var elections = Math.Max(2 * LongestTimeout, (double)CommandMoves.MaxDelayNs / c.Habits.ElectionNs);
-            c.Elapse(Talkers, elections, () => !taken.Exists(request => request.IsOpen));
+            var elections = Math.Max(2 * LongestTimeout, (double)CommandActions.MaxDelayNs / c.Profile.ElectionNs);
+            c.Elapse(ActiveNodes, elections, () => !taken.Exists(request => request.IsOpen));
         }
 
         var byCommand = taken.GroupBy(request => request.Operation.F);
         string[] unclear = [.. byCommand.Where(same => same.ToList() is not [{ IsOk: true }]).Select(same => same.Key)];
         if (unclear.Length > 0)
-            c.Elapse(Talkers, 2 * LongestTimeout);
+            c.Elapse(ActiveNodes, 2 * LongestTimeout);
         replacement.Node.UnansweredCommands.UnionWith(unclear);
         taken.Clear();
     }
@@ -450,7 +450,7 @@ internal sealed class MemberChanges(Conductor c)
         // Its command names all nodes as members, and it may compare that with the cluster, as etcd does.
         if (!IsOrderUnknown && Open.Any(each => each != replacement && (each.Stage > Stage.Removing || each.Attempts > 0)))
             throw Excuse(Waivers.CommandBlocked, "a new member did not start while another is out, which its command may name", failure);
-        NotBuiltException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
+        SetupFailedException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
         c.Wipe(replacement.Node);
         replacement.IsAddedFirst = true;
         return false;
@@ -464,40 +464,40 @@ internal sealed class MemberChanges(Conductor c)
     private void AskIfDue(Replacement replacement)
     {
         var elections = replacement.Request is { IsOpen: true } ? LongestTimeout : Math.Min(0.5 * replacement.Attempts, LongestTimeout);
-        if (_nowNs - replacement.AskedNs < elections * c.Habits.ElectionNs || Service.LeaderAmong(Talkers) is not { } leader)
+        if (_nowNs - replacement.AskedNs < elections * c.Profile.ElectionNs || ClusterActions.LeaderAmong(ActiveNodes) is not { } leader)
             return;
         if (leader == replacement.Node && replacement.Stage == Stage.Removing && (replacement.IsShown || replacement.Attempts % 3 == 2))
             Depose(replacement);
         else if (NeedsRequest(replacement))
-            AskAndSay();
+            AskAndRecord();
 
-        void AskAndSay()
+        void AskAndRecord()
         {
             var isAnother = replacement.Request is { } last && last.Node != leader.Name;
             if (replacement.Request is null)
-                c.Say($"{leader} is asked to {replacement.Field} {replacement.Node}.");
+                c.AddToTimeline($"{leader} is asked to {replacement.Field} {replacement.Node}.");
             Ask(replacement, leader);
             if (isAnother)
-                c.Say($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");
+                c.AddToTimeline($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");
         }
     }
 
     /// <summary>Asks the leader to hand over, or else cuts it off until another node leads.</summary>
     private void Depose(Replacement replacement)
     {
-        var (leader, rest) = (replacement.Node, Array.FindAll(Talkers, node => node != replacement.Node));
+        var (leader, rest) = (replacement.Node, Array.FindAll(ActiveNodes, node => node != replacement.Node));
         (replacement.AskedNs, replacement.Attempts, replacement.WasRefused) = (_nowNs, replacement.Attempts + 1, false);
-        if (c.Habits.CommandNs.GetValueOrDefault(Commands.Transfer, 0) is not null && c.Abilities.CanTransfer && replacement.Attempts <= 3
+        if (c.Profile.CommandNs.GetValueOrDefault(Commands.Transfer, 0) is not null && c.Abilities.CanTransfer && replacement.Attempts <= 3
             && rest.FirstOrDefault(node => node is { IsPresent: true, IsLeaving: false }) is { } successor)
         {
-            c.Say($"{leader} still leads, and is asked to transfer leadership to {successor}.");
+            c.AddToTimeline($"{leader} still leads, and is asked to transfer leadership to {successor}.");
             c.Clients.Operate(leader, Commands.Transfer, successor);
-            c.Elapse(Talkers, c.Habits.ElectionsFor(Commands.Transfer), () => successor.Leads);
+            c.Elapse(ActiveNodes, c.Profile.ElectionsFor(Commands.Transfer), () => successor.Leads);
             return;
         }
 
-        c.Say($"{leader} still leads, and is cut off until another node does.");
-        c.Elapse(rest, 4 * LongestTimeout, () => Service.LeaderAmong(rest) is not null);
+        c.AddToTimeline($"{leader} still leads, and is cut off until another node does.");
+        c.Elapse(rest, 4 * LongestTimeout, () => ClusterActions.LeaderAmong(rest) is not null);
     }
 
     /// <summary>
@@ -507,13 +507,13 @@ internal sealed class MemberChanges(Conductor c)
     {
         var leader = c.Stabilize();
         var (before, shownAt) = (leader.Applied, (long?)null);
-        Pursue(replacement, () =>
+        RequestUntil(replacement, () =>
             (shownAt = c.Cluster.AskMembers(leader.Name) is { } list && replacement.IsShownBy(list) ? list.Applied : null) is not null);
         c.Elapse(c.Others(replacement.Node), elections: 1);
-        var isAtCommit = c.Habits.AppliedOnlyRises && leader.Leads && !replacement.WasRefused
+        var isAtCommit = c.Profile.AppliedOnlyRises && leader.Leads && !replacement.WasRefused
             && shownAt > before && shownAt == leader.Applied;
-        c.Habits = c.Habits with { ListsCommittedRemovals = isAtCommit };
-        NotBuiltException.Require(shownAt is not null || !leader.Leads, Failure(replacement));
+        c.Profile = c.Profile with { ListsCommittedRemovals = isAtCommit };
+        SetupFailedException.Require(shownAt is not null || !leader.Leads, Failure(replacement));
     }
 }
 
@@ -551,7 +551,7 @@ internal sealed class Replacement(Member node)
     public string? WhyMayBeUndone => Stage <= Stage.Empty
         ? node.UnansweredCommands.Overlaps([Commands.Add, Commands.Promote]) ? $"a request to add {node} had no clear answer" : null
         : node.UnansweredCommands.Contains(Commands.Remove) ? $"a request to remove {node} had no clear answer"
-        : node.WasSilent ? $"{node} was silent, and a system may remove such a member"
+        : node.WasUnreachable ? $"{node} was silent, and a system may remove such a member"
         : null;
 
     public int Attempts { get; set; }

@@ -1,16 +1,16 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The accidents that last until a <c>heal</c> or the end of their episode, so that others happen inside them.</summary>
 /// <remarks>What each returns says after the audit whether it was seen to hit.</remarks>
-internal static class LastingAccidents
+internal static class LastingFaults
 {
     public static Func<bool> Hold(EpisodeRun run, Member sender, Member receiver)
     {
         var hasHeld = run.Conductor.Links.Hold(sender, receiver);
-        run.Conductor.Say($"From now on all that {sender} sends to {receiver} is held. Their connections stay open.");
+        run.Conductor.AddToTimeline($"From now on all that {sender} sends to {receiver} is held. Their connections stay open.");
         return hasHeld;
     }
 
@@ -21,7 +21,7 @@ internal static class LastingAccidents
             return () => false;
         var (c, node) = (run.Conductor, run.Node);
         var (there, back) = (c.Links.Hold(node, other), c.Links.Hold(other, node));
-        c.Say($"From now on all traffic between {node} and {other} is held. Their connections stay open.");
+        c.AddToTimeline($"From now on all traffic between {node} and {other} is held. Their connections stay open.");
         return () => there() || back();
     }
 
@@ -29,7 +29,7 @@ internal static class LastingAccidents
     {
         var (c, node, peer) = (run.Conductor, run.Node, run.Peer);
         var (there, back) = (c.Links.Silence(node, peer), c.Links.Silence(peer, node));
-        c.Say($"The connections between {node} and {peer} stay open, and deliver nothing more. New ones work.");
+        c.AddToTimeline($"The connections between {node} and {peer} stay open, and deliver nothing more. New ones work.");
         return () => there() || back();
     }
 
@@ -39,30 +39,30 @@ internal static class LastingAccidents
         var c = run.Conductor;
         if (!c.Abilities.OwnsClocks)
             return () => false;
-        var (before, call) = (node.HungCalls, c.IsHanging(node) ? null : c.Cluster.Nodes.HeldDiskCall(node.Name));
+        var (before, call) = (node.StalledCalls, c.IsStalled(node) ? null : c.Cluster.Nodes.HeldDiskCall(node.Name));
         var isAtCall = call is { Kind: not DiskCallKind.AsyncFlush };
-        c.HoldFlushes(node, isAtCall ? DiskHold.WaitingCalls : DiskHold.Flushes);
+        c.StallFsyncs(node, isAtCall ? DiskHold.WaitingCalls : DiskHold.Flushes);
         if (call is not null && !isAtCall)
             c.Step(() => c.Cluster.Nodes.ReleaseDiskCall(node.Name)); // It only submits the write, which hangs in another call.
-        c.Say(isAtCall ? "From now on that call is stalled." : $"From now on every fsync of {node} is stalled.");
-        return () => node.HungCalls > before;
+        c.AddToTimeline(isAtCall ? "From now on that call is stalled." : $"From now on every fsync of {node} is stalled.");
+        return () => node.StalledCalls > before;
     }
 
     /// <summary>One node at a time, so that the next one is cut off before the last has caught up.</summary>
     public static Func<bool> Isolate(EpisodeRun run)
     {
-        if (run.Conductor.All.Any(node => node.IsAway))
+        if (run.Conductor.All.Any(node => node.IsIsolated))
             Heal(run);
-        run.Node.IsAway = true;
-        run.Conductor.Say($"{run.Node} is cut off, and stays so.");
+        run.Node.IsIsolated = true;
+        run.Conductor.AddToTimeline($"{run.Node} is cut off, and stays so.");
         return () => true;
     }
 
     public static Func<bool> Heal(EpisodeRun run)
     {
-        var wasHeld = run.Conductor.LetGo();
+        var wasHeld = run.Conductor.HealAll();
         if (wasHeld)
-            run.Conductor.Say("All faults are healed.");
+            run.Conductor.AddToTimeline("All faults are healed.");
         return () => wasHeld;
     }
 
@@ -71,12 +71,12 @@ internal static class LastingAccidents
     public static void End(EpisodeRun run)
     {
         var c = run.Conductor;
-        if (c.Links.HasAny || c.All.Any(c.IsHanging))
+        if (c.Links.HasAny || c.All.Any(c.IsStalled))
         {
             if (run.LeaderWithout(run.Subject) is { } leader)
                 c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.3);
             c.Elapse(run.Reachable, LongestTimeout);
-            c.Say($"That lasts while an election timeout passes for {Names(run.Reachable)}.");
+            c.AddToTimeline($"That lasts while an election timeout passes for {Names(run.Reachable)}.");
         }
 
         if (c.Links.Ends is [_, _] ends && run is { Absent: null, Members.IsOpen: false })

@@ -1,28 +1,28 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
 /// <summary>The moves that put entries into logs, and read them back.</summary>
-internal static class WriteMoves
+internal static class WriteActions
 {
     /// <summary>The audit reads all keys of so few writes, and of more the first two and the last.</summary>
-    private const int MaxAudited = 6;
+    private const int MaxReadBack = 6;
 
     /// <summary>Sends writes of new keys, and does not wait for answers.</summary>
     /// <param name="bytes">The size of each value; 0 for a short one.</param>
     public static Request[] Write(this Conductor c, Member node, int count = 1, int bytes = 0)
     {
-        Request[] requests = [.. Enumerable.Range(0, count).Select(n => c.Clients.Write(node, c.Clients.NewKey(IsAudited(n)), bytes))];
+        Request[] requests = [.. Enumerable.Range(0, count).Select(n => c.Clients.Write(node, c.Clients.NewKey(IsReadBack(n)), bytes))];
         if (requests[^1].IsOpen && !c.Waiting([node], c.All).Any(burst => burst.HasMessage))
             c.Tick(node); // A leader may collect entries until its next heartbeat.
         return requests;
 
-        bool IsAudited(int n) => count <= MaxAudited || n < 2 || n == count - 1;
+        bool IsReadBack(int n) => count <= MaxReadBack || n < 2 || n == count - 1;
     }
 
     /// <summary>Writes at a leader that talks only to these followers. Ends in the step in which the last write is answered.</summary>
@@ -33,23 +33,23 @@ internal static class WriteMoves
         var writes = new List<Request>();
         while (writes.Count < count && writes.All(write => write.IsOk))
         {
-            var isAudited = writes.Count == 0 || writes.Count == count - 1;
-            var write = WriteAndDrive(isAudited, out var isAnswered);
+            var isReadBack = writes.Count == 0 || writes.Count == count - 1;
+            var write = WriteAndDrive(isReadBack, out var isAnswered);
 
             // A leader may refuse clients until it has committed its first entry, or give up on them while it connects. One that
             // forwarded writes as a follower may still have connections to the old leader, and use them up first.
             var hasRecovered = !write.IsOk && leader.Leads && c.WriteUntilOk(leader, followers, (isAnswered ? 1 : 4) * LongestTimeout);
-            writes.Add(hasRecovered ? WriteAndDrive(isAudited, out _) : write);
+            writes.Add(hasRecovered ? WriteAndDrive(isReadBack, out _) : write);
         }
 
         var outcome = writes[^1].IsOk ? "acknowledges" : "does not acknowledge";
         var reach = followers.Length == c.All.Length - 1 ? "" : $"can reach only {Names(followers)}, and ";
-        c.Say($"{leader} {reach}{outcome} {Describe([.. writes])}.");
+        c.AddToTimeline($"{leader} {reach}{outcome} {Describe([.. writes])}.");
         return writes[^1];
 
-        Request WriteAndDrive(bool isAudited, out bool isAnswered)
+        Request WriteAndDrive(bool isReadBack, out bool isAnswered)
         {
-            var write = c.Clients.Write(leader, c.Clients.NewKey(isAudited));
+            var write = c.Clients.Write(leader, c.Clients.NewKey(isReadBack));
             isAnswered = c.Drive(leader, followers, () => !write.IsOpen);
             c.Clients.Abandon(write); // A wrong answer in a later term is no fault of the rule at hand.
             return write;
@@ -72,7 +72,7 @@ internal static class WriteMoves
         if (c.TryCommit(leader, [follower]).IsOk)
             return true;
         var term = leader.Term;
-        return c.AwaitService(leader, follower) == leader && leader.Term == term;
+        return c.AwaitWrite(leader, follower) == leader && leader.Term == term;
     }
 
     /// <summary>Gives a leader entries that nobody else gets.</summary>
@@ -82,7 +82,7 @@ internal static class WriteMoves
         c.Awaited = $"{leader} to accept {count} writes";
         var writes = c.Write(leader, count, bytes);
         c.Lose([leader], c.All);
-        c.Say($"{leader} receives {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
+        c.AddToTimeline($"{leader} receives {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
         var isRefused = writes.All(write => write.Completion is Completion.Fail);
         Require(!isRefused, $"{leader} refused a write{(bytes > 0 ? $" of {bytes} bytes" : "")}{ErrorOf(writes[0])}");
         c.Clients.Abandon(clientsWait ? [] : writes);
@@ -94,7 +94,7 @@ internal static class WriteMoves
     public static string CommitMany(this Conductor c, Member leader, Member[] followers, int count, int bytes)
     {
         c.Awaited = $"{leader} to commit {count} writes";
-        var (key, batch) = (c.Clients.NewKey(isAudited: true), Math.Min(25, c.Abilities.MaxOpenRequests));
+        var (key, batch) = (c.Clients.NewKey(isReadBack: true), Math.Min(25, c.Abilities.MaxOpenRequests));
         c.WriteUntilOk(leader, followers, LongestTimeout);
         for (var done = 0; done < count; done += batch)
         {
@@ -115,14 +115,14 @@ internal static class WriteMoves
         foreach (var node in followers.Prepend(leader))
             c.Cluster.TakeSnapshot(node.Name);
         c.Drive(leader, followers, () => false, LongestTimeout); // A node may look at the length of its log only now and then.
-        var maxDelay = (double)CommandMoves.MaxDelayNs / c.Habits.ElectionNs;
+        var maxDelay = (double)CommandActions.MaxDelayNs / c.Profile.ElectionNs;
         if (c.Abilities.CanSnapshot && before is not null)
             c.Drive(leader, followers, () => leader.Snapshot > before, maxDelay, peersAfter: 0);
-        c.Say($"{leader} commits {count} writes of {key} with {Names(followers)}, and may compact its log.");
+        c.AddToTimeline($"{leader} commits {count} writes of {key} with {Names(followers)}, and may compact its log.");
     }
 
     /// <summary>Drives a node until it acknowledges a write of a key that nobody reads.</summary>
-    /// <inheritdoc cref="ElectionMoves.Drive" path="/param"/>
+    /// <inheritdoc cref="ElectionActions.Drive" path="/param"/>
     public static bool WriteUntilOk(this Conductor c, Member node, Member[] peers, double elections, double peersAfter = LongestTimeout)
     {
         var (write, sentAtNs) = (c.Clients.Write(node, UnreadKey), node.TickedNs);
@@ -132,7 +132,7 @@ internal static class WriteMoves
 
         bool IsOk()
         {
-            if (!write.IsOk && node.TickedNs - sentAtNs > (write.IsOpen ? LongestTimeout * c.Habits.ElectionNs : 0))
+            if (!write.IsOk && node.TickedNs - sentAtNs > (write.IsOpen ? LongestTimeout * c.Profile.ElectionNs : 0))
             {
                 c.Clients.Abandon(write);
                 (write, sentAtNs) = (c.Clients.Write(node, UnreadKey), node.TickedNs);
@@ -152,7 +152,7 @@ internal static class WriteMoves
     /// <summary>Gives a leader the time that it needs to act on what it has received, and to apply what that has committed.</summary>
     public static void AwaitApplier(this Conductor c, Member leader)
     {
-        for (var ns = 0L; ns < c.Habits.ApplyNs + c.Habits.ReactionNs; ns += c.Habits.TickNs)
+        for (var ns = 0L; ns < c.Profile.ApplyNs + c.Profile.ReactionNs; ns += c.Profile.TickNs)
             c.Tick(leader);
     }
 

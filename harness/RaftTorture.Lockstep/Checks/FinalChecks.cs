@@ -4,7 +4,7 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>The final checks of a scenario or an episode, in their order.</summary>
 /// <remarks>No node restarts and no leader is deposed before the followers have caught up, because either would cure a stuck one.</remarks>
-internal static class Audit
+internal static class FinalChecks
 {
     /// <summary>Heals all faults. Every node must catch up and have the same state. Then each one leads in turn and is read.</summary>
     /// <param name="isShort">
@@ -40,13 +40,13 @@ internal static class Audit
     private static Member Heal(Conductor c)
     {
         c.Cluster.Record(new LockstepMove(MoveKind.Audit));
-        c.Say("All traffic is delivered again.");
-        c.LetGo();
+        c.AddToTimeline("All traffic is delivered again.");
+        c.HealAll();
         CatchUpCheck.Require(c, c.Stabilize());
         if (Voters.AwaitReturn(c))
             c.Stabilize();
         c.Checks.Publish(new ClusterEvent.CaughtUp());
         c.Clients.AbandonAll();
-        return Service.LeaderAmong(c.All) ?? c.Stabilize();
+        return ClusterActions.LeaderAmong(c.All) ?? c.Stabilize();
     }
 }

@@ -1,12 +1,12 @@
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep;
 
 /// <summary>The moves in which time passes for several nodes and all their traffic is delivered. They must serve then.</summary>
-internal static class Service
+internal static class ClusterActions
 {
     /// <summary>The node that leads the latest term of those that are present; null if there is none.</summary>
     /// <remarks>A removed node may campaign in later terms for ever, while the members ignore it (thesis, section 4.2.3).</remarks>
@@ -15,9 +15,9 @@ internal static class Service
             || other is { IsLeaving: true, Leads: false } or { Membership: Membership.Removed, Leads: false }));
 
     /// <summary>Delivers the traffic among some nodes, and the replies to it. No time passes.</summary>
-    public static bool Flow(this Conductor c, Member[] nodes, Func<bool>? until = null)
+    public static bool Deliver(this Conductor c, Member[] nodes, Func<bool>? until = null)
     {
-        for (var round = 0; round < ElectionMoves.MaxRoundTrips; round++)
+        for (var round = 0; round < ElectionActions.MaxRoundTrips; round++)
         {
             if (c.Release(c.Waiting(nodes, nodes), until))
                 return true;
@@ -29,36 +29,36 @@ internal static class Service
     /// <summary>Time passes for some nodes, which talk only to each other. Ends in the very step that fulfils the condition.</summary>
     public static bool Elapse(this Conductor c, Member[] nodes, double elections, Func<bool>? until = null)
     {
-        for (var tick = 0; tick < c.Habits.Ticks(elections); tick++)
+        for (var tick = 0; tick < c.Profile.Ticks(elections); tick++)
         {
-            if (c.Flow(nodes, until) || nodes.Any(node => c.Tick(node).Length > 0 && c.Exchange(node, nodes, until, rounds: 2)))
+            if (c.Deliver(nodes, until) || nodes.Any(node => c.Tick(node).Length > 0 && c.Exchange(node, nodes, until, rounds: 2)))
                 return true;
         }
 
-        return c.Flow(nodes, until);
+        return c.Deliver(nodes, until);
     }
 
     /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
     /// <returns>The node that acknowledged it.</returns>
     /// <exception cref="FindingException">None does.</exception>
-    /// <exception cref="NotBuiltException">They are no majority of the voters that the system lists.</exception>
-    public static Member AwaitService(this Conductor c, params Member[] majority) => c.TryAwaitService(majority)
-        ?? throw new NotBuiltException($"{Names(majority)} are not a majority, because the system has made one of them a non-voter")
+    /// <exception cref="SetupFailedException">They are no majority of the voters that the system lists.</exception>
+    public static Member AwaitWrite(this Conductor c, params Member[] majority) => c.TryAwaitWrite(majority)
+        ?? throw new SetupFailedException($"{Names(majority)} are not a majority, because the system has made one of them a non-voter")
         {
-            IsExcused = true,
+            IsWaived = true,
         };
 
-    /// <summary>Like <see cref="AwaitService"/>, but null if they are no majority of the voters that the system lists.</summary>
+    /// <summary>Like <see cref="AwaitWrite"/>, but null if they are no majority of the voters that the system lists.</summary>
     /// <param name="voters">Those of which they are taken to be a majority, for the finding; null for all nodes.</param>
     /// <param name="change">Null unless other voters may be on their way.</param>
     /// <param name="isRepeat">Whether they have stalled on their clocks, and no change of voters has explained that.</param>
-    public static Member? TryAwaitService(
+    public static Member? TryAwaitWrite(
         this Conductor c, Member[] majority, Member[]? voters = null, OpenChange? change = null, bool isRepeat = false)
     {
         c.Awaited = $"{Names(majority)} to accept requests";
 
         // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
-        var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Habits.DropsVoters && MayHideChange()));
+        var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Profile.DropsVoters && MayHideChange()));
         var deadline = new Deadline(c) { WaitsInRealTime = !expectsExcuse };
         var write = new ProbeWrite(c, deadline);
         var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
@@ -86,14 +86,14 @@ internal static class Service
             if (wasLinkHeld ? c.Elapse(c.All, 4 * LongestTimeout, () => Voters.Among(c, c.All).Length < c.All.Length)
                 : MayHideChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
             {
-                c.Habits = c.Habits with { DropsVoters = true };
+                c.Profile = c.Profile with { DropsVoters = true };
                 return GiveUp();
             }
 
             if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom))
                 throw;
-            var leader = c.TryAwaitService(majority, voters, change, isRepeat: true);
-            c.WhyUnresolved ??= leader is null ? null : $"{stall.Message}; they accepted writes once all nodes were reconnected";
+            var leader = c.TryAwaitWrite(majority, voters, change, isRepeat: true);
+            c.WhyInconclusive ??= leader is null ? null : $"{stall.Message}; they accepted writes once all nodes were reconnected";
             return leader;
         }
 
@@ -122,11 +122,11 @@ internal static class Service
             while (!write.IsOkAt(c.All))
                 deadline.Tick(c.All, () => Straggler() ?? $"no write succeeded{ErrorOf(write.LastFailed)}{Leaderless()}");
             if (!c.Abilities.ReportsLeader)
-                c.Presume(FindLeader(c, write.Node));
-            for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
+                c.AssumeLeader(FindLeader(c, write.Node));
+            for (var tick = 0; tick < c.Profile.Ticks(2 * LongestTimeout) && (tick == 0 || !HaveCaughtUp()); tick++)
             {
                 deadline.Tick(c.All, () => "no node remained the leader");
-                c.Flow(c.All);
+                c.Deliver(c.All);
             }
 
             if (Leader() is { } leader)
@@ -146,7 +146,7 @@ internal static class Service
         string Leaderless() => Leader() is null ? ", and there was no leader" : "";
 
         bool HaveCaughtUp() => Leader() is { } leader
-            && Listed(c).All(node => c.IsInTermOf(node, leader) && (c.Habits.AppliedLags || !(node.Applied < leader.Applied)));
+            && Listed(c).All(node => c.IsInTermOf(node, leader) && (c.Profile.AppliedLags || !(node.Applied < leader.Applied)));
     }
 
     /// <summary>Everything is delivered, with a write now and then, until all members have applied an index.</summary>
@@ -157,16 +157,16 @@ internal static class Service
         var deadline = new Deadline(c) { Symptom = Symptoms.Behind };
         for (var tick = 1; Listed(c).FirstOrDefault(node => node.Applied < index) is { } behind; tick++)
         {
-            if (tick > elections * c.Habits.Ticks(1))
+            if (tick > elections * c.Profile.Ticks(1))
                 return false;
             c.Awaited = $"{behind} to catch up";
             deadline.Tick(c.All, () => $"{behind} did not catch up: it has applied {behind.Applied} of {index} entries");
 
             // A follower may learn of a commit only with the next entry.
-            var write = tick % c.Habits.Ticks(1) == 0 && LeaderAmong(c.All) is { } leader ? c.Clients.Write(leader, UnreadKey) : null;
-            c.Flow(c.All);
+            var write = tick % c.Profile.Ticks(1) == 0 && LeaderAmong(c.All) is { } leader ? c.Clients.Write(leader, UnreadKey) : null;
+            c.Deliver(c.All);
             c.Clients.Abandon(write is null ? [] : [write]);
-            behind.IsReportOld = true;
+            behind.IsStatusStale = true;
         }
 
         return true;
@@ -177,14 +177,14 @@ internal static class Service
     /// <summary>The node that took a write leads if all others refuse one. If they forward it, heartbeats show the leader.</summary>
     private static Member FindLeader(Conductor c, Member taker)
     {
-        if (c.Habits.FollowersForward is null)
-            c.Habits = c.Habits with { FollowersForward = !c.Others(taker).All(RefusesWrite) };
-        return c.Habits.FollowersForward is true ? SenderOfHeartbeats(c) : taker;
+        if (c.Profile.FollowersForward is null)
+            c.Profile = c.Profile with { FollowersForward = !c.Others(taker).All(RefusesWrite) };
+        return c.Profile.FollowersForward is true ? SenderOfHeartbeats(c) : taker;
 
         bool RefusesWrite(Member node)
         {
             var write = c.Clients.Write(node, UnreadKey);
-            c.Flow(c.All);
+            c.Deliver(c.All);
             var isRefused = write.Completion is Completion.Fail;
             c.Clients.Abandon(write);
             return isRefused;
@@ -197,9 +197,9 @@ internal static class Service
         const int beats = 3;
         var (counts, tickedNs) = (c.All.ToDictionary(node => node, _ => 0), 0L);
         var round = c.All.ToDictionary(node => node, _ => new List<Burst>()); // A leader may have a timer for each follower.
-        while (counts.Values.Max() < beats && tickedNs < Math.Max(c.LivenessNs, beats * c.Habits.ElectionNs))
+        while (counts.Values.Max() < beats && tickedNs < Math.Max(c.LivenessNs, beats * c.Profile.ElectionNs))
         {
-            var ns = c.Habits.TickAfter(tickedNs);
+            var ns = c.Profile.TickAfter(tickedNs);
             tickedNs += ns;
             foreach (var node in c.All)
             {
@@ -210,7 +210,7 @@ internal static class Service
                 round[node].Clear();
             }
 
-            c.Flow(c.All);
+            c.Deliver(c.All);
         }
 
         return c.All.MaxBy(node => counts[node])!;

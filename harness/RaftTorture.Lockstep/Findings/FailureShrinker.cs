@@ -16,7 +16,7 @@ internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFai
 
 /// <summary>A failure whose trigger is being established. It is replayed, shrunk and weakened, each time on a new cluster.</summary>
 /// <param name="passes">How often some episodes have passed on a new cluster, by their text. All findings of a search share it.</param>
-internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> passes)
+internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, int> passes)
 {
     /// <summary>How often the shortest episodes are run, to say how reliably they fail.</summary>
     private const int Repeats = 3;
@@ -185,9 +185,9 @@ internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> pass
 
     /// <summary>Each fault of the last episode alone, the latest first. Without the earlier ones its step has another number.</summary>
     private IEnumerable<Candidate> SingleFaults(ImmutableArray<Episode> episodes) =>
-        from fault in episodes[^1] is { HasTargets: true, Accidents: [_, _, ..] faults } ? faults.Reverse() : []
+        from fault in episodes[^1] is { HasTargets: true, Faults: [_, _, ..] faults } ? faults.Reverse() : []
         let alone = fault.AtTarget()
-        select Create([.. episodes[..^1], (episodes[^1] with { Accidents = [alone] }).Tidy()], $"all but {alone}");
+        select Create([.. episodes[..^1], (episodes[^1] with { Faults = [alone] }).Normalize()], $"all but {alone}");
 
     /// <summary>Leaves out earlier episodes, then faults, then settings of the starting state. Large parts go first.</summary>
     private IEnumerable<Candidate> Smaller()
@@ -206,13 +206,13 @@ internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> pass
             yield return single;
         foreach (var (index, episode) in all.Index().Reverse().Take(FewEpisodes))
         {
-            var faults = episode.Accidents;
+            var faults = episode.Faults;
             foreach (var size in new[] { faults.Length / 3, 1 }.Where(size => size > 0).Distinct())
             {
                 for (var start = faults.Length - size; start >= 0; start -= size)
                 {
                     var change = string.Join(',', faults[start..(start + size)]);
-                    yield return With(index, episode with { Accidents = faults.RemoveRange(start, size) }, change);
+                    yield return With(index, episode with { Faults = faults.RemoveRange(start, size) }, change);
                 }
             }
 
@@ -221,7 +221,7 @@ internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> pass
         }
 
         Candidate With(int index, Episode smaller, string change) =>
-            Create(all.SetItem(index, smaller.Tidy()), $"{smaller.Activity}: {change}");
+            Create(all.SetItem(index, smaller.Normalize()), $"{smaller.Activity}: {change}");
     }
 
     /// <summary>Weakens each class. A restart or a leader change also ends connections, so a lost message is tried in its place.</summary>
@@ -231,11 +231,11 @@ internal sealed class Finding(EpisodeFailure first, Dictionary<string, int> pass
             yield return weaker;
         if (Classes.WithImplied().HasFlag(TriggerClass.PowerCut) || Failure.Episodes is not [.. var earlier, var last])
             yield break;
-        foreach (var fault in last.Accidents.Where(each => each.Step.Kind == StepKind.Message))
+        foreach (var fault in last.Faults.Where(each => each.Step.Kind == StepKind.Message))
         {
-            var lost = last with { Accidents = last.Accidents.Replace(fault, fault with { Accident = Accident.Named("lost") }) };
+            var lost = last with { Faults = last.Faults.Replace(fault, fault with { Kind = FuzzFault.Named("lost") }) };
             if (EpisodeTriggers.Of(fault) is not (TriggerClass.None or TriggerClass.NetworkFault))
-                yield return Create([.. earlier, lost.Tidy()], "");
+                yield return Create([.. earlier, lost.Normalize()], "");
         }
     }
 

@@ -1,10 +1,10 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The activities that change the members. Each is one stage of a replacement, which the audit completes.</summary>
 /// <remarks>After an accident the operator asks no more, until the audit has seen the cluster as it is.</remarks>
-internal static class MemberActivities
+internal static class MembershipActivities
 {
     /// <summary>What <see cref="Shrink"/> and <see cref="Grow"/> need.</summary>
     public const string OneVoter = "a cluster of three that shrinks to one voter and grows again without any fault";
@@ -14,29 +14,29 @@ internal static class MemberActivities
     {
         var removal = Begin(run, member);
         var (node, peer) = watchesLeader ? (run.Leader, run.Second) : (run.Second, member == run.Leader ? run.Third : run.Leader);
-        run.Count(
+        run.RunActivity(
             node, peer, $"{member} is being removed", () => run.Members.IsKnownTo(removal, run.Second),
-            until => run.Members.Pursue(removal, until));
+            until => run.Members.RequestUntil(removal, until));
     }
 
     public static void Join(EpisodeRun run)
     {
         var (member, addition) = (run.Third, Begin(run, run.Third));
         run.Members.Reach(addition, Stage.Empty);
-        var applied = run.Members.AwaitService().Applied;
+        var applied = run.Members.AwaitWrite().Applied;
         run.Members.Reach(addition, Stage.Adding);
-        run.Count(
+        run.RunActivity(
             member, run.CurrentLeader ?? run.Leader, $"{member} is joining the cluster", () => member.Applied >= applied,
-            until => run.Members.Pursue(addition, until));
+            until => run.Members.RequestUntil(addition, until));
     }
 
     /// <summary>The steps are those of the leader, which is the only voter at the end.</summary>
     public static void Shrink(EpisodeRun run)
     {
         var (leader, removal) = BeginLastRemoval(run.Conductor, run.Members, Begin(run, run.Third));
-        run.Count(
+        run.RunActivity(
             leader, removal.Node, $"{removal.Node} is being removed too", () => run.Members.IsKnownTo(removal, leader),
-            until => run.Members.Pursue(removal, until));
+            until => run.Members.RequestUntil(removal, until));
     }
 
     /// <summary>The only voter commits writes. The steps are its own, while a node joins it.</summary>
@@ -44,31 +44,31 @@ internal static class MemberActivities
     {
         var (c, addition) = (run.Conductor, Begin(run, run.Third));
         run.Members.Reach(BeginLastRemoval(c, run.Members, addition).Removal, Stage.Empty);
-        var (leader, member) = (run.Members.AwaitService(), addition.Node);
+        var (leader, member) = (run.Members.AwaitWrite(), addition.Node);
         c.Chains.Extend(leader, [], Chains.Count);
-        c.Say($"{leader} commits {Chains.Count} writes alone.");
+        c.AddToTimeline($"{leader} commits {Chains.Count} writes alone.");
         var applied = leader.Applied;
         run.Members.Reach(addition, Stage.Adding);
-        run.Count(
+        run.RunActivity(
             leader, member, $"{member} is joining the cluster", () => member.Applied >= applied,
-            until => run.Members.Pursue(addition, until));
+            until => run.Members.RequestUntil(addition, until));
     }
 
     /// <summary>Shrinks and grows a healthy cluster. A system may refuse either.</summary>
-    /// <exception cref="NotBuiltException">It does.</exception>
+    /// <exception cref="SetupFailedException">It does.</exception>
     public static void LearnOneVoter(Conductor c)
     {
-        var changes = new MemberChanges(c) { DemandsChanges = false };
+        var changes = new MembershipChanges(c) { MustSucceed = false };
         try
         {
             changes.Reach(BeginLastRemoval(c, changes, changes.Require(c.Others(c.Stabilize())[^1])).Removal, Stage.Empty);
             changes.Restore();
-            c.Habits = c.Habits with { ShrinksToOne = true };
+            c.Profile = c.Profile with { ShrinksToOne = true };
         }
-        catch (NotBuiltException failed)
+        catch (SetupFailedException failed)
         {
-            c.Habits = c.Habits with { ShrinksToOne = false };
-            NotBuiltException.Need(false, $"{OneVoter}, but {failed.Message}");
+            c.Profile = c.Profile with { ShrinksToOne = false };
+            SetupFailedException.RequirePrerequisite(false, $"{OneVoter}, but {failed.Message}");
         }
 
         c.Stabilize();
@@ -79,12 +79,12 @@ internal static class MemberActivities
     {
         var (member, promotion) = (run.Third, Begin(run, run.Third));
         run.Members.Reach(promotion, Stage.Promoting);
-        NotBuiltException.Need(promotion.Stage == Stage.Promoting, "learners, but a new member votes at once");
-        var leader = run.Members.AwaitService();
+        SetupFailedException.RequirePrerequisite(promotion.Stage == Stage.Promoting, "learners, but a new member votes at once");
+        var leader = run.Members.AwaitWrite();
         run.Conductor.Elapse(run.Reachable, 2 * LongestTimeout, () => !promotion.IsBehind);
-        run.Count(
+        run.RunActivity(
             member, leader, $"{member} is being promoted", () => run.Members.IsKnownTo(promotion, member),
-            until => run.Members.Pursue(promotion, until));
+            until => run.Members.RequestUntil(promotion, until));
     }
 
     /// <summary>A leader is deposed with a removal that nobody else has. The lists are compared before the operator asks again.</summary>
@@ -103,17 +103,17 @@ internal static class MemberActivities
         run.Observe(old.Leads && (request.IsOpen || request.IsOk), $"{old} refused to remove {member}{Clients.ErrorOf(request)}");
         c.Clients.Abandon(request);
         c.Lose([old], c.All);
-        c.Say($"{old} is asked to remove {member}, which reaches no other node.");
+        c.AddToTimeline($"{old} is asked to remove {member}, which reaches no other node.");
         LogActivities.CatchUp(run, Chains.Count);
-        var leader = run.Members.AwaitService();
+        var leader = run.Members.AwaitWrite();
         c.Elapse(c.All, LongestTimeout, () => old.Applied == leader.Applied && successor.Applied == leader.Applied);
         MemberListCheck.Compare(c, [old, successor]);
     }
 
-    private static (Member Leader, Replacement Removal) BeginLastRemoval(Conductor c, MemberChanges changes, Replacement first)
+    private static (Member Leader, Replacement Removal) BeginLastRemoval(Conductor c, MembershipChanges changes, Replacement first)
     {
         changes.Reach(first, Stage.Empty);
-        var leader = changes.AwaitService();
+        var leader = changes.AwaitWrite();
         var removal = changes.Require(c.Others(leader)[0], leavesOneVoter: true);
         leader.WasOnlyVoter = true;
         return (leader, removal);

@@ -1,9 +1,9 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
 /// <summary>Asks a healthy cluster for a transfer or a snapshot: to learn whether that works, and how long it takes.</summary>
-internal static class CommandMoves
+internal static class CommandActions
 {
     /// <summary>A node may accept a command, and carry it out so much later.</summary>
     public const long MaxDelayNs = 10_000 * MsNs;
@@ -20,18 +20,18 @@ internal static class CommandMoves
             var node = successes is not [var first, ..] ? c.FollowersOf(leader)[attempt % 2]
                 : first.Asked == leader ? first.Node
                 : first.Asked;
-            if (TryOnce(c, command, leader, node, Math.Max(MaxDelayNs, (long)(LongestTimeout * c.Habits.ElectionNs)), Tick))
+            if (TryOnce(c, command, leader, node, Math.Max(MaxDelayNs, (long)(LongestTimeout * c.Profile.ElectionNs)), Tick))
                 successes.Add((command == Commands.Snapshot ? node : leader, node, ns));
 
             void Tick(Func<bool> until)
             {
-                ns += c.Habits.TickNs;
-                c.Elapse(c.All, (double)c.Habits.TickNs / c.Habits.ElectionNs, until);
+                ns += c.Profile.TickNs;
+                c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs, until);
             }
         }
 
         long? longestNs = HasRepeated() ? successes.Max(each => each.Ns) : null;
-        c.Habits = c.Habits with { CommandNs = c.Habits.CommandNs.SetItem(command, longestNs) };
+        c.Profile = c.Profile with { CommandNs = c.Profile.CommandNs.SetItem(command, longestNs) };
 
         bool HasRepeated() =>
             successes.DistinctBy(each => (each.Asked, c.Abilities.ChecksSuccessor ? each.Node : null)).Count() < successes.Count;
@@ -41,15 +41,15 @@ internal static class CommandMoves
     public static bool ChoosesSuccessor(Conductor c)
     {
         const int transfers = 10;
-        c.Say($"As a control, {transfers} leadership transfers are requested without faults.");
+        c.AddToTimeline($"As a control, {transfers} leadership transfers are requested without faults.");
         return Enumerable.Range(0, transfers).All(attempt =>
         {
             var leader = c.Stabilize();
-            var limitNs = (long)(c.Habits.ElectionsFor(Commands.Transfer) * c.Habits.ElectionNs);
+            var limitNs = (long)(c.Profile.ElectionsFor(Commands.Transfer) * c.Profile.ElectionNs);
             return TryOnce(c, Commands.Transfer, leader, c.Others(leader)[attempt / 3 % 2], limitNs, Tick);
         });
 
-        void Tick(Func<bool> until) => c.Elapse(c.All, (double)c.Habits.TickNs / c.Habits.ElectionNs, until);
+        void Tick(Func<bool> until) => c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs, until);
     }
 
     /// <summary>Whether the named successor leads, or any other node if the system picks the successor itself.</summary>
@@ -60,13 +60,13 @@ internal static class CommandMoves
     /// <param name="before">The index of its snapshot before that.</param>
     public static bool HasSnapshot(Member node, Request? command, long? before)
     {
-        node.IsReportOld |= command is { IsOk: true } && node.LastReport.Snapshot <= before;
+        node.IsStatusStale |= command is { IsOk: true } && node.LastStatus.Snapshot <= before;
         return command is { IsOk: true } && !(node.Snapshot <= before);
     }
 
     /// <summary>Whether the command for a snapshot has had no effect undisturbed, and all nodes report that they have none.</summary>
     public static bool HasNoSnapshots(Conductor c) =>
-        c.Habits.CommandNs.GetValueOrDefault(Commands.Snapshot, 0) is null && c.Others().All(node => node.LastReport.Snapshot == 0);
+        c.Profile.CommandNs.GetValueOrDefault(Commands.Snapshot, 0) is null && c.Others().All(node => node.LastStatus.Snapshot == 0);
 
     /// <param name="tick">Lets a tick pass for all nodes, and ends early if its argument says so.</param>
     public static bool TryOnce(Conductor c, string command, Member leader, Member node, long limitNs, Action<Func<bool>> tick)
@@ -76,13 +76,13 @@ internal static class CommandMoves
         // A snapshot needs new entries, and a follower may apply one only when it gets the next.
         for (var write = 0; write < 2 && command == Commands.Snapshot; write++)
             c.WriteUntilOk(leader, c.Others(leader), LongestTimeout);
-        c.Flow(c.All);
+        c.Deliver(c.All);
         var (before, startNs) = (node.Snapshot, node.TickedNs);
         var request = c.Clients.Operate(command == Commands.Snapshot ? node : leader, command, node);
-        while (!c.Flow(c.All, IsDone) && node.TickedNs - startNs < (IsRefused() ? c.Habits.ElectionNs : limitNs))
+        while (!c.Deliver(c.All, IsDone) && node.TickedNs - startNs < (IsRefused() ? c.Profile.ElectionNs : limitNs))
             tick(IsDone);
         var isDone = IsDone();
-        c.Flow(c.All);
+        c.Deliver(c.All);
         c.Clients.Abandon(request);
         return isDone;
 

@@ -7,7 +7,7 @@ namespace RaftTorture.Lockstep.Tests;
 
 /// <summary>Systems that change their members, limit commands, or answer or redial late: they are tested, and not blamed.</summary>
 [Parallelizable(ParallelScope.All)]
-internal sealed class SoundHabitTests
+internal sealed class CorrectDesignTests
 {
     private const string LongSilence = "walk/three: isolate second +99, writes leader +99, heal same +0";
 
@@ -43,12 +43,12 @@ internal sealed class SoundHabitTests
         var system = Operated with { DemotesAfterMs = 1000, ListsAtCommit = listsAtCommit };
         var cluster = new MemoryCluster(system, nodes: 3, seed: 2);
         var c = new Conductor(cluster, new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3"] }, Operated.Measure());
-        Calibration.AwaitWhole(c);
+        Calibration.AwaitAllMembers(c);
         var leader = c.Stabilize();
         var followers = c.Others(leader);
         c.Elapse([leader, followers[0]], elections: 5, () => cluster.VotersInLog(followers[0].Name) == 2);
 
-        Assert.That(c.TryAwaitService(followers), Is.Null);
+        Assert.That(c.TryAwaitWrite(followers), Is.Null);
         Assert.That(c.Checks.Outcomes.OfType<TrialOutcome.Skipped>().Select(each => each.Waiver), Is.EqualTo([Waivers.VotersChanging.Id]));
     }
 
@@ -58,7 +58,7 @@ internal sealed class SoundHabitTests
         var cluster = new MemoryCluster(Operated with { RemovesAfterMs = 1000, ListsOnlyAsLeader = listsOnlyAsLeader }, nodes: 5, seed: 2);
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3", "n4", "n5"] };
         var c = new Conductor(cluster, plan, Operated.Measure());
-        Calibration.AwaitWhole(c);
+        Calibration.AwaitAllMembers(c);
         var leader = c.Stabilize();
         var followers = c.Others(leader);
         (c.IsCalibrated, c.RunsEpisodes) = (true, true);
@@ -95,7 +95,7 @@ internal sealed class SoundHabitTests
         var (verdict, trial, _) = Run(Operated with { CommandPauseMs = 300_000 }, episode);
 
         Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), verdict.Summary);
-        Assert.That(trial.Conductor.Habits.CommandNs[command], Is.Null);
+        Assert.That(trial.Conductor.Profile.CommandNs[command], Is.Null);
     }
 
     [Test]
@@ -149,19 +149,19 @@ internal sealed class SoundHabitTests
     }
 
     /// <summary>The habits of a sweep in which the command has worked before.</summary>
-    private static Habits Learned(string command) =>
-        Operated.Measure() with { CommandNs = Operated.Measure().CommandNs.Add(command, Habits.MsNs) };
+    private static SystemProfile Learned(string command) =>
+        Operated.Measure() with { CommandNs = Operated.Measure().CommandNs.Add(command, SystemProfile.MsNs) };
 
     private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Run(MemorySystem system, params string[] episodes) =>
         Run(system, Operated.Measure(), episodes);
 
     private static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) Run(
-        MemorySystem system, Habits habits, string[] episodes, ulong seed = 2)
+        MemorySystem system, SystemProfile profile, string[] episodes, ulong seed = 2)
     {
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [.. episodes] };
         plan = plan with { Nodes = Episode.NodesFor(plan) };
         var cluster = new MemoryCluster(system, plan.Nodes.Length, seed);
-        var trial = new EpisodeTrial(plan, cluster, habits);
+        var trial = new EpisodeTrial(plan, cluster, profile);
         return (cluster.Run(trial), trial, cluster.Story);
     }
 }

@@ -1,11 +1,11 @@
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The accidents that put an election, a snapshot or writes into the middle of an activity.</summary>
 /// <remarks>Moves can do the same, but a draw seldom has the three or four that it takes.</remarks>
-internal static class OverlappingAccidents
+internal static class OverlappingFaults
 {
     /// <summary>The leader's traffic waits during an election. Then it talks to a voter that has not yet heard of the result.</summary>
     /// <returns>Whether another node has won.</returns>
@@ -18,12 +18,12 @@ internal static class OverlappingAccidents
             return false;
         c.Checks.Publish(new ClusterEvent.Disrupted());
         var hasWon = c.TryElect(winner, voters);
-        c.Say($"The traffic of {old} waits, while {winner} {(hasWon ? $"is elected{c.ForTerm(winner)} by" : "asks")} {Names(voters)}.");
+        c.AddToTimeline($"The traffic of {old} waits, while {winner} {(hasWon ? $"is elected{c.ForTerm(winner)} by" : "asks")} {Names(voters)}.");
         if (!hasWon)
             return false;
         var write = c.Write(old)[0];
         c.Drive(old, voters, () => !write.IsOpen || !old.Leads, elections: 0.3);
-        c.Say($"{old} gets a write to {write.Operation.Key}, and can reach {Names(voters)} again (response: {Clients.AnswerOf(write)}).");
+        c.AddToTimeline($"{old} gets a write to {write.Operation.Key}, and can reach {Names(voters)} again (response: {Clients.AnswerOf(write)}).");
         return true;
     }
 
@@ -33,14 +33,14 @@ internal static class OverlappingAccidents
     {
         var c = run.Conductor;
         var behind = run.Node == run.CurrentLeader ? run.Peer : run.Node;
-        if (c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null && !c.IsHanging(run.Node))
-            LastingAccidents.Hang(run, run.Node);
-        if (run.LeaderWithout(behind) is not { Snapshot: var before } leader || !Accident.Compact(run, behind)())
+        if (c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null && !c.IsStalled(run.Node))
+            LastingFaults.Hang(run, run.Node);
+        if (run.LeaderWithout(behind) is not { Snapshot: var before } leader || !FuzzFault.Compact(run, behind)())
             return false;
         c.Lose([leader], [behind]);
         var received = behind.CountFrom(leader);
         c.Drive(leader, [.. run.Reachable.Except([leader])], () => behind.Applied >= leader.Applied, LongestTimeout);
-        c.Say($"All that {leader} has sent to {behind} is lost. Then it has time to send its snapshot.");
+        c.AddToTimeline($"All that {leader} has sent to {behind} is lost. Then it has time to send its snapshot.");
         return received() > 0 && !(leader.Snapshot <= before);
     }
 
@@ -49,7 +49,7 @@ internal static class OverlappingAccidents
     public static Func<bool> KeepWriting(EpisodeRun run)
     {
         var (c, subject, sent) = (run.Conductor, run.Subject, 0);
-        c.Say($"From now on the leader gets a write before each message of {subject}, and talks to the other nodes first.");
+        c.AddToTimeline($"From now on the leader gets a write before each message of {subject}, and talks to the other nodes first.");
         run.BeforeEachMessage = Write;
         Write();
         return () => sent > 0;
@@ -59,7 +59,7 @@ internal static class OverlappingAccidents
             if (run.Reachable.Where(node => node.ClaimsToLead).MinBy(node => node.Term) is not { } leader)
                 return;
             sent++;
-            c.Clients.Write(leader, c.Clients.NewKey(isAudited: true));
+            c.Clients.Write(leader, c.Clients.NewKey(isReadBack: true));
             if (leader != subject)
                 c.Exchange(leader, [.. run.Reachable.Except([leader, subject])]);
         }

@@ -1,15 +1,15 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
-using static RaftTorture.Lockstep.NotBuiltException;
+using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Something that a node has been through before an episode. It may have left state behind that nobody resets.</summary>
-/// <param name="Happen">Takes a follower of a healthy cluster.</param>
+/// <param name="Run">Takes a follower of a healthy cluster.</param>
 /// <param name="Command">The command of the operator that it needs; null for none.</param>
-internal sealed record Past(string Name, Action<EpisodeRun, Member> Happen, string? Command = null)
+internal sealed record EarlierEvent(string Name, Action<EpisodeRun, Member> Run, string? Command = null)
 {
-    public static ImmutableArray<Past> All { get; } =
+    public static ImmutableArray<EarlierEvent> All { get; } =
     [
         new("led", (run, node) => MakeLeader(run.Conductor, node)),
         new("restart", (run, node) => run.Conductor.Restart(node, PowerTail.Metadata)) { Restarts = true },
@@ -26,15 +26,15 @@ internal sealed record Past(string Name, Action<EpisodeRun, Member> Happen, stri
     public static void Build(EpisodeRun run)
     {
         var (c, leader, second, third) = run;
-        if (!run.Start.Pasts.Any())
+        if (!run.Start.EarlierEvents.Any())
             return;
-        foreach (var (role, past) in run.Start.Pasts)
+        foreach (var (role, past) in run.Start.EarlierEvents)
         {
             var node = new[] { leader, second, third }[role];
             if (c.Stabilize() == node)
                 MakeLeader(c, node == leader ? second : leader);
             c.WasDisturbed |= past.Restarts;
-            past.Happen(run, node);
+            past.Run(run, node);
         }
 
         if (c.Stabilize() != leader)
@@ -49,7 +49,7 @@ internal sealed record Past(string Name, Action<EpisodeRun, Member> Happen, stri
     private static void MakeLeader(Conductor c, Member node)
     {
         Require(c.TryMakeLeader(node), $"{node} did not become the leader");
-        c.Say($"{node} is made the leader{c.ForTerm(node)}.");
+        c.AddToTimeline($"{node} is made the leader{c.ForTerm(node)}.");
     }
 
     private static void TakeSnapshot(EpisodeRun run, Member node) =>

@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Fuzz.StepKind;
-using static RaftTorture.Lockstep.Habits;
+using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Something that goes wrong just before a step of an activity. Every Raft must survive each of them.</summary>
 /// <param name="Steps">The kinds of steps at which it can happen.</param>
-public sealed record Accident(string Name, StepKind Steps)
+public sealed record FuzzFault(string Name, StepKind Steps)
 {
     internal const string CrashClass = "crash";
 
@@ -16,58 +16,58 @@ public sealed record Accident(string Name, StepKind Steps)
     /// "The node" is the one that the activity is about, and its peer is mostly the leader. The bystander is the last of four or five
     /// nodes. A move names its node.
     /// </summary>
-    public static ImmutableArray<Accident> All { get; } =
+    public static ImmutableArray<FuzzFault> All { get; } =
     [
-        new("power-cut", Disk | Message | End | Move) { Strike = run => Restart(run, run.Node), Restarts = true },
-        new("lost", Message | Move) { Strike = Lose, NeedsBurst = true },
-        new("cut-off", Message | Move) { Strike = run => CutOff(run, run.Node) },
-        new("slow-disk", Disk) { Strike = SlowDisk },
-        new("half-delivered", Message | Move) { Strike = DeliverHalf, NeedsBurst = true },
-        new("delayed", Message | Move) { Strike = Delay, NeedsBurst = true },
-        new("writes", Message | Move) { Strike = run => WriteWithout(run, run.Node, 2 * Chains.Count), NeedsLeader = true },
-        new("peer-power-cut", Message) { Strike = run => Restart(run, run.Peer), Restarts = true },
-        new("peer-cut-off", Message) { Strike = run => CutOff(run, run.Peer) },
-        new("snapshot-power-cut", Message | End) { Strike = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
-        new("all-power-cut", Disk | End | Move) { Strike = run => Restart(run, run.Reachable), Restarts = true, HitsAll = true },
-        new("give-up", Message) { Strike = GiveUp },
+        new("power-cut", Disk | Message | End | Move) { Inject = run => Restart(run, run.Node), Restarts = true },
+        new("lost", Message | Move) { Inject = Lose, NeedsBurst = true },
+        new("cut-off", Message | Move) { Inject = run => CutOff(run, run.Node) },
+        new("slow-disk", Disk) { Inject = SlowDisk },
+        new("half-delivered", Message | Move) { Inject = DeliverHalf, NeedsBurst = true },
+        new("delayed", Message | Move) { Inject = Delay, NeedsBurst = true },
+        new("writes", Message | Move) { Inject = run => WriteWithout(run, run.Node, 2 * Chains.Count), NeedsLeader = true },
+        new("peer-power-cut", Message) { Inject = run => Restart(run, run.Peer), Restarts = true },
+        new("peer-cut-off", Message) { Inject = run => CutOff(run, run.Peer) },
+        new("snapshot-power-cut", Message | End) { Inject = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
+        new("all-power-cut", Disk | End | Move) { Inject = run => Restart(run, run.Reachable), Restarts = true, HitsAll = true },
+        new("give-up", Message) { Inject = GiveUp },
 
         // Second activities, which are begun and left to themselves.
-        new("snapshot", Disk | Message | Move) { Strike = StartSnapshot, Command = Commands.Snapshot },
-        new("transfer", Disk | Message | Move) { Strike = StartTransfer, Command = Commands.Transfer, NeedsLeader = true },
-        new("compaction", Message | Move) { Strike = run => Compact(run, run.Node), NeedsLeader = true, NeedsSnapshots = true },
-        new("requests", Disk | Move) { Strike = StartWrites },
-        new("timeouts", Message | Move) { Strike = run => TimeOut(run, run.Node) },
-        new("peer-timeouts", Message) { Strike = run => TimeOut(run, run.Peer) },
-        new("remove", Message | Move) { Strike = run => StartRemoval(run, run.Node), Command = Commands.Remove, NeedsLeader = true },
+        new("snapshot", Disk | Message | Move) { Inject = StartSnapshot, Command = Commands.Snapshot },
+        new("transfer", Disk | Message | Move) { Inject = StartTransfer, Command = Commands.Transfer, NeedsLeader = true },
+        new("compaction", Message | Move) { Inject = run => Compact(run, run.Node), NeedsLeader = true, NeedsSnapshots = true },
+        new("requests", Disk | Move) { Inject = StartWrites },
+        new("timeouts", Message | Move) { Inject = run => TimeOut(run, run.Node) },
+        new("peer-timeouts", Message) { Inject = run => TimeOut(run, run.Peer) },
+        new("remove", Message | Move) { Inject = run => StartRemoval(run, run.Node), Command = Commands.Remove, NeedsLeader = true },
 
-        new("bystander-power-cut", Message) { Strike = run => Restart(run, run.Bystander), Restarts = true, MinNodes = 4 },
-        new("bystander-left-behind", Message) { Strike = LeaveBehind, NeedsLeader = true, MinNodes = 4 },
+        new("bystander-power-cut", Message) { Inject = run => Restart(run, run.Bystander), Restarts = true, MinNodes = 4 },
+        new("bystander-left-behind", Message) { Inject = LeaveBehind, NeedsLeader = true, MinNodes = 4 },
         new("bystander-remove", Message)
         {
-            Strike = run => StartRemoval(run, run.Bystander), Command = Commands.Remove, NeedsLeader = true, MinNodes = 4,
+            Inject = run => StartRemoval(run, run.Bystander), Command = Commands.Remove, NeedsLeader = true, MinNodes = 4,
         },
         new("bystander-join", Message)
         {
-            Prepare = TakeOutBystander, Strike = run => Seen(run.Members.TryContinue(run.Bystander)), Command = Commands.Remove,
+            Prepare = TakeOutBystander, Inject = run => Seen(run.Members.TryContinue(run.Bystander)), Command = Commands.Remove,
             NeedsLeader = true, MinNodes = 4,
         },
 
         // At a step, these would be the same as one of the above.
-        new("isolate", Move) { Strike = LastingAccidents.Isolate, Lasts = true },
-        new("heal", Move) { Strike = LastingAccidents.Heal },
-        new("read", Move) { Strike = StartRead },
-        new("rejoin", Move) { Strike = run => Seen(run.Members.TryContinue()), Command = Commands.Remove },
+        new("isolate", Move) { Inject = LastingFaults.Isolate, Lasts = true },
+        new("heal", Move) { Inject = LastingFaults.Heal },
+        new("read", Move) { Inject = StartRead },
+        new("rejoin", Move) { Inject = run => Seen(run.Members.TryContinue()), Command = Commands.Remove },
 
         // The power cuts above keep the file system's journal. These leave other states, or let the disk fail.
         new("power-cut-lost", Disk | Message | End | Move)
         {
-            Strike = run => Restart(run, PowerTail.Lost, run.Node), Restarts = true, NeedsPowerCut = true,
+            Inject = run => Restart(run, PowerTail.Lost, run.Node), Restarts = true, NeedsPowerCut = true,
         },
         new("all-power-cut-lost", Disk | End)
         {
-            Strike = run => Restart(run, PowerTail.Lost, run.Reachable), Restarts = true, NeedsPowerCut = true, HitsAll = true,
+            Inject = run => Restart(run, PowerTail.Lost, run.Reachable), Restarts = true, NeedsPowerCut = true, HitsAll = true,
         },
-        new("kill-power-cut", Disk) { Strike = run => Seen(DiskAccidents.KillAndCutPower(run)), Restarts = true, NeedsPowerCut = true },
+        new("kill-power-cut", Disk) { Inject = run => Seen(DiskFaults.KillAndCutPower(run)), Restarts = true, NeedsPowerCut = true },
         TornWrite("torn-head", PowerTail.Head),
         TornWrite("torn-rest", PowerTail.Rest),
         TornWrite("torn-gap", PowerTail.Gap),
@@ -75,25 +75,25 @@ public sealed record Accident(string Name, StepKind Steps)
         FailingDisk("disk-full", DiskFault.Full, call => call.IsData),
         FailingDisk("short-write", DiskFault.ShortWrites, call => call is { HasNewData: true, Kind: not DiskCallKind.AsyncFlush }),
 
-        new("hold-in", Message | Move) { Strike = run => LastingAccidents.Hold(run, run.Peer, run.Node), Lasts = true },
-        new("hold-out", Message | Move) { Strike = run => LastingAccidents.Hold(run, run.Node, run.Peer), Lasts = true },
-        new("hold-both", Message | Move) { Strike = run => LastingAccidents.HoldBoth(run, run.Peer), Lasts = true },
+        new("hold-in", Message | Move) { Inject = run => LastingFaults.Hold(run, run.Peer, run.Node), Lasts = true },
+        new("hold-out", Message | Move) { Inject = run => LastingFaults.Hold(run, run.Node, run.Peer), Lasts = true },
+        new("hold-both", Message | Move) { Inject = run => LastingFaults.HoldBoth(run, run.Peer), Lasts = true },
         new("hold-third", Move)
         {
-            Strike = run => LastingAccidents.HoldBoth(run, run.Reachable.Except([run.Node, run.Peer]).FirstOrDefault()),
+            Inject = run => LastingFaults.HoldBoth(run, run.Reachable.Except([run.Node, run.Peer]).FirstOrDefault()),
             Lasts = true, NeedsLeader = true,
         },
-        new("silent", Message | Move) { Strike = LastingAccidents.Silence, Lasts = true },
-        new("hang", Disk | Move) { Strike = run => LastingAccidents.Hang(run, run.Node), Lasts = true },
-        new("peer-hang", Message) { Strike = run => LastingAccidents.Hang(run, run.Peer), Lasts = true },
+        new("silent", Message | Move) { Inject = LastingFaults.Silence, Lasts = true },
+        new("hang", Disk | Move) { Inject = run => LastingFaults.Hang(run, run.Node), Lasts = true },
+        new("peer-hang", Message) { Inject = run => LastingFaults.Hang(run, run.Peer), Lasts = true },
 
         // A whole second activity happens while the step waits.
-        new("new-leader", Message | Move) { Strike = run => Seen(OverlappingAccidents.ElectAnother(run)), NeedsLeader = true },
+        new("new-leader", Message | Move) { Inject = run => Seen(OverlappingFaults.ElectAnother(run)), NeedsLeader = true },
         new("left-behind", Disk | Message | Move)
         {
-            Strike = run => Seen(OverlappingAccidents.SendSnapshot(run)), Lasts = true, NeedsLeader = true, NeedsSnapshots = true,
+            Inject = run => Seen(OverlappingFaults.SendSnapshot(run)), Lasts = true, NeedsLeader = true, NeedsSnapshots = true,
         },
-        new("steady-writes", Message) { Strike = OverlappingAccidents.KeepWriting, NeedsLeader = true, CoversLaterSteps = true },
+        new("steady-writes", Message) { Inject = OverlappingFaults.KeepWriting, NeedsLeader = true, CoversLaterSteps = true },
     ];
 
     internal bool Restarts { get; private init; }
@@ -109,7 +109,7 @@ public sealed record Accident(string Name, StepKind Steps)
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
 
-    /// <summary>Whether it is one of the <see cref="LastingAccidents"/>.</summary>
+    /// <summary>Whether it is one of the <see cref="LastingFaults"/>.</summary>
     internal bool Lasts { get; private init; }
 
     /// <summary>Whether its effect stays until the final checks. A search adds no fault after it, which could cure or block that.</summary>
@@ -119,7 +119,7 @@ public sealed record Accident(string Name, StepKind Steps)
     internal Action<EpisodeRun>? Prepare { get; private init; }
 
     /// <summary>Makes it happen. What it returns says after the audit whether it was seen to hit.</summary>
-    internal Func<EpisodeRun, Func<bool>> Strike { get; init; } = _ => () => false;
+    internal Func<EpisodeRun, Func<bool>> Inject { get; init; } = _ => () => false;
 
     /// <summary>The command of the operator that it needs; null for none.</summary>
     internal string? Command { get; private init; }
@@ -136,7 +136,7 @@ public sealed record Accident(string Name, StepKind Steps)
 
     public override string ToString() => Name;
 
-    internal static Accident Named(string name) => All.First(accident => accident.Name == name);
+    internal static FuzzFault Named(string name) => All.First(fault => fault.Name == name);
 
     /// <summary>Equal for faults with a similar effect at a step. A search tries each class before a second fault of one.</summary>
     internal string ClassAt(SeenStep seen) => Name switch
@@ -171,19 +171,19 @@ public sealed record Accident(string Name, StepKind Steps)
 
     private static Func<bool> Seen(bool hasHit) => () => hasHit;
 
-    private static Accident TornWrite(string name, PowerTail tail) => new(name, Disk)
+    private static FuzzFault TornWrite(string name, PowerTail tail) => new(name, Disk)
     {
         Prepare = UseLargeValues,
-        Strike = run => Seen(DiskAccidents.Tear(run, tail)),
+        Inject = run => Seen(DiskFaults.Tear(run, tail)),
         CanHit = call => call is { HasNewData: true, Kind: not (DiskCallKind.SyncWrite or DiskCallKind.AsyncFlush) },
         Restarts = true,
         NeedsPowerCut = true,
     };
 
-    private static Accident FailingDisk(string name, DiskFault fault, Predicate<DiskCall> canHit) => new(name, Disk)
+    private static FuzzFault FailingDisk(string name, DiskFault fault, Predicate<DiskCall> canHit) => new(name, Disk)
     {
         Prepare = UseLargeValues,
-        Strike = run => Seen(DiskAccidents.Fail(run, fault)),
+        Inject = run => Seen(DiskFaults.Fail(run, fault)),
         CanHit = canHit,
         Restarts = true,
         HitsWrites = fault != DiskFault.IoError,
@@ -196,10 +196,10 @@ public sealed record Accident(string Name, StepKind Steps)
     /// <summary>A node that is being removed need not start again.</summary>
     private static Func<bool> Restart(EpisodeRun run, PowerTail tail, params Member[] nodes)
     {
-        Member[] struck = [.. nodes.Where(node => !node.IsLeaving)];
-        foreach (var node in struck)
+        Member[] victims = [.. nodes.Where(node => !node.IsLeaving)];
+        foreach (var node in victims)
             run.Restart(node, tail);
-        return Seen(struck.Length > 0);
+        return Seen(victims.Length > 0);
     }
 
     private static Func<bool> Lose(EpisodeRun run)
@@ -208,7 +208,7 @@ public sealed record Accident(string Name, StepKind Steps)
         if (!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst))
             return Seen(false);
         run.Conductor.Lose([run.Burst!]);
-        run.Conductor.Say("They are lost with their connection.");
+        run.Conductor.AddToTimeline("They are lost with their connection.");
         return Seen(!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst));
     }
 
@@ -224,7 +224,7 @@ public sealed record Accident(string Name, StepKind Steps)
             c.Release(earlier, earlier.Bytes);
         var arrived = c.Release(burst, burst.Bytes / 2);
         c.Lose([burst]);
-        c.Say($"{arrived:N0} of them arrive, and the connection ends.");
+        c.AddToTimeline($"{arrived:N0} of them arrive, and the connection ends.");
         return Seen(arrived > 0);
     }
 
@@ -232,7 +232,7 @@ public sealed record Accident(string Name, StepKind Steps)
     {
         var (c, burst) = (run.Conductor, run.Burst!);
         c.ParkAndCut(c.Named(burst.From), c.Named(burst.To));
-        c.Say($"They are delayed, and {burst.From} sees the connection end.");
+        c.AddToTimeline($"They are delayed, and {burst.From} sees the connection end.");
         run.HasDelayed = true;
         return () => run.LateBursts.Contains(burst);
     }
@@ -243,13 +243,13 @@ public sealed record Accident(string Name, StepKind Steps)
         var c = run.Conductor;
         Member[] rest = [.. run.Reachable.Where(each => each != node)];
         var lost = Isolate();
-        c.Say($"{node} is cut off.");
-        if (!run.Members.IsOpen && rest.Length > c.All.Length / 2 && c.TryAwaitService(rest) is { } leader)
-            c.Say($"{leader} acknowledges a write without {node}.");
+        c.AddToTimeline($"{node} is cut off.");
+        if (!run.Members.IsOpen && rest.Length > c.All.Length / 2 && c.TryAwaitWrite(rest) is { } leader)
+            c.AddToTimeline($"{leader} acknowledges a write without {node}.");
         else
-            c.Elapse(rest, 2 * LongestTimeout, () => node.Leads && Service.LeaderAmong(rest) is not null);
+            c.Elapse(rest, 2 * LongestTimeout, () => node.Leads && ClusterActions.LeaderAmong(rest) is not null);
         lost += Isolate();
-        c.Say($"{node} is connected again.");
+        c.AddToTimeline($"{node} is connected again.");
         return Seen(lost > 0);
 
         int Isolate()
@@ -267,14 +267,14 @@ public sealed record Accident(string Name, StepKind Steps)
         if (run.CurrentLeader is not { } leader)
         {
             c.Elapse(run.Reachable, LongestTimeout);
-            c.Say("The call stalls for an election timeout.");
+            c.AddToTimeline("The call stalls for an election timeout.");
             return Seen(c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
         }
 
         var (followers, before) = (run.Reachable.Except([leader]).ToArray(), c.Clients.Writes);
         for (var part = 0; part < 2 && c.Chains.TryExtend(leader, followers, Chains.Count, elections: 0.5); part++)
             c.Elapse(run.Reachable, elections: 0.2);
-        c.Say($"The call stalls while {leader} receives {c.Clients.Writes - before} writes.");
+        c.AddToTimeline($"The call stalls while {leader} receives {c.Clients.Writes - before} writes.");
         return Seen(c.Clients.Writes > before && c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
     }
 
@@ -284,14 +284,14 @@ public sealed record Accident(string Name, StepKind Steps)
         Member[] others = [.. run.Reachable.Where(node => node != absent && node != leader)];
         if (leader is null || others is [] || !run.Conductor.Chains.TryExtend(leader, others, count, elections: 1))
             return Seen(false);
-        run.Conductor.Say($"Meanwhile {leader} commits {count} writes with {Names(others)}.");
+        run.Conductor.AddToTimeline($"Meanwhile {leader} commits {count} writes with {Names(others)}.");
         return Seen(true);
     }
 
     internal static Func<bool> Compact(EpisodeRun run, Member absent)
     {
         var c = run.Conductor;
-        var count = c.Habits.SnapshotEntries ?? (c.Abilities.CanSnapshot ? LogActivities.SomeWrites : Lag.FewWrites);
+        var count = c.Profile.SnapshotEntries ?? (c.Abilities.CanSnapshot ? LogActivities.SomeWrites : Lag.FewWrites);
         if (count == 0 || run.LeaderWithout(absent) is not { } leader || !WriteWithout(run, absent, count)())
             return Seen(false);
         var before = leader.Snapshot;
@@ -307,17 +307,17 @@ public sealed record Accident(string Name, StepKind Steps)
         // Most nodes need nobody for it, so that the activity stays where it is.
         if (command.IsOpen && !c.Drive(node, [], () => !command.IsOpen, elections: 0.3))
             c.Elapse(run.Reachable, elections: 1, () => !command.IsOpen);
-        if (!command.IsOk || node.IsLeaving || CommandMoves.HasNoSnapshots(c))
+        if (!command.IsOk || node.IsLeaving || CommandActions.HasNoSnapshots(c))
             return Seen(false);
-        c.Say($"{node} takes a snapshot.");
+        c.AddToTimeline($"{node} takes a snapshot.");
         return Restart(run, node);
     }
 
     private static Func<bool> StartSnapshot(EpisodeRun run)
     {
         var command = run.Conductor.Clients.Operate(run.Node, Commands.Snapshot, run.Node);
-        run.Conductor.Say($"Meanwhile {run.Node} is asked to take a snapshot.");
-        return () => command.IsOk && !CommandMoves.HasNoSnapshots(run.Conductor);
+        run.Conductor.AddToTimeline($"Meanwhile {run.Node} is asked to take a snapshot.");
+        return () => command.IsOk && !CommandActions.HasNoSnapshots(run.Conductor);
     }
 
     private static Func<bool> StartTransfer(EpisodeRun run)
@@ -326,7 +326,7 @@ public sealed record Accident(string Name, StepKind Steps)
             return Seen(false);
         var isDeposed = leader != run.CurrentLeader;
         var command = run.Conductor.Clients.Operate(leader, Commands.Transfer, successor);
-        run.Conductor.Say($"Meanwhile {leader} is asked to transfer leadership to {successor}.");
+        run.Conductor.AddToTimeline($"Meanwhile {leader} is asked to transfer leadership to {successor}.");
         return () => command.IsOk || isDeposed;
     }
 
@@ -335,7 +335,7 @@ public sealed record Accident(string Name, StepKind Steps)
         if (run.Claimant is not { } leader || run.Members.Begin(member) is not { } removal)
             return Seen(false);
         run.Members.Ask(removal, leader);
-        run.Conductor.Say($"Meanwhile {leader} is asked to remove {member}.");
+        run.Conductor.AddToTimeline($"Meanwhile {leader} is asked to remove {member}.");
         return Seen(true);
     }
 
@@ -343,38 +343,38 @@ public sealed record Accident(string Name, StepKind Steps)
     private static Func<bool> StartWrites(EpisodeRun run)
     {
         run.Conductor.Write(run.Node, count: 2);
-        run.Conductor.Say($"Meanwhile {run.Node} gets two writes.");
+        run.Conductor.AddToTimeline($"Meanwhile {run.Node} gets two writes.");
         return Seen(true);
     }
 
     private static Func<bool> StartRead(EpisodeRun run)
     {
-        var (c, node, wasAway) = (run.Conductor, run.Node, run.Node.IsAway);
-        node.IsAway = false;
+        var (c, node, wasIsolated) = (run.Conductor, run.Node, run.Node.IsIsolated);
+        node.IsIsolated = false;
         c.CatchUpClock(node, isPause: false);
-        node.IsAway = wasAway;
+        node.IsIsolated = wasIsolated;
         c.Clients.Read(node, c.Chains.Keys.FirstOrDefault(Clients.UnreadKey));
-        c.Say($"The clock of {node} catches up with the others, and it receives a read.");
+        c.AddToTimeline($"The clock of {node} catches up with the others, and it receives a read.");
         return Seen(true);
     }
 
     /// <summary>A follower comes back as a candidate, perhaps some terms ahead. A leader has had no majority.</summary>
     private static Func<bool> TimeOut(EpisodeRun run, Member node)
     {
-        var (c, wasAway, sent) = (run.Conductor, node.IsAway, 0);
-        node.IsAway = false;
-        for (var tick = 0; tick < c.Habits.Ticks(2 * LongestTimeout); tick++)
+        var (c, wasIsolated, sent) = (run.Conductor, node.IsIsolated, 0);
+        node.IsIsolated = false;
+        for (var tick = 0; tick < c.Profile.Ticks(2 * LongestTimeout); tick++)
         {
             sent += c.Tick(node).Length;
 
             // A node that elects itself need send nothing. Its reports on the way show for how long it had heard nobody.
-            node.IsReportOld |= tick % c.Habits.Ticks(0.25) == 0;
-            _ = node.Report;
+            node.IsStatusStale |= tick % c.Profile.Ticks(0.25) == 0;
+            _ = node.Status;
         }
 
         c.Lose([.. c.Waiting([node], c.All), .. c.Waiting(c.All, [node])]);
-        node.IsAway = wasAway;
-        c.Say($"{node} is isolated for several election timeouts, and its messages are lost.");
+        node.IsIsolated = wasIsolated;
+        c.AddToTimeline($"{node} is isolated for several election timeouts, and its messages are lost.");
         return Seen(sent > 0);
     }
 
@@ -384,7 +384,7 @@ public sealed record Accident(string Name, StepKind Steps)
         var lost = c.Waiting(c.All, c.All);
         c.Clients.AbandonAll();
         c.Lose(lost);
-        c.Say("All messages in flight are lost, and the clients and the operator time out.");
+        c.AddToTimeline("All messages in flight are lost, and the clients and the operator time out.");
         return Seen(lost.Length > 0);
     }
 
@@ -392,9 +392,9 @@ public sealed record Accident(string Name, StepKind Steps)
     private static Func<bool> LeaveBehind(EpisodeRun run)
     {
         var (node, isCompacted) = (run.Bystander, (Func<bool>)(() => false));
-        node.IsAway = !node.IsWiped;
-        run.Conductor.Say($"{node} is cut off until the final checks.");
-        run.Afterwards.Add(() => isCompacted = run.Conductor.Habits.SnapshotEntries == 0 ? Seen(true) : Compact(run, node));
+        node.IsIsolated = !node.IsWiped;
+        run.Conductor.AddToTimeline($"{node} is cut off until the final checks.");
+        run.Afterwards.Add(() => isCompacted = run.Conductor.Profile.SnapshotEntries == 0 ? Seen(true) : Compact(run, node));
         return () => isCompacted();
     }
 
@@ -402,6 +402,6 @@ public sealed record Accident(string Name, StepKind Steps)
     {
         var c = run.Conductor;
         if (run.Members.Begin(run.Bystander) is { } replacement)
-            run.Members.Reach(replacement, c.Habits.AddsBeforeStart ?? c.Abilities.AddsBeforeStart ? Stage.Empty : Stage.Adding);
+            run.Members.Reach(replacement, c.Profile.AddsBeforeStart ?? c.Abilities.AddsBeforeStart ? Stage.Empty : Stage.Adding);
     }
 }
