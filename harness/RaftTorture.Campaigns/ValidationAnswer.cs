@@ -226,7 +226,8 @@ public sealed class ValidationAnswer
     internal IEnumerable<(string Why, bool IsOpen)> UnresolvedTrials =>
         from ledger in MainMethods.Select(method => _ledger[method])
         from entry in ledger.Entries.Where(each => each.Outcome is TrialOutcome.Inconclusive).DistinctBy(each => (each.Subject, each.Trial))
-        select (((TrialOutcome.Inconclusive)entry.Outcome).Why, ledger.InconclusiveOf(entry.Subject).Any(open => open.Trial == entry.Trial));
+        select (((TrialOutcome.Inconclusive)entry.Outcome).Why,
+            ledger.InconclusiveOf(entry.Subject).Any(open => open.Trial == entry.Trial));
 
     /// <summary>Such as "1 finding; 17 rules passed, 210 of 349 fault classes covered, 6 runs valid".</summary>
     public string Summary
@@ -333,7 +334,8 @@ public sealed class ValidationAnswer
                 != Validity.Valid;
         if (Waivers.All.Any(waiver => waiver.Check.Id == gap))
             return !HasCompleted(gap);
-        var open = _ledger[Method.Rules].OpenSubjects(requiresPrerequisites: true).Concat(_ledger[Method.Fuzz].OpenSubjects(requiresPrerequisites: true));
+        var open = _ledger[Method.Rules].OpenSubjects(requiresPrerequisites: true)
+            .Concat(_ledger[Method.Fuzz].OpenSubjects(requiresPrerequisites: true));
         return open.Any(IsNamed) || !Rules.Concat(Activities).Select(item => item.Name).Any(IsNamed);
 
         bool IsNamed(string subject) => ValidationLedger.IsNamed(subject, gap);

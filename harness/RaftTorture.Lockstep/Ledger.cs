@@ -18,7 +18,8 @@ public sealed class Ledger
     {
         Entries =
         [
-            .. entries.Reverse().GroupBy(entry => (entry.Subject, entry.Trial, entry.Outcome is TrialOutcome.NotTriggered ? null : entry.Outcome))
+            .. entries.Reverse()
+                .GroupBy(entry => (entry.Subject, entry.Trial, entry.Outcome is TrialOutcome.NotTriggered ? null : entry.Outcome))
                 .Select(same => same.First() with { Count = same.Sum(entry => entry.Count) }).Reverse(),
         ];
         _bySubject = Entries.ToLookup(entry => entry.Subject);
@@ -40,7 +41,8 @@ public sealed class Ledger
     /// <summary>The subjects with an unresolved trial, and the rules and activities that are not decided.</summary>
     /// <param name="requiresPrerequisites">Whether that includes those that need something that is missing.</param>
     public IEnumerable<string> OpenSubjects(bool requiresPrerequisites = false) => _bySubject.Select(same => same.Key).Where(subject =>
-        InconclusiveOf(subject).Any() || (subject != WholeMethod && !IsDecided(subject) && (requiresPrerequisites || !LacksPrerequisite(subject))));
+        InconclusiveOf(subject).Any()
+            || (subject != WholeMethod && !IsDecided(subject) && (requiresPrerequisites || !LacksPrerequisite(subject))));
 
     /// <summary>For each check that was abandoned and never ran to its end, the first waiver that abandoned it.</summary>
     public IEnumerable<TrialOutcome.Skipped> AbandonedChecks => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Skipped>()
@@ -125,8 +127,8 @@ public sealed record LedgerEntry(string Subject, TrialOutcome Outcome)
 
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "is")]
 [JsonDerivedType(typeof(Passed), "passed"), JsonDerivedType(typeof(Skipped), "skipped"), JsonDerivedType(typeof(NotTriggered), "missed")]
-[JsonDerivedType(typeof(MissingPrerequisite), "needs"), JsonDerivedType(typeof(Inconclusive), "unresolved"), JsonDerivedType(typeof(Failed), "failed")]
-[JsonDerivedType(typeof(Checked), "checked"), JsonDerivedType(typeof(Warned), "warned")]
+[JsonDerivedType(typeof(MissingPrerequisite), "needs"), JsonDerivedType(typeof(Inconclusive), "unresolved")]
+[JsonDerivedType(typeof(Failed), "failed"), JsonDerivedType(typeof(Checked), "checked"), JsonDerivedType(typeof(Warned), "warned")]
 public abstract record TrialOutcome
 {
     private TrialOutcome()

@@ -131,7 +131,8 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
                 _finding = new Verdict(RuleOutcome.Restart, Validity.Invalid, failed.Message) { NodeFailures = hang };
             }
 
-            Conductor.Profile = Conductor.Profile with { FailsAfterPowerCut = Conductor.Profile.FailsAfterPowerCut || failed.IsAfterPowerCut };
+            if (failed.IsAfterPowerCut)
+                Conductor.Profiler.NoteFailsAfterPowerCut();
         }
     }
 
@@ -140,7 +141,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
 
     /// <summary>Scenarios lose messages by ending connections, so a system that does not connect again fails whatever the rule.</summary>
     protected string WithConnections(string failure) =>
-        Conductor.NeverReconnected ? $"no node reconnected after a connection was closed: {failure}" : failure;
+        Conductor.Network.NeverReconnected ? $"no node reconnected after a connection was closed: {failure}" : failure;
 
     private void StartAll()
     {
@@ -184,7 +185,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         var hasTitle = ClusterChecks.Find(finding.Symptom) is not null;
         var serves = hasTitle || finding.Symptom is Symptoms.StuckCommand or Symptoms.FalseTransfer;
         var why = serves ? finding.Message : WithConnections(finding.Message);
-        HasBegun &= !hasTitle && (serves || !Conductor.NeverReconnected);
+        HasBegun &= !hasTitle && (serves || !Conductor.Network.NeverReconnected);
         Situation = NotSetUp(why);
         _finding = new Verdict(LivenessVerdict.Name, CanBlame ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
     }

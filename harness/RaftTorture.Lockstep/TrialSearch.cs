@@ -33,7 +33,8 @@ internal abstract class TrialSearch
 /// <param name="Name">That of its folder.</param>
 /// <param name="Create">Takes the cluster, and what is known of the system.</param>
 /// <param name="Add">Records how it has ended, and returns a line for the log.</param>
-internal sealed record SweepTrial(string Name, Plan Plan, Func<ILockstepCluster, SystemProfile, SteppedTrial> Create, Func<TrialEnd, string> Add)
+internal sealed record SweepTrial(
+    string Name, Plan Plan, Func<ILockstepCluster, SystemProfile, SteppedTrial> Create, Func<TrialEnd, string> Add)
 {
     /// <summary>Adds to the plan what the trial has been given while it ran.</summary>
     public Func<Plan, Plan> CompletePlan { get; init; } = plan => plan;

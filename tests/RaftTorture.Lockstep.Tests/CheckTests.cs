@@ -20,7 +20,7 @@ internal sealed class CheckTests
         var system = Operated.With("C03");
         var rules = new RuleSearch(Three, [Rule.Find("one-vote")!]);
 
-        var (verdict, _, _) = RunScenario(system, new SystemProfile(), [Episode.Parse("catch-up/behind")], seed: 2);
+        var (verdict, _, _) = RunEpisodes(system, new SystemProfile(), [Episode.Parse("catch-up/behind")], seed: 2);
         MemoryCluster.Sweep(rules, _ => system, new SystemProfile());
 
         Assert.That(Ids(verdict), Is.EqualTo(["minority-commit"]));
@@ -34,7 +34,7 @@ internal sealed class CheckTests
         var system = Plain with { WedgesAfterDiskError = wedges, HaltsAfterDiskError = true };
         var rules = new RuleSearch(Three, [Rule.Find("durable-entry")!]);
 
-        var (verdict, _, _) = RunScenario(system with { HasOperator = true }, "take-snapshot/leader: disk-error at disk 1", Plain);
+        var (verdict, _, _) = RunEpisodes(system with { HasOperator = true }, "take-snapshot/leader: disk-error at disk 1", Plain);
         MemoryCluster.Sweep(rules, _ => system, Plain.Measure());
 
         Assert.That(Ids(verdict), Is.EqualTo(ids));
@@ -45,7 +45,7 @@ internal sealed class CheckTests
     [TestCase(false, new string[0])]
     public void A_request_that_a_deposed_leader_forgets_is_a_warning(bool forgets, string[] warnings)
     {
-        var (verdict, trial, _) = RunScenario(Plain with { ForgetsRequestsWhenDeposed = forgets }, Failover, Plain);
+        var (verdict, trial, _) = RunEpisodes(Plain with { ForgetsRequestsWhenDeposed = forgets }, Failover, Plain);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(Warnings(trial), Is.EqualTo(warnings));
@@ -55,7 +55,7 @@ internal sealed class CheckTests
     [TestCase(true, new string[0])]
     public void A_follower_behind_a_silent_connection_is_a_warning_unless_tcp_times_out(bool hasKeepalive, string[] warnings)
     {
-        var (verdict, trial, _) = RunScenario(Operated with { HasTcpKeepalive = hasKeepalive }, Silence, Operated);
+        var (verdict, trial, _) = RunEpisodes(Operated with { HasTcpKeepalive = hasKeepalive }, Silence, Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(Warnings(trial), Is.EqualTo(warnings));
@@ -65,7 +65,7 @@ internal sealed class CheckTests
     [TestCase("dead-connection", Silence)]
     public void The_target_file_turns_a_warning_into_a_failure(string check, string episode)
     {
-        var (verdict, _, _) = RunScenario(Operated with { ForgetsRequestsWhenDeposed = true, FailOn = check }, episode, Operated);
+        var (verdict, _, _) = RunEpisodes(Operated with { ForgetsRequestsWhenDeposed = true, FailOn = check }, episode, Operated);
 
         Assert.That(Ids(verdict), Is.EqualTo([check]));
     }
@@ -86,7 +86,7 @@ internal sealed class CheckTests
     [TestCase(1, new[] { "a-node-used-more-than-its-bounds" })]
     public void A_resource_bound_holds_before_a_restart_releases_what_was_leaked(int bound, string[] ids)
     {
-        var (verdict, _, _) = RunScenario(Plain with { MaxOpenFiles = bound }, "catch-up/behind: all-power-cut at end", Plain);
+        var (verdict, _, _) = RunEpisodes(Plain with { MaxOpenFiles = bound }, "catch-up/behind: all-power-cut at end", Plain);
 
         Assert.That(Ids(verdict), Is.EqualTo(ids));
     }
@@ -98,7 +98,8 @@ internal sealed class CheckTests
 
         MemoryCluster.Sweep(search, _ => system, new SystemProfile());
 
-        Assert.That((search.Ledger.IsDecided("one-vote"), search.Ledger.Decide(requiresPrerequisites: true)), Is.EqualTo((true, Validity.Unknown)));
+        Assert.That((search.Ledger.IsDecided("one-vote"), search.Ledger.Decide(requiresPrerequisites: true)),
+            Is.EqualTo((true, Validity.Unknown)));
         Assert.That(search.Ledger.AbandonedChecks.Select(each => each.AbandonedCheck), Is.EqualTo(["digests"]));
         Assert.That(search.Ledger.Decide(new VerdictPolicy { IsExpectedGap = gap => gap == "digests" }), Is.EqualTo(Validity.Valid));
     }
@@ -124,13 +125,14 @@ internal sealed class CheckTests
             new TrialOutcome.Checked(hasRun ? "availability" : "digests"),
         ];
 
-        Assert.That(new Ledger(outcomes.Select(each => new LedgerEntry("a", each))).Decide(requiresPrerequisites: true), Is.EqualTo(validity));
+        Assert.That(new Ledger(outcomes.Select(each => new LedgerEntry("a", each))).Decide(requiresPrerequisites: true),
+            Is.EqualTo(validity));
     }
 
     [Test]
     public void An_idle_group_is_woken_by_a_request_before_it_is_blamed()
     {
-        var (verdict, _, _) = RunScenario(Plain with { SleepsWithoutRequests = true }, "walk/three: cut-off leader +0", Plain);
+        var (verdict, _, _) = RunEpisodes(Plain with { SleepsWithoutRequests = true }, "walk/three: cut-off leader +0", Plain);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
@@ -140,7 +142,7 @@ internal sealed class CheckTests
     public void A_node_may_exit_while_its_disk_is_stalled_for_long(int stallMs, Validity validity)
     {
         var (verdict, _, _) =
-            RunScenario(Plain with { ExitsAfterDiskStallMs = stallMs }, "catch-up/behind: hang at disk 1, timeouts node +0", Plain);
+            RunEpisodes(Plain with { ExitsAfterDiskStallMs = stallMs }, "catch-up/behind: hang at disk 1, timeouts node +0", Plain);
 
         Assert.That(verdict.Validity, Is.EqualTo(validity), verdict.Summary);
     }
@@ -151,7 +153,7 @@ internal sealed class CheckTests
     {
         var system = Plain with { MaxClockSkewMs = 1000, IgnoresWallClock = !helps };
 
-        var (verdict, _, _) = RunScenario(system, new SystemProfile(), [Episode.Parse(Failover)], seed: 2);
+        var (verdict, _, _) = RunEpisodes(system, new SystemProfile(), [Episode.Parse(Failover)], seed: 2);
 
         Assert.That(verdict.Validity, Is.EqualTo(validity), verdict.Summary);
     }
@@ -159,7 +161,7 @@ internal sealed class CheckTests
     [Test]
     public void A_transfer_to_a_successor_that_the_system_picks_is_tested_if_the_target_file_says_so([Values] bool saysSo)
     {
-        var (verdict, _, _) = RunScenario(Operated with { PicksSuccessor = true, ChecksSuccessor = !saysSo }, "transfer/equal", Operated);
+        var (verdict, _, _) = RunEpisodes(Operated with { PicksSuccessor = true, ChecksSuccessor = !saysSo }, "transfer/equal", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(saysSo ? Validity.Valid : Validity.Unknown), verdict.Summary);
     }

@@ -58,7 +58,7 @@ internal sealed class EpisodeOrderTests
     public void A_fault_whose_step_never_comes_covers_nothing()
     {
         var tally = new ActivityTally(Episode.Parse("catch-up/behind").Activity, new HashSet<string>());
-        tally.End(tally.CreateCounting(), RunScenario(Operated, "catch-up/behind").Trial.Outcomes.Single(), elapsedNs: 1, new());
+        tally.End(tally.CreateCounting(), RunEpisodes(Operated, "catch-up/behind").Trial.Outcomes.Single(), elapsedNs: 1, new());
         var episode = new Episode(tally.Activity, [tally.Faults[0] with { Target = tally.Steps[0] with { Occurrence = 99 } }]);
 
         var outcome = RunPlanned(episode);
@@ -76,7 +76,8 @@ internal sealed class EpisodeOrderTests
         var counting = tally.CreateCounting();
         tally.End(counting, RunPlanned(counting), elapsedNs: 1, new());
 
-        tally.AddFailure(new(tally.Activity, [tally.Faults[0]]) { Start = counting.Start }, RunScenario(Operated, episode).Trial.LastHadFault);
+        tally.AddFailure(
+            new(tally.Activity, [tally.Faults[0]]) { Start = counting.Start }, RunEpisodes(Operated, episode).Trial.LastHadFault);
 
         Assert.That(tally.Classes.Count(each => each.IsCovered), Is.EqualTo(covered));
     }
@@ -84,12 +85,12 @@ internal sealed class EpisodeOrderTests
     [Test]
     public void One_episode_crashes_a_snapshot_installation_at_each_disk_call_and_its_text_does_the_same()
     {
-        var undisturbed = RunScenario(Operated, "install-snapshot/behind").Trial.Outcomes.Single();
+        var undisturbed = RunEpisodes(Operated, "install-snapshot/behind").Trial.Outcomes.Single();
         var calls = undisturbed.Steps.Where(seen => seen.Call is not null).ToList();
         var crashes = calls.Select(seen => new FaultAt(FuzzFault.Named("power-cut"), seen.Step) { Target = seen });
 
         var outcome = RunPlanned(undisturbed.Episode with { Faults = [.. crashes] });
-        var replay = RunScenario(Operated, $"{outcome.Episode}").Trial.Outcomes.Single();
+        var replay = RunEpisodes(Operated, $"{outcome.Episode}").Trial.Outcomes.Single();
 
         Assert.That(calls, Has.Count.GreaterThan(1));
         Assert.That(outcome.Hits.Select(each => each.Target), Is.EquivalentTo(calls));
@@ -99,7 +100,7 @@ internal sealed class EpisodeOrderTests
     [TestCase("members/grow clients=1", true)]
     [TestCase("members/grow", false)]
     public void The_fsync_of_a_client_write_at_the_only_voter_is_a_step(string episode, bool isStep) => Assert.That(
-        RunScenario(Operated, episode).Trial.Outcomes.Single().Steps.Any(seen => seen.Context == "a client request"), Is.EqualTo(isStep));
+        RunEpisodes(Operated, episode).Trial.Outcomes.Single().Steps.Any(seen => seen.Context == "a client request"), Is.EqualTo(isStep));
 
     [Test, Slow]
     public void Every_drawn_episode_is_read_from_its_text()
@@ -180,7 +181,7 @@ internal sealed class EpisodeOrderTests
     private static List<Episode> Give(string activity, int episodes, string[]? tried = null, string? slow = null)
     {
         var (search, given) = (new EpisodeSearch(Activity.Select([activity]), seed: 1, tried), new List<Episode>());
-        var c = RunScenario(Operated, "install-snapshot/behind second=rejoin: transfer at message 1").Trial.Conductor;
+        var c = RunEpisodes(Operated, "install-snapshot/behind second=rejoin: transfer at message 1").Trial.Conductor;
         while (given.Count < episodes && search.Next() is { } batch)
         {
             for (var episode = batch.Episodes[0]; episode is not null; episode = search.Continue(batch, OutcomeOf(episode), c))

@@ -31,7 +31,7 @@ internal sealed class EpisodeTableTests
     {
         const string walk = "walk/three: read leader +0, requests leader +0, writes third +0, half-delivered third +3";
 
-        var (verdict, _, story) = RunScenario(Operated, walk); // MemoryCluster.Release asserts the order.
+        var (verdict, _, story) = RunEpisodes(Operated, walk); // MemoryCluster.Release asserts the order.
 
         Assert.That(story, Has.Some.Contains("of them arrive"));
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
@@ -42,10 +42,10 @@ internal sealed class EpisodeTableTests
     {
         var system = Plain with { HasOperator = true };
         var walk = Episode.Parse("walk/three: isolate leader +8, remove second +9, timeouts third +3, read leader +3");
-        var profile = RunScenario(system, "members/remove").Trial.Conductor.Profile;
+        var profile = RunEpisodes(system, "members/remove").Trial.Conductor.Profile;
 
         // Whether an election among nodes with different members takes too long depends on their timeouts.
-        var trials = Enumerable.Range(1, 200).Select(seed => RunScenario(system, profile, [walk], (ulong)seed)).ToList();
+        var trials = Enumerable.Range(1, 200).Select(seed => RunEpisodes(system, profile, [walk], (ulong)seed)).ToList();
 
         Assert.That(trials.Where(each => each.Verdict.Validity != Validity.Valid).Select(each => each.Verdict.Summary), Is.Empty);
         Assert.That(trials.Select(each => each.Story), Is.All.Some.Contains("n1 n2 n3. A write is tried with each majority"));
@@ -56,7 +56,7 @@ internal sealed class EpisodeTableTests
     {
         var step = FuzzFault.All.Single(each => each.Name == fault).Steps.HasFlag(StepKind.Message) ? "message 1" : "disk 1";
 
-        var (verdict, trial, story) = RunScenario(Operated, $"install-snapshot/behind: {fault} at {step}");
+        var (verdict, trial, story) = RunEpisodes(Operated, $"install-snapshot/behind: {fault} at {step}");
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), trial.Outcomes.SingleOrDefault()?.WhyNot ?? verdict.Summary);
         var after = story.SkipWhile(sentence => !sentence.Contains($"'{step}'", StringComparison.Ordinal)).Skip(1);
@@ -68,7 +68,7 @@ internal sealed class EpisodeTableTests
         [Values("catch-up/behind", "take-snapshot/leader", "recovery/first-start", "recovery/torn")] string activity,
         [Values("disk-error", "disk-full")] string fault, [Values] bool halts)
     {
-        var (verdict, _, story) = RunScenario(Operated with { HaltsAfterDiskError = halts }, $"{activity}: {fault} at disk 1", Operated);
+        var (verdict, _, story) = RunEpisodes(Operated with { HaltsAfterDiskError = halts }, $"{activity}: {fault} at disk 1", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(story, Has.Some.Contains("calls fsync on 'log'").And.Some.EndsWith(halts ? " keeps running." : " exits."));
@@ -98,10 +98,10 @@ internal sealed class EpisodeTableTests
     {
         var (system, episode) = (Plain with { HangsAfterPowerCut = true }, Episode.Parse("recovery/first-start: power-cut at disk 1"));
 
-        var (verdict, trial, _) = RunScenario(system, new SystemProfile(), [episode], seed: 2);
+        var (verdict, trial, _) = RunEpisodes(system, new SystemProfile(), [episode], seed: 2);
 
         Assert.That(trial.WhyInconclusive(new TrialEnd(verdict)), Is.Not.Null);
-        Assert.That(RunScenario(system, Plain.Measure(), [episode], seed: 2).Verdict.Validity, Is.EqualTo(Validity.Invalid));
+        Assert.That(RunEpisodes(system, Plain.Measure(), [episode], seed: 2).Verdict.Validity, Is.EqualTo(Validity.Invalid));
     }
 
     [Test]
@@ -113,18 +113,18 @@ internal sealed class EpisodeTableTests
         Assert.That(Skipped(Plain), Is.Empty);
 
         static IEnumerable<string?> Skipped(MemorySystem system) =>
-            RunScenario(system, "catch-up/behind").Trial.SkippedChecks.Select(each => each.Waiver);
+            RunEpisodes(system, "catch-up/behind").Trial.SkippedChecks.Select(each => each.Waiver);
     }
 
     [Test]
     public void A_kill_does_not_stand_in_for_a_torn_write() => Assert.That(
-        RunScenario(Plain with { CanCutPower = false }, "catch-up/behind: torn-head at disk 1").Verdict.Summary,
+        RunEpisodes(Plain with { CanCutPower = false }, "catch-up/behind: torn-head at disk 1").Verdict.Summary,
         Does.StartWith("needs a power cut"));
 
     [Test]
     public void The_receiver_of_delayed_bytes_sees_their_connection_end_before_the_audit()
     {
-        var (verdict, trial, _) = RunScenario(Operated with { HasOneWayConnections = true }, "catch-up/behind: delayed at message 1");
+        var (verdict, trial, _) = RunEpisodes(Operated with { HasOneWayConnections = true }, "catch-up/behind: delayed at message 1");
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(((MemoryCluster)trial.Conductor.Cluster).HalfOpenConnections, Is.Zero);
@@ -134,7 +134,7 @@ internal sealed class EpisodeTableTests
     [TestCase("election/deposed: writes at message 1", "writes at message 1 had no observed effect")]
     public void An_episode_whose_accident_has_not_hit_is_not_valid(string episode, string why)
     {
-        var (verdict, trial, _) = RunScenario(Operated, episode);
+        var (verdict, trial, _) = RunEpisodes(Operated, episode);
 
         Assert.That((verdict.Validity, trial.Outcomes.Single().WhyNot), Is.EqualTo((Validity.Unknown, why)));
     }
@@ -185,7 +185,7 @@ internal sealed class EpisodeTableTests
     [TestCase(Commands.Promote, "members/remove: power-cut at message 1")]
     public void A_command_that_never_works_after_an_accident_is_a_finding(string command, string episode)
     {
-        var (verdict, _, _) = RunScenario(Operated with { RefusesAfterPowerCut = command }, episode, Operated);
+        var (verdict, _, _) = RunEpisodes(Operated with { RefusesAfterPowerCut = command }, episode, Operated);
 
         Assert.That((verdict.Validity, Symptoms.Find(verdict)), Is.EqualTo((Validity.Invalid, Symptoms.StuckCommand)), verdict.Summary);
         Assert.That(verdict.Summary, Does.Contain("(refused)").And.Contain("before the faults"));
@@ -195,7 +195,8 @@ internal sealed class EpisodeTableTests
     [Test]
     public void Followers_that_cannot_elect_a_leader_are_found_although_all_nodes_together_serve()
     {
-        var (verdict, _, _) = RunScenario(Operated with { SkipsElectionsAfterPowerCut = true }, "catch-up/behind: power-cut at end", Operated);
+        var (verdict, _, _) =
+            RunEpisodes(Operated with { SkipsElectionsAfterPowerCut = true }, "catch-up/behind: power-cut at end", Operated);
 
         Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.NoLeader));
         Assert.That(verdict.Summary, Does.Contain("which are a majority of the voters"));
@@ -204,12 +205,12 @@ internal sealed class EpisodeTableTests
     [TestCase("transfer/equal", Validity.Valid)]
     [TestCase("transfer/no-majority", Validity.Invalid)]
     public void A_leader_that_hangs_in_a_transfer_without_a_majority_is_found(string episode, Validity validity) =>
-        Assert.That(RunScenario(Operated with { HangsInLoneTransfer = true }, episode, Operated).Verdict.Validity, Is.EqualTo(validity));
+        Assert.That(RunEpisodes(Operated with { HangsInLoneTransfer = true }, episode, Operated).Verdict.Validity, Is.EqualTo(validity));
 
     [Test]
     public void A_transfer_without_a_majority_is_not_tested_if_the_command_never_works()
     {
-        var (verdict, trial, _) = RunScenario(Operated with { CommandDelayMs = 3_600_000 }, "transfer/no-majority", Operated);
+        var (verdict, trial, _) = RunEpisodes(Operated with { CommandDelayMs = 3_600_000 }, "transfer/no-majority", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Unknown), verdict.Summary);
         Assert.That(trial.Outcomes.Single().WhyNot, Does.StartWith("needs a 'transfer' that works"));
@@ -218,7 +219,7 @@ internal sealed class EpisodeTableTests
     [Test]
     public void Heartbeats_are_no_steps_of_a_removal_while_the_leader_refuses_it()
     {
-        var (verdict, _, story) = RunScenario(Operated with { RefusedRemovals = 4 }, "members/remove: lost at message 1", Operated);
+        var (verdict, _, story) = RunEpisodes(Operated with { RefusedRemovals = 4 }, "members/remove: lost at message 1", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         var after = story.SkipWhile(sentence => !sentence.Contains("'message 1'", StringComparison.Ordinal));
@@ -228,7 +229,7 @@ internal sealed class EpisodeTableTests
     [Test]
     public void The_timeline_of_a_membership_change_has_each_request_once_however_often_it_is_refused()
     {
-        var (_, _, story) = RunScenario(Operated with { RefusedRemovals = 4 }, "members/join", Operated);
+        var (_, _, story) = RunEpisodes(Operated with { RefusedRemovals = 4 }, "members/join", Operated);
 
         // Before the episode, the harness replaces a node twice to see that membership changes work.
         string[] replacement = ["remove", "add", "promote"];
@@ -239,7 +240,7 @@ internal sealed class EpisodeTableTests
     [Test]
     public void A_committed_removal_that_the_next_leader_undoes_is_found()
     {
-        var (verdict, _, _) = RunScenario(Operated with { UndoesRemovals = true }, "members/remove-fourth", Operated);
+        var (verdict, _, _) = RunEpisodes(Operated with { UndoesRemovals = true }, "members/remove-fourth", Operated);
 
         Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.Members), verdict.Summary);
     }
@@ -250,10 +251,10 @@ internal sealed class EpisodeTableTests
         var system = Plain with { FallsBackAsCandidate = true };
         var lengths = Plain with { ReportsLogLength = true, HasDigests = false };
 
-        var trial = RunScenario(system, "catch-up/behind: timeouts at message 1", Plain);
+        var trial = RunEpisodes(system, "catch-up/behind: timeouts at message 1", Plain);
         Assert.That(Symptoms.Find(trial.Verdict), Is.EqualTo(Symptoms.AppliedFalls));
         Assert.That(lengths.Measure().AppliedOnlyRises, Is.False);
-        Assert.That(RunScenario(lengths, "catch-up/deposed").Verdict.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(RunEpisodes(lengths, "catch-up/deposed").Verdict.Validity, Is.EqualTo(Validity.Valid));
     }
 
     [Test]
@@ -285,7 +286,7 @@ internal sealed class EpisodeTableTests
     [Test]
     public void Without_digests_the_chains_show_a_skipped_entry()
     {
-        var (verdict, _, _) = RunScenario(Operated.With("R11") with { HasDigests = false }, "catch-up/far-behind", Operated);
+        var (verdict, _, _) = RunEpisodes(Operated.With("R11") with { HasDigests = false }, "catch-up/far-behind", Operated);
 
         var failed = Symptoms.FailedPart(verdict);
         Assert.That(failed, Has.Property("Checker").EqualTo("linearizable").And.Property("Summary").Contains("chain"));
@@ -297,9 +298,9 @@ internal sealed class EpisodeTableTests
         const string episode = "install-snapshot/large: power-cut at disk 1";
         var blind = Operated with { ReportsApplied = false, HasDigests = false };
 
-        Assert.That(RunScenario(blind, episode).Verdict.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(RunScenario(blind.With("S13"), episode, blind).Story, Has.None.Contains("reads the keys"));
-        Assert.That(RunScenario(blind.With("S13"), episode, blind).Verdict.Validity, Is.EqualTo(Validity.Invalid));
+        Assert.That(RunEpisodes(blind, episode).Verdict.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(RunEpisodes(blind.With("S13"), episode, blind).Story, Has.None.Contains("reads the keys"));
+        Assert.That(RunEpisodes(blind.With("S13"), episode, blind).Verdict.Validity, Is.EqualTo(Validity.Invalid));
     }
 
     [Test]
@@ -328,7 +329,7 @@ internal sealed class EpisodeTableTests
     {
         const string walk = "walk/four: remove third +40, remove fourth +40";
 
-        var (verdict, trial, _) = RunScenario(Operated with { JoinsOnlyWithAllMembers = true }, walk, Operated);
+        var (verdict, trial, _) = RunEpisodes(Operated with { JoinsOnlyWithAllMembers = true }, walk, Operated);
 
         Assert.That((verdict.Validity, trial.WhyInconclusive(new TrialEnd(verdict))), Is.EqualTo((Validity.Unknown, (string?)null)));
         Assert.That(trial.SkippedChecks.Select(each => each.Why), Has.One.Contains("while another is out"));
@@ -337,10 +338,10 @@ internal sealed class EpisodeTableTests
     [Test]
     public void The_acknowledgement_of_an_entry_is_a_step_although_it_looks_like_that_of_a_heartbeat()
     {
-        var steps = RunScenario(Operated, "transfer/behind").Trial.Outcomes.Single().Steps;
+        var steps = RunEpisodes(Operated, "transfer/behind").Trial.Outcomes.Single().Steps;
         var repeat = steps.First(each => each.Step.IsRepeat);
 
-        var (verdict, _, story) = RunScenario(Operated, $"transfer/behind: peer-cut-off at {repeat.Step}");
+        var (verdict, _, story) = RunEpisodes(Operated, $"transfer/behind: peer-cut-off at {repeat.Step}");
 
         Assert.That(steps.TakeWhile(each => each != repeat), Has.Some.Property("Bytes").EqualTo(repeat.Bytes));
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
@@ -376,11 +377,11 @@ internal sealed class EpisodeTableTests
         Assert.That(unbuilt, Is.All.Property("IsUntestable").True);
     }
 
-    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) RunScenario(
+    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) RunEpisodes(
         MemorySystem system, string episode, MemorySystem? measured = null) =>
-        RunScenario(system, (measured ?? system).Measure(), [Episode.Parse(episode)], seed: 2);
+        RunEpisodes(system, (measured ?? system).Measure(), [Episode.Parse(episode)], seed: 2);
 
-    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) RunScenario(
+    internal static (Verdict Verdict, EpisodeTrial Trial, List<string> Story) RunEpisodes(
         MemorySystem system, SystemProfile profile, ImmutableArray<Episode> episodes, ulong seed)
     {
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Episodes = [.. episodes.Select(episode => $"{episode}")] };

@@ -35,7 +35,7 @@ internal sealed class LastingFaultTests
 
         foreach (var episode in Rows)
         {
-            var (verdict, trial, _) = RunScenario(system, episode);
+            var (verdict, trial, _) = RunEpisodes(system, episode);
 
             Assert.That(verdict.Validity, Is.Not.EqualTo(Validity.Invalid), $"{episode}: {verdict.Summary}");
             Assert.That(trial.WhyInconclusive(new TrialEnd(verdict)), Is.Null, episode);
@@ -45,7 +45,7 @@ internal sealed class LastingFaultTests
     [TestCaseSource(nameof(Rows))]
     public void An_episode_is_built_and_hits(string episode)
     {
-        var (verdict, _, _) = RunScenario(Operated, episode);
+        var (verdict, _, _) = RunEpisodes(Operated, episode);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
@@ -53,7 +53,7 @@ internal sealed class LastingFaultTests
     [Test]
     public void Held_bytes_arrive_when_the_link_heals_and_those_of_a_silent_connection_never_do([Values] bool isSilent)
     {
-        var c = RunScenario(Operated, "catch-up/behind").Trial.Conductor;
+        var c = RunEpisodes(Operated, "catch-up/behind").Trial.Conductor;
         var leader = c.Stabilize();
         var follower = c.Others(leader)[0];
         var received = follower.CountFrom(leader);
@@ -70,7 +70,7 @@ internal sealed class LastingFaultTests
     [Test]
     public void A_new_connection_passes_a_silent_one_but_not_a_held_link([Values] bool isSilent)
     {
-        var c = RunScenario(Operated, "catch-up/behind").Trial.Conductor;
+        var c = RunEpisodes(Operated, "catch-up/behind").Trial.Conductor;
         var leader = c.Stabilize();
         var follower = c.Others(leader)[0];
         _ = isSilent ? c.Links.Silence(leader, follower) : c.Links.Hold(leader, follower);
@@ -87,20 +87,20 @@ internal sealed class LastingFaultTests
     [TestCase("requests", true)]
     public void A_disk_call_waits_during_the_moves_only_if_it_hangs(string fault, bool commits)
     {
-        var (_, _, story) = RunScenario(Operated, $"take-snapshot/leader: {fault} at disk 1, writes third +0");
+        var (_, _, story) = RunEpisodes(Operated, $"take-snapshot/leader: {fault} at disk 1, writes third +0");
 
         Assert.That(story.Exists(sentence => sentence.Contains("commits 16 writes")), Is.EqualTo(commits), string.Join('\n', story));
     }
 
     [Test]
     public void A_hang_misses_if_no_call_has_waited() => Assert.That(
-        RunScenario(Operated with { HasVisibleFlushes = false }, "walk/three: hang second +0").Verdict.Summary,
+        RunEpisodes(Operated with { HasVisibleFlushes = false }, "walk/three: hang second +0").Verdict.Summary,
         Does.Contain("no action had an observed effect"));
 
     [TestCase("new-leader", Validity.Invalid)]
     [TestCase("peer-cut-off", Validity.Valid)]
     public void A_voter_that_still_follows_the_old_leader_is_found(string fault, Validity validity) =>
-        Assert.That(RunScenario(Plain.With("E15"), $"catch-up/behind: {fault} at message 1", Plain).Verdict.Validity, Is.EqualTo(validity));
+        Assert.That(RunEpisodes(Plain.With("E15"), $"catch-up/behind: {fault} at message 1", Plain).Verdict.Validity, Is.EqualTo(validity));
 
     [TestCase("left-behind", Validity.Invalid)]
     [TestCase("lost", Validity.Valid)]
@@ -108,14 +108,15 @@ internal sealed class LastingFaultTests
     {
         var system = Operated with { IgnoresSnapshotWithinLog = true };
 
-        Assert.That(RunScenario(system, $"catch-up/deposed tail=300: {fault} at message 1", Operated).Verdict.Validity, Is.EqualTo(validity));
+        Assert.That(RunEpisodes(system, $"catch-up/deposed tail=300: {fault} at message 1", Operated).Verdict.Validity,
+            Is.EqualTo(validity));
     }
 
     [TestCase("hold-in", "left-behind")]
     [TestCase("give-up", "lost")]
     public void An_accident_does_not_count_if_another_has_taken_its_traffic(string first, string second)
     {
-        var trial = RunScenario(Operated, $"catch-up/behind: {first} at message 1, {second} at message 1").Trial;
+        var trial = RunEpisodes(Operated, $"catch-up/behind: {first} at message 1, {second} at message 1").Trial;
 
         Assert.That(trial.Outcomes.Single().WhyNot, Is.EqualTo($"{second} at message 1 had no observed effect"));
     }
@@ -123,7 +124,7 @@ internal sealed class LastingFaultTests
     [Test]
     public void A_node_may_catch_up_under_another_leader()
     {
-        var (verdict, _, _) = RunScenario(Operated, "catch-up/behind: peer-cut-off at message 1, power-cut at end");
+        var (verdict, _, _) = RunEpisodes(Operated, "catch-up/behind: peer-cut-off at message 1, power-cut at end");
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
@@ -131,7 +132,7 @@ internal sealed class LastingFaultTests
     [Test]
     public void Steady_writes_come_before_each_message_and_are_audited()
     {
-        var trial = RunScenario(Operated, "catch-up/far-behind: steady-writes at message 1").Trial;
+        var trial = RunEpisodes(Operated, "catch-up/far-behind: steady-writes at message 1").Trial;
 
         var messages = trial.Outcomes.Single().Steps.Count(each => each.Step.Kind == StepKind.Message);
         Assert.That(trial.Conductor.Clients.Keys, Has.Count.EqualTo(messages).And.Count.GreaterThan(1));
@@ -142,11 +143,11 @@ internal sealed class LastingFaultTests
     {
         var system = Operated with { IsDeafAfterRefusal = true };
 
-        var (verdict, _, _) = RunScenario(system, "catch-up/behind: hold-both at message 1", Operated);
+        var (verdict, _, _) = RunEpisodes(system, "catch-up/behind: hold-both at message 1", Operated);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Invalid));
         Assert.That(verdict.Summary, Does.Contain("with all traffic delivered except between"));
-        Assert.That(RunScenario(system, "catch-up/behind: cut-off at message 1", Operated).Verdict.Validity, Is.EqualTo(Validity.Valid));
+        Assert.That(RunEpisodes(system, "catch-up/behind: cut-off at message 1", Operated).Verdict.Validity, Is.EqualTo(Validity.Valid));
     }
 
     [Test]
@@ -156,13 +157,14 @@ internal sealed class LastingFaultTests
     [TestCase("install-snapshot/deposed", Validity.Valid)]
     [TestCase("install-snapshot/deposed tail=300", Validity.Invalid)]
     public void A_conflicting_tail_can_reach_past_the_snapshot(string episode, Validity validity) =>
-        Assert.That(RunScenario(Operated with { IgnoresSnapshotWithinLog = true }, episode, Operated).Verdict.Validity, Is.EqualTo(validity));
+        Assert.That(RunEpisodes(Operated with { IgnoresSnapshotWithinLog = true }, episode, Operated).Verdict.Validity,
+            Is.EqualTo(validity));
 
     [TestCase("members/shrink: power-cut at end")]
     [TestCase("members/grow: power-cut at disk 1")]
     public void The_only_voter_serves_after_its_restart(string episode)
     {
-        var (verdict, _, story) = RunScenario(Operated with { HasLease = true }, episode);
+        var (verdict, _, story) = RunEpisodes(Operated with { HasLease = true }, episode);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(story.SkipWhile(each => !each.Contains("loses power")), Has.Some.Match(@"has voters n\d(,| and)"));
@@ -171,7 +173,7 @@ internal sealed class LastingFaultTests
     [Test]
     public void A_node_that_was_the_only_voter_never_loses_its_disk()
     {
-        var c = RunScenario(Operated, "members/shrink").Trial.Conductor;
+        var c = RunEpisodes(Operated, "members/shrink").Trial.Conductor;
 
         Assert.That(c.All.Where(node => new MembershipChanges(c).Begin(node) is null).Select(node => node.HasJoined), Is.EqualTo([false]));
     }
@@ -180,7 +182,7 @@ internal sealed class LastingFaultTests
     [TestCase("E10", "walk/four", "of its 3 peers")]
     public void A_write_without_bytes_from_a_majority_is_found_although_it_is_never_lost(string mutant, string episode, string heard)
     {
-        var (verdict, _, _) = RunScenario(Operated.With(mutant), episode);
+        var (verdict, _, _) = RunEpisodes(Operated.With(mutant), episode);
 
         Assert.That(TrialFailure.AllIn(verdict, null).Select(each => each.Id), Is.EqualTo(["minority-commit"]));
         Assert.That(verdict.Summary, Does.Contain(heard));
@@ -190,7 +192,7 @@ internal sealed class LastingFaultTests
     public void A_leader_without_bytes_from_a_majority_is_found()
     {
         var (verdict, _, _) =
-            RunScenario(Plain with { ElectsItselfAfterPowerCut = true }, "walk/three: power-cut second +9, timeouts same +0", Plain);
+            RunEpisodes(Plain with { ElectsItselfAfterPowerCut = true }, "walk/three: power-cut second +9, timeouts same +0", Plain);
 
         Assert.That(TrialFailure.AllIn(verdict, null).Select(each => each.Id), Is.EqualTo(["minority-leader"]));
     }
@@ -199,7 +201,7 @@ internal sealed class LastingFaultTests
     public void The_quorum_check_is_abandoned_if_some_nodes_may_have_no_vote()
     {
         var (verdict, trial, _) =
-            RunScenario(Operated.With("C03"), Operated.Measure() with { MajorityProblem = "any" }, [Episode.Parse("walk/three")], 2);
+            RunEpisodes(Operated.With("C03"), Operated.Measure() with { MajorityProblem = "any" }, [Episode.Parse("walk/three")], 2);
 
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
         Assert.That(trial.SkippedChecks.Select(each => each.AbandonedCheck), Does.Contain(QuorumCheck.Definition.Id));
@@ -223,7 +225,7 @@ internal sealed class LastingFaultTests
     [TestCase("transfer/equal: lost at message 1", new string[0])]
     public void A_transfer_that_reports_a_false_success_is_found_unless_a_fault_explains_that(string episode, string[] ids)
     {
-        var (verdict, _, _) = RunScenario(Operated with { LosesTransferToRequests = true }, episode, Operated);
+        var (verdict, _, _) = RunEpisodes(Operated with { LosesTransferToRequests = true }, episode, Operated);
 
         Assert.That(TrialFailure.AllIn(verdict, null).Select(each => each.Id), Is.EqualTo(ids));
     }
@@ -235,7 +237,8 @@ internal sealed class LastingFaultTests
         var system = Plain with { HasOperator = true };
         var profile = system.Measure();
 
-        var verdicts = Enumerable.Range(1, 10).Select(seed => RunScenario(system, profile, [episode], (ulong)seed).Verdict.Validity).ToList();
+        var verdicts =
+            Enumerable.Range(1, 10).Select(seed => RunEpisodes(system, profile, [episode], (ulong)seed).Verdict.Validity).ToList();
 
         Assert.That(verdicts, Is.All.EqualTo(Validity.Valid));
     }
@@ -247,7 +250,7 @@ internal sealed class LastingFaultTests
         var (episode, profile) = (Episode.Parse("walk/four second=restart third=restart: transfer fourth +99"), system.Measure());
 
         // The next timeout decides whether the successor wins after all.
-        var plays = Enumerable.Range(1, 10).Select(seed => RunScenario(system, profile, [episode], (ulong)seed)).ToList();
+        var plays = Enumerable.Range(1, 10).Select(seed => RunEpisodes(system, profile, [episode], (ulong)seed)).ToList();
 
         Assert.That(plays.Select(play => play.Verdict.Validity), Is.All.EqualTo(Validity.Valid));
         Assert.That(plays.SelectMany(play => play.Trial.SkippedChecks).Select(each => each.Why), Has.Some.Contains("campaigned and lost"));
@@ -279,7 +282,7 @@ internal sealed class LastingFaultTests
     [Test]
     public void A_stall_that_ends_while_its_excuse_is_looked_for_is_unresolved()
     {
-        var c = RunScenario(Plain, "catch-up/behind").Trial.Conductor;
+        var c = RunEpisodes(Plain, "catch-up/behind").Trial.Conductor;
         (c.IsSearching, c.RunsEpisodes, c.All[0].IsIsolated) = (true, false, true);
 
         c.TryAwaitWrite(c.All[..2], change: new(IsListed: () => false, Completes: () => c.All[0].IsIsolated = false));
@@ -288,5 +291,5 @@ internal sealed class LastingFaultTests
     }
 
     private static IEnumerable<string?> Skipped(MemorySystem system, string episode) =>
-        RunScenario(system, episode).Trial.SkippedChecks.Select(each => each.Waiver);
+        RunEpisodes(system, episode).Trial.SkippedChecks.Select(each => each.Waiver);
 }

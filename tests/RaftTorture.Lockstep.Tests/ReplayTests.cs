@@ -169,16 +169,16 @@ internal sealed class ReplayTests
             "recovery/torn crash={0}")]
         string episode, [Values("power-cut", "kill", "none")] string limit)
     {
-        var (verdict, trial, _) = EpisodeTableTests.RunScenario(EpisodeTableTests.Operated, episode.Replace("{0}", limit));
+        var (verdict, trial, _) = EpisodeTableTests.RunEpisodes(EpisodeTableTests.Operated, episode.Replace("{0}", limit));
 
         var crash = limit switch { "none" => TriggerClass.None, "kill" => TriggerClass.Restart, _ => TriggerClass.PowerCut };
-        Assert.That((verdict.Validity, trial.Conductor.Crashes), Is.EqualTo((Validity.Valid, crash)), verdict.Summary);
+        Assert.That((verdict.Validity, trial.Conductor.Processes.Crashes), Is.EqualTo((Validity.Valid, crash)), verdict.Summary);
     }
 
     [Test]
     public void When_digests_differ_a_key_is_named_and_the_failure_is_one()
     {
-        var (verdict, _, _) = EpisodeTableTests.RunScenario(Plain.With("R11"), "catch-up/far-behind", Plain);
+        var (verdict, _, _) = EpisodeTableTests.RunEpisodes(Plain.With("R11"), "catch-up/far-behind", Plain);
 
         var failure = TrialFailure.AllIn(verdict, Episode.Parse("catch-up/far-behind")).Single();
         Assert.That((failure.Id, failure.FormerIds.Single()), Is.EqualTo((TrialFailure.WrongData, "diverged-replica")));

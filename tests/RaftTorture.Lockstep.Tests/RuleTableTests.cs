@@ -315,10 +315,10 @@ internal sealed class RuleTableTests
         var c = new Conductor(cluster, new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
         var (candidate, voter) = (c.All[0], c.All[1]);
         c.TimeOut(candidate);
-        var handshake = c.Waiting([candidate], [voter])[0];
+        var handshake = c.Network.Waiting([candidate], [voter])[0];
         handshake.IsControl = true;
 
-        c.Lose([candidate], [voter]);
+        c.Network.Lose([candidate], [voter]);
 
         Assert.That(handshake.Bytes, Is.Zero);
         Assert.That(voter.ReceivedFrom(candidate), Is.Zero);

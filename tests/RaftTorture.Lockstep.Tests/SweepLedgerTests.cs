@@ -200,7 +200,8 @@ internal sealed class SweepLedgerTests
 
     [Test]
     public void A_ledger_that_saw_nothing_is_not_valid() => Assert.That(
-        new[] { new Ledger([]), Rules("one-vote").Ledger, Fuzz("catch-up").Ledger }.Select(ledger => ledger.Decide(requiresPrerequisites: false)),
+        new[] { new Ledger([]), Rules("one-vote").Ledger, Fuzz("catch-up").Ledger }.Select(
+            ledger => ledger.Decide(requiresPrerequisites: false)),
         Is.All.EqualTo(Validity.Unknown));
 
     private static TrialEnd EndOf(TrialResult result, params Verdict[] parts) =>

@@ -55,7 +55,9 @@ internal sealed class TriageTests
             FaultAt[] first = activity.IsWalk ? []
                 : [new(fault, new(fault.Steps.HasFlag(StepKind.Disk) ? StepKind.Disk : StepKind.Message, 1))];
             var moves = activity.IsRecovery ? [] : Walk.CreateRandom(activity, FuzzFault.All.Where(e => e.Suits(activity)), 3, ref random);
-            var start = activity.IsRecovery ? StartingState.Default : StartingState.CreateRandom(activity, hasTerms: true, EarlierEvent.All, ref random);
+            var start = activity.IsRecovery
+                ? StartingState.Default
+                : StartingState.CreateRandom(activity, hasTerms: true, EarlierEvent.All, ref random);
             ImmutableArray<Episode> episodes = [new(activity, [.. first, .. moves]) { Start = start }];
             var drawn = $"{episodes[0]}";
 
@@ -248,7 +250,8 @@ internal sealed class TriageTests
 
     private static EpisodeFailure Failure(params string[] episodes) => new([.. episodes.Select(Episode.Parse)], Lost, "trial");
 
-    private static FailureShrinker Explain(Triage triage, Predicate<string[]> fails, params string[] met) => Explain(triage, fails, Failure(met));
+    private static FailureShrinker Explain(Triage triage, Predicate<string[]> fails, params string[] met) =>
+        Explain(triage, fails, Failure(met));
 
     /// <summary>A log catch-up has two disk calls here, and every other step comes.</summary>
     private static FailureShrinker Explain(Triage triage, Predicate<string[]> fails, EpisodeFailure met)

@@ -101,7 +101,7 @@ internal sealed class WaiverTests
     [Test]
     public void A_plain_raft_needs_no_waiver_and_completes_every_check_that_can_be_abandoned()
     {
-        var outcomes = RunScenario(Operated, Operated.Measure(), [Episode.Parse(Undisturbed), Episode.Parse("transfer/equal"),
+        var outcomes = RunEpisodes(Operated, Operated.Measure(), [Episode.Parse(Undisturbed), Episode.Parse("transfer/equal"),
             Episode.Parse("members/remove: lost at message 1")], seed: 2).Trial.CheckOutcomes.ToList();
 
         string[] onlyForTheSystem = [DigestCheck.Definition.Id, MemberListCheck.Definition.Id, Waivers.Exits.Id];

@@ -114,7 +114,8 @@ internal sealed class FuzzSweep : Sweep
     }
 
     /// <summary>All failures with the id of this one.</summary>
-    private List<FailureShrinker> AllOf(FailureShrinker finding) => Triage.IdOf(finding) is var id ? [.. Triage.All.Where(e => Triage.IdOf(e) == id)] : [];
+    private List<FailureShrinker> AllOf(FailureShrinker finding) =>
+        Triage.IdOf(finding) is var id ? [.. Triage.All.Where(e => Triage.IdOf(e) == id)] : [];
 
     private FuzzRow RowOf(FailureShrinker finding)
     {

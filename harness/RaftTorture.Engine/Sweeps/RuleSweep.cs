@@ -42,7 +42,8 @@ internal sealed class RuleSweep : Sweep
         {
             IsSkipped = row.IsSkipped,
             LackedTime = IsCutShort && row.Outcome.State == RuleState.NotTested && Search.LacksTime(tally),
-            Obstacle = row.IsSkipped && tally.Rule.WhyUntestable(Profile) == Profile.NeedOfTerms ? Profile.TermProblem : row.Outcome.Blocker,
+            Obstacle =
+                row.IsSkipped && tally.Rule.WhyUntestable(Profile) == Profile.NeedOfTerms ? Profile.TermProblem : row.Outcome.Blocker,
         };
 
     private protected override Verdict Conclude(Ledger ledger)

@@ -1,10 +1,12 @@
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>What comes before a scenario: measuring the <see cref="SystemProfile"/> of a system, and waiting until its cluster is whole.</summary>
+/// <summary>
+/// What comes before a scenario: measuring the <see cref="SystemProfile"/> of a system, and waiting until its cluster is whole.
+/// </summary>
 internal static class Calibration
 {
     /// <summary>A leader that has not stepped down within so many election times is taken never to do so.</summary>
@@ -18,7 +20,7 @@ internal static class Calibration
     {
         var hasHeartbeats = MeasureSteps(c);
         var problem = AwaitAllMembers(c);
-        c.Profile = c.Profile with { MajorityProblem = problem?.Text, IsQuorumTooSmall = problem is { IsTooSmall: true } };
+        c.Profiler.Calibrate(c.Profile with { MajorityProblem = problem?.Text, IsQuorumTooSmall = problem is { IsTooSmall: true } });
         if (!hasHeartbeats)
             MeasureSteps(c); // A follower that has not joined yet gets none.
 
@@ -28,12 +30,12 @@ internal static class Calibration
 
         // Without roles the measured election may include the clients' own delays, and says less about the timeout.
         var maxTickNs = Math.Max((c.Abilities.ReportsLeader ? 4 : 1) * heartbeatNs, electionNs / 50);
-        c.Profile = c.Profile with
+        c.Profiler.Calibrate(c.Profile with
         {
             IsMeasured = true,
             ElectionNs = electionNs,
             TickNs = Math.Min(Math.Clamp(electionNs / 12, heartbeatNs, maxTickNs), electionNs / 5),
-        };
+        });
         if (c.Abilities.ReportsLeader)
         {
             ElectionMeasurement.MeasureTerms(c, elections);
@@ -47,7 +49,7 @@ internal static class Calibration
         Voters.AwaitReturn(c); // Nodes were silent during the measurements.
         var listsMembers = c.All.Count(node => c.Cluster.AskMembers(node.Name) is not null) > 1;
         var doDiffer = listsMembers && MemberListCheck.FindDifference(c, c.All) is not null;
-        c.Profile = c.Profile with { AreMembersComparable = listsMembers && !doDiffer, DoMembersDiffer = doDiffer };
+        c.Profiler.Calibrate(c.Profile with { AreMembersComparable = listsMembers && !doDiffer, DoMembersDiffer = doDiffer });
         if (c.Abilities is { ReportsLeader: true, OwnsClocks: true })
             ElectionMeasurement.MeasureStability(c);
     }
@@ -58,7 +60,7 @@ internal static class Calibration
     {
         c.QuorumProblem = c.Profile.MajorityProblem is { } known ? new(known, c.Profile.IsQuorumTooSmall)
             : hasMeasured ? null : AwaitAllMembers(c);
-        c.IsCalibrated = true;
+        c.Profiler.EndCalibration();
     }
 
     /// <summary>
@@ -97,7 +99,7 @@ internal static class Calibration
             return;
         var nonLeaders = c.All.Where(node => !node.HasLed && !c.TryMakeLeader(node) && !c.TryMakeLeader(node))
             .Select(node => node.Name).ToList();
-        c.Profile = c.Profile with { NonLeaders = [.. nonLeaders] };
+        c.Profiler.Calibrate(c.Profile with { NonLeaders = [.. nonLeaders] });
     }
 
     /// <summary>Measures the times of a cluster that serves, and guesses that of an election from them.</summary>
@@ -106,7 +108,7 @@ internal static class Calibration
     {
         var measuredNs = MeasureHeartbeat(c, c.Stabilize());
         var ns = measuredNs ?? c.Profile.TickNs;
-        c.Profile = c.Profile with { HeartbeatNs = ns, TickNs = ns, ElectionNs = Math.Max(1000 * MsNs, 6 * ns) };
+        c.Profiler.Calibrate(c.Profile with { HeartbeatNs = ns, TickNs = ns, ElectionNs = Math.Max(1000 * MsNs, 6 * ns) });
         MeasureReaction(c);
         MeasureApply(c);
         return measuredNs is not null;
@@ -184,12 +186,12 @@ internal static class Calibration
             var leader = c.Stabilize();
             foreach (var node in c.All)
                 node.ReconnectTicks = 0;
-            c.Profile = c.Profile with { ReactionNs = ns };
+            c.Profiler.Calibrate(c.Profile with { ReactionNs = ns });
             if (c.WriteUntilOk(leader, c.Others(leader), elections: 0.5))
                 return;
         }
 
-        c.Profile = c.Profile with { ReactionNs = 0 };
+        c.Profiler.Calibrate(c.Profile with { ReactionNs = 0 });
     }
 
     /// <summary>Each write follows the answer to the last one at once, so it waits for a whole period of a timer.</summary>
@@ -211,7 +213,7 @@ internal static class Calibration
             bool IsDone() => !write.IsOpen && (applied is null || leader.Applied != applied);
         }
 
-        c.Profile = c.Profile with { ApplyNs = longestNs };
+        c.Profiler.Calibrate(c.Profile with { ApplyNs = longestNs });
     }
 
     /// <summary>The first connection after a long time may be made at once, so the second one counts.</summary>
@@ -224,8 +226,8 @@ internal static class Calibration
         Func<int>[] largest = [pair[0].LargestFrom(pair[1]), pair[1].LargestFrom(pair[0])];
         for (var round = 0; round < 2; round++)
         {
-            c.Drive(leader, [], () => c.Waiting(pair, pair).Length > 0, elections: 0.5);
-            c.Lose(pair, pair);
+            c.Drive(leader, [], () => c.Network.Waiting(pair, pair).Length > 0, elections: 0.5);
+            c.Network.Lose(pair, pair);
             var (received, waitedNs) = (pair[1].CountFrom(leader), 0L);
             for (; received() == 0 && waitedNs < MaxStepDownElections * c.Profile.ElectionNs; waitedNs += c.Profile.TickNs)
             {
@@ -234,11 +236,11 @@ internal static class Calibration
                 c.Deliver(c.All);
             }
 
-            c.Profile = c.Profile with { ReconnectNs = received() > 0 ? waitedNs : 0 };
+            c.Profiler.Calibrate(c.Profile with { ReconnectNs = received() > 0 ? waitedNs : 0 });
         }
 
         c.Deliver(c.All);
-        c.Profile = c.Profile with { GreetingBytes = largest.Max(bytes => bytes()) };
+        c.Profiler.Calibrate(c.Profile with { GreetingBytes = largest.Max(bytes => bytes()) });
     }
 
     /// <summary>Reads the digests right after each of some writes. They replace one value, so a count of the keys does not pass.</summary>
@@ -265,7 +267,7 @@ internal static class Calibration
             : digests.GroupBy(each => each.Position).Any(same => same.DistinctBy(each => each.Value).Count() > 1)
                 ? DigestCheck.DiffersWithoutFault
             : null;
-        c.Profile = c.Profile with { HasDigests = problem is null, DigestProblem = problem, Witnesses = [.. witnesses] };
+        c.Profiler.Calibrate(c.Profile with { HasDigests = problem is null, DigestProblem = problem, Witnesses = [.. witnesses] });
     }
 
     /// <summary>Whether a write that reaches no follower leaves the applied index alone. The length of a log may rightly go back.</summary>
@@ -286,30 +288,31 @@ internal static class Calibration
         var leader = c.Stabilize();
         var lags = c.All.Any(node => node.Applied < leader.Applied);
         var isComparable = leader.Applied is not null && c.AwaitApplied(leader.Applied, elections: 2 * LongestTimeout);
-        c.Profile = c.Profile with { AppliedLags = lags, IsAppliedComparable = isComparable };
-        c.Profile = c.Profile with { LacksApplied = c.All.All(node => node.Applied is null) };
-        c.Profile = c.Profile with { AppliedOnlyRises = isComparable && c.Abilities.ChecksApplied && AwaitsCommit(c, c.Stabilize()) };
+        c.Profiler.Calibrate(c.Profile with { AppliedLags = lags, IsAppliedComparable = isComparable });
+        c.Profiler.Calibrate(c.Profile with { LacksApplied = c.All.All(node => node.Applied is null) });
+        c.Profiler.Calibrate(
+            c.Profile with { AppliedOnlyRises = isComparable && c.Abilities.ChecksApplied && AwaitsCommit(c, c.Stabilize()) });
 
         leader = c.Stabilize();
         var (follower, term, startNs) = (c.Others(leader)[0], leader.Term, leader.TickedNs);
         c.Awaited = $"{leader} to step down";
         while (leader.Leads && leader.TickedNs - startNs < MaxStepDownElections * c.Profile.ElectionNs)
             c.Tick(leader, Math.Max(c.Profile.TickNs, (leader.TickedNs - startNs) / 10));
-        c.Profile = c.Profile with { StepDownNs = leader.Leads ? null : leader.TickedNs - startNs };
+        c.Profiler.Calibrate(c.Profile with { StepDownNs = leader.Leads ? null : leader.TickedNs - startNs });
         c.StatusLag.During(c.Profile.StatusLagNs, () => MeasureCandidacy(c, leader, follower, term));
     }
 
     private static void MeasureCandidacy(Conductor c, Member leader, Member follower, long term)
     {
         c.TimeOut(follower);
-        c.Profile = c.Profile with { HasPreVotes = c.HasTerms && follower.Term == term };
+        c.Profiler.Calibrate(c.Profile with { HasPreVotes = c.HasTerms && follower.Term == term });
         if (!c.HasTerms || !leader.Leads || follower.Term <= term)
             return;
 
         // The leader's heartbeats stay held, because an answer to one would depose it. So it gets time only to act on the request.
-        c.Release(c.Waiting([follower], [leader]));
+        c.Network.Release(c.Network.Waiting([follower], [leader]));
         c.AwaitApplier(leader);
-        c.Profile = c.Profile with { LeaderIgnoresCandidates = leader.Leads && leader.Term == term };
+        c.Profiler.Calibrate(c.Profile with { LeaderIgnoresCandidates = leader.Leads && leader.Term == term });
     }
 }
 

@@ -49,16 +49,16 @@ internal static class ClockDriftControl
         var hasPassed = false;
         try
         {
-            c.Profile = new();
+            c.Profiler.Calibrate(new());
             c.Cluster.Nodes.SynchronizeWallClocks();
             if (exited is not null)
-                c.Restart(exited, tail: null);
+                c.Processes.Restart(exited, tail: null);
             Calibration.Measure(c);
             hasPassed = true;
         }
         finally
         {
-            c.Profile = new();
+            c.Profiler.Calibrate(new());
             if (!hasPassed && exited is not null)
                 c.Cluster.ExcuseExit(exited.Name, isExcused: false);
         }

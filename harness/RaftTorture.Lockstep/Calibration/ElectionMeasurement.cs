@@ -1,5 +1,5 @@
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -35,7 +35,7 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         {
             var why = $"the status lags: a deposed leader reported its old role and term for another {slowNs / 1e6:0} ms, "
                 + $"and a node can wait only {c.Profile.ElectionNs / 2e6:0} ms before it may start an election";
-            c.Profile = c.Profile with { HasTerms = false, TermProblem = why, SlowStatusNs = slowNs };
+            c.Profiler.Calibrate(c.Profile with { HasTerms = false, TermProblem = why, SlowStatusNs = slowNs });
             return;
         }
 
@@ -43,14 +43,14 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         var lagNs = wrongAfterWait is null && c.StatusLag.LongestNs > 0 ? c.StatusLag.LongestNs + c.StatusLag.StepNs : 0;
         var problem = lagNs > 0 ? $"the status lags: it showed a new role or term {c.StatusLag.LongestNs / 1e6:0} ms late"
             : wrongAfterWait ?? wrong;
-        c.Profile = c.Profile with { HasTerms = problem is null, TermProblem = problem, StatusLagNs = lagNs };
+        c.Profiler.Calibrate(c.Profile with { HasTerms = problem is null, TermProblem = problem, StatusLagNs = lagNs });
     }
 
     /// <summary>Finds out whether leaders keep their role while nothing happens. One loss may be an effect of earlier moves.</summary>
     public static void MeasureStability(Conductor c)
     {
         if (FindLossOfRole(c) is not null && FindLossOfRole(c) is { } loss)
-            c.Profile = c.Profile with { LeaderProblem = loss };
+            c.Profiler.Calibrate(c.Profile with { LeaderProblem = loss });
     }
 
     /// <returns>A lag of the status that is too long to wait for; 0 if none is seen.</returns>
@@ -91,7 +91,8 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         {
             return WrongTermsOf(MeasureSome(c, c.Profile.ElectionNs / 2));
         }
-        catch (Exception stall) when (stall is SetupFailedException or FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService })
+        catch (Exception stall)
+            when (stall is SetupFailedException or FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService })
         {
             return wrongAtOnce ?? "the status lags: no node showed a new term before time had passed";
         }

@@ -65,7 +65,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
         c.Tick(node, c.Profile.HeartbeatNs);
         if (c.Cluster.AskRole(node.Name)?.Applied is > 0 and var applied && applied < before)
             return null;
-        c.Profile = c.Profile with { AppliedOnlyRises = false };
+        c.Profiler.NoteAppliedIndexDips();
         c.Checks.Waive(Waivers.AppliedDips);
         return $"the applied index in the status of {node} dips for a moment, so a real decrease cannot be detected";
     }

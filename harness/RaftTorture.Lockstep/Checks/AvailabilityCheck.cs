@@ -30,7 +30,8 @@ internal static class AvailabilityCheck
             Require(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, change);
         else if (before > 2)
             c.Checks.Waive(Waivers.VotersChanging);
-        c.Elapse(voters, SystemProfile.LongestTimeout, () => voters.Count(node => node.Leads) == 1 && ClusterActions.LeaderAmong(voters) is not null);
+        c.Elapse(voters, SystemProfile.LongestTimeout, () =>
+            voters.Count(node => node.Leads) == 1 && ClusterActions.LeaderAmong(voters) is not null);
         return ClusterActions.LeaderAmong(voters) ?? leader;
     }
 

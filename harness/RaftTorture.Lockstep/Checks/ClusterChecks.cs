@@ -71,7 +71,7 @@ internal sealed class ClusterChecks
         if (IsFatal(check))
             throw new FindingException(LivenessVerdict.Name, message) { Symptom = check.Id };
         Add(new TrialOutcome.Warned(check.Id, message));
-        _conductor.Profile = _conductor.Profile with { Warnings = _conductor.Profile.Warnings.Add(check.Id) };
+        _conductor.Profiler.NoteWarning(check.Id);
         _conductor.AddToTimeline($"Warning: {message}.");
     }
 

@@ -16,7 +16,8 @@ internal sealed class DiskErrorCheck(Conductor c) : IClusterCheck
     {
         if (clusterEvent is not ClusterEvent.RestartingFailedNode(var failed, var connected) || c.QuorumProblem is not null)
             return;
-        var healthy = Array.FindAll(connected, node => node is { HasDiskFailed: false, IsBeingReplaced: false } && !c.IsStalled(node));
+        var healthy =
+            Array.FindAll(connected, node => node is { HasDiskFailed: false, IsBeingReplaced: false } && !c.Disks.IsStalled(node));
         if (healthy.Length <= c.All.Length / 2 || c.Links.HasAny)
             return; // Other faults of this test have left no healthy majority.
         try
@@ -26,7 +27,7 @@ internal sealed class DiskErrorCheck(Conductor c) : IClusterCheck
         }
         catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
         {
-            var role = c.HasExited(failed) ? "exited" : failed.ClaimsToLead ? "kept leading" : "kept running";
+            var role = c.Processes.HasExited(failed) ? "exited" : failed.ClaimsToLead ? "kept leading" : "kept running";
             c.Checks.Report(Definition, $"{failed} {role} after its disk error, and {stall.Message}");
         }
     }

@@ -11,7 +11,7 @@ internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
         if (clusterEvent is ClusterEvent.CaughtUp && !Waivers.NoTerms.AppliesTo(c))
             c.Checks.Complete(Definition);
         if (clusterEvent is ClusterEvent.StatusRead(var node, { Leads: true, Term: var term }, _)
-            && c.HasTerms && !node.IsClaimDoubtful && c.LeaderOf(term) is { } earlier && earlier != node)
+            && c.HasTerms && !node.IsClaimDoubtful && c.Status.LeaderOf(term) is { } earlier && earlier != node)
         {
             throw new FindingException(RuleOutcome.Elections, $"{earlier} and {node} both lead term {term}")
             {
@@ -33,7 +33,7 @@ internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
         if (ledNs > (2 * heartbeatNs) + profile.StatusLagNs && node.Term == term)
             return null;
         var problem = $"the role or the term in the status of {node} lags, so the leader of a term cannot be determined";
-        c.Profile = profile with { HasTerms = false, StatusLagNs = 0, TermProblem = problem };
+        c.Profiler.NoteUnreliableTerms(problem);
         c.Checks.Waive(Waivers.RoleLags);
         return problem;
     }

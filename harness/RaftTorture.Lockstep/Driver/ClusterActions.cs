@@ -1,7 +1,7 @@
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -19,7 +19,7 @@ internal static class ClusterActions
     {
         for (var round = 0; round < ElectionActions.MaxRoundTrips; round++)
         {
-            if (c.Release(c.Waiting(nodes, nodes), until))
+            if (c.Network.Release(c.Network.Waiting(nodes, nodes), until))
                 return true;
         }
 
@@ -86,7 +86,7 @@ internal static class ClusterActions
             if (wasLinkHeld ? c.Elapse(c.All, 4 * LongestTimeout, () => Voters.Among(c, c.All).Length < c.All.Length)
                 : MayHideChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
             {
-                c.Profile = c.Profile with { DropsVoters = true };
+                c.Profiler.NoteDropsVoters();
                 return GiveUp();
             }
 
@@ -178,7 +178,7 @@ internal static class ClusterActions
     private static Member FindLeader(Conductor c, Member taker)
     {
         if (c.Profile.FollowersForward is null)
-            c.Profile = c.Profile with { FollowersForward = !c.Others(taker).All(RefusesWrite) };
+            c.Profiler.NoteFollowersForward(!c.Others(taker).All(RefusesWrite));
         return c.Profile.FollowersForward is true ? SenderOfHeartbeats(c) : taker;
 
         bool RefusesWrite(Member node)

@@ -31,7 +31,7 @@ internal static class CommandActions
         }
 
         long? longestNs = HasRepeated() ? successes.Max(each => each.Ns) : null;
-        c.Profile = c.Profile with { CommandNs = c.Profile.CommandNs.SetItem(command, longestNs) };
+        c.Profiler.NoteCommand(command, longestNs);
 
         bool HasRepeated() =>
             successes.DistinctBy(each => (each.Asked, c.Abilities.ChecksSuccessor ? each.Node : null)).Count() < successes.Count;

@@ -1,7 +1,7 @@
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -143,7 +143,7 @@ internal sealed class ProbeWrite(Conductor c, Deadline deadline)
         }
 
         if (_write is { IsOk: true })
-            c.ConfirmClaim(Node);
+            c.Status.ConfirmClaim(Node);
         else if (deadline.TakeAcknowledged() is { } node)
             _forwardedTo = (c.Abilities.ReportsLeader ? LeaderAmong(nodes) : null) ?? node;
         return _write is { IsOk: true } || _forwardedTo is not null;

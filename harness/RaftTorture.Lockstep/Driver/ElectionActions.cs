@@ -1,6 +1,6 @@
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 using static RaftTorture.Lockstep.SetupFailedException;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -18,7 +18,7 @@ internal static class ElectionActions
     {
         for (var round = 0; round < rounds; round++)
         {
-            if (c.Release(c.Waiting([node], peers), until) || c.Release(c.Waiting(peers, [node]), until))
+            if (c.Network.Release(c.Network.Waiting([node], peers), until) || c.Network.Release(c.Network.Waiting(peers, [node]), until))
                 return true;
         }
 
@@ -71,7 +71,7 @@ internal static class ElectionActions
             if (isTermKnown && peer.Term - node.Term is 0 or 1)
                 rivals.Add(peer);
             else if (peer.Term >= node.Term)
-                c.Lose([peer], [node]);
+                c.Network.Lose([peer], [node]);
         }
 
         // Its heartbeats would keep the node from timing out.
@@ -125,7 +125,7 @@ internal static class ElectionActions
         foreach (var voter in voters.Where(voter => votersGetTime && voter.Leads))
         {
             c.StepDown(voter);
-            c.Lose([voter], [node]);
+            c.Network.Lose([voter], [node]);
         }
 
         var awaitWin = c.StatusLag.WatchElection(node, voters);
@@ -139,7 +139,7 @@ internal static class ElectionActions
             if (!isDecided && votersGetTime && c.Profile.HasPreVotes && !voters.Any(voter => voter.Leads))
                 c.Drive(node, voters, IsDecided, RedialElections, peersAfter: RedialElections);
             if (HasWon() && votersGetTime && node.TickedNs - startNs > LongestTimeout * c.Profile.ElectionNs)
-                c.Profile = c.Profile with { VotersNeedTime = true };
+                c.Profiler.NoteVotersNeedTime();
             if (!node.IsClaimDoubtful)
                 return HasWon();
         }
@@ -150,7 +150,7 @@ internal static class ElectionActions
         if (!c.WriteUntilOk(node, voters, elections, votersGetTime ? LongestTimeout : elections))
             return false;
         if (c.Abilities.ReportsLeader)
-            c.ConfirmClaim(node);
+            c.Status.ConfirmClaim(node);
         else
             c.AssumeLeader(node);
         return node.Leads;
@@ -172,7 +172,7 @@ internal static class ElectionActions
         if (!c.Profile.LeaderMayRefuseVotes || c.Abilities.WhyNoRestart is not null
             || voters.FirstOrDefault(voter => voter.Leads) is not { } leader)
             return false;
-        c.Restart(leader);
+        c.Processes.Restart(leader);
         return c.TryElect(node, voters);
     }
 
@@ -221,13 +221,14 @@ internal static class ElectionActions
         for (var tick = 0; tick < c.Profile.Ticks(0.3) && (tick < 2 || bursts.Length == 0); tick++)
         {
             c.Tick(leader);
-            bursts = [.. c.Waiting([leader], [node]).Where(burst => burst.HasMessage)];
+            bursts = [.. c.Network.Waiting([leader], [node]).Where(burst => burst.HasMessage)];
         }
 
         var heard = node.CountFrom(leader);
         int[] connections = [.. bursts.Reverse().Select(burst => burst.Connection).Distinct()];
         if (connections.Length > 0)
-            c.Release(c.Waiting([leader], [node]).Where(burst => burst.Connection == connections[guess % connections.Length]));
+            c.Network.Release(
+                c.Network.Waiting([leader], [node]).Where(burst => burst.Connection == connections[guess % connections.Length]));
         return c.Drive(leader, [node], () => c.Profile.SlowStatusNs > 0 ? heard() > 0 : !node.Leads && c.IsInTermOf(node, leader));
     }
 

@@ -53,9 +53,9 @@ internal sealed class LinkFaults(Conductor c)
         var blocked = c.Cluster.Nodes.Held.Where(Blocks).ToLookup(IsSilent);
         _held.Clear();
         _silent.Clear();
-        c.Lose([.. blocked[true]]);
+        c.Network.Lose([.. blocked[true]]);
         foreach (var burst in blocked[false])
-            c.Release(burst, burst.Bytes);
+            c.Network.Release(burst, burst.Bytes);
         return true;
     }
 
@@ -68,7 +68,8 @@ internal sealed class LinkFaults(Conductor c)
         {
             foreach (var connection in link)
                 c.Step(() => c.Cluster.Nodes.Cut(connection, link.Key.Node));
-            c.AddToTimeline($"The TCP timeouts that {link.Key.Node} has set close {link.Count()} of its silent connections to {link.Key.Peer}.");
+            c.AddToTimeline(
+                $"The TCP timeouts that {link.Key.Node} has set close {link.Count()} of its silent connections to {link.Key.Peer}.");
         }
     }
 
@@ -94,7 +95,7 @@ internal sealed class LinkFaults(Conductor c)
         if (!Blocks(burst))
             return;
         _blockedBytes[(burst.From, burst.To)] = _blockedBytes.GetValueOrDefault((burst.From, burst.To)) + burst.Bytes;
-        c.Record(MoveKind.Park, burst, burst.Bytes);
+        c.Network.Record(MoveKind.Park, burst, burst.Bytes);
     }
 
     private static bool IsAt((string From, string To) link, Member node) => link.From == node.Name || link.To == node.Name;
@@ -104,7 +105,7 @@ internal sealed class LinkFaults(Conductor c)
     private Func<bool> Begin(Member sender, Member receiver, Action<(string From, string To)> add)
     {
         var link = (sender.Name, receiver.Name);
-        var (waiting, before) = (c.Waiting([sender], [receiver]), _blockedBytes.GetValueOrDefault(link));
+        var (waiting, before) = (c.Network.Waiting([sender], [receiver]), _blockedBytes.GetValueOrDefault(link));
         add(link);
         foreach (var burst in waiting)
             NoteSent(burst);

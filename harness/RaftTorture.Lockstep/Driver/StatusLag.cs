@@ -77,7 +77,8 @@ internal sealed class StatusLag(Conductor c)
         };
 
         (long ClockNs, long Received, Burst[] Sent) Look() =>
-            (candidate.ClockNs, voters.Sum(candidate.ReceivedFrom), [.. c.Waiting([candidate], voters).Where(burst => burst.HasMessage)]);
+            (candidate.ClockNs, voters.Sum(candidate.ReceivedFrom),
+                [.. c.Network.Waiting([candidate], voters).Where(burst => burst.HasMessage)]);
     }
 
     /// <summary>For a scenario in which the voters must not have heard from the new leader yet.</summary>

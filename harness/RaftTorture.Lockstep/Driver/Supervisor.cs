@@ -28,7 +28,7 @@ internal sealed class Supervisor(Conductor c)
         if (mayExit)
             c.Cluster.AllowExit(node.Name);
         c.Cluster.Nodes.Tick(node.Name, ns);
-        if (mayExit && c.HasExited(node))
+        if (mayExit && c.Processes.HasExited(node))
         {
             (node.HasDiskFailed, node.IsStatusStale) = (true, true);
             node.StalledCalls++;
@@ -47,7 +47,7 @@ internal sealed class Supervisor(Conductor c)
     {
         foreach (var node in c.All)
         {
-            if (!c.HasExited(node) || !_exited.Add(node))
+            if (!c.Processes.HasExited(node) || !_exited.Add(node))
                 continue;
             if (node.HasDiskFailed)
                 c.Checks.Waive(Waivers.ExitAfterDiskFault);
@@ -64,7 +64,7 @@ internal sealed class Supervisor(Conductor c)
     {
         Member[] exited = [.. c.All.Where(_toRestart.Contains)];
         foreach (var node in exited)
-            c.Restart(node, tail: null);
+            c.Processes.Restart(node, tail: null);
         return exited.Length > 0;
     }
 

@@ -1,9 +1,9 @@
 using RaftTorture.Checking.Histories;
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
 using static RaftTorture.Lockstep.SetupFailedException;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -18,7 +18,7 @@ internal static class WriteActions
     public static Request[] Write(this Conductor c, Member node, int count = 1, int bytes = 0)
     {
         Request[] requests = [.. Enumerable.Range(0, count).Select(n => c.Clients.Write(node, c.Clients.NewKey(IsReadBack(n)), bytes))];
-        if (requests[^1].IsOpen && !c.Waiting([node], c.All).Any(burst => burst.HasMessage))
+        if (requests[^1].IsOpen && !c.Network.Waiting([node], c.All).Any(burst => burst.HasMessage))
             c.Tick(node); // A leader may collect entries until its next heartbeat.
         return requests;
 
@@ -81,7 +81,7 @@ internal static class WriteActions
     {
         c.Awaited = $"{leader} to accept {count} writes";
         var writes = c.Write(leader, count, bytes);
-        c.Lose([leader], c.All);
+        c.Network.Lose([leader], c.All);
         c.AddToTimeline($"{leader} receives {Describe(writes)}, which {(count == 1 ? "reaches" : "reach")} no other node.");
         var isRefused = writes.All(write => write.Completion is Completion.Fail);
         Require(!isRefused, $"{leader} refused a write{(bytes > 0 ? $" of {bytes} bytes" : "")}{ErrorOf(writes[0])}");

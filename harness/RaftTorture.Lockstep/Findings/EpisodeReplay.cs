@@ -70,7 +70,8 @@ internal sealed class EpisodeReplay
 
     /// <param name="outcomes">Of the episodes that have ended without a failure.</param>
     /// <param name="abilities">Null if the cluster did not start.</param>
-    public void End(bool isNeighbour, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures, LockstepAbilities? abilities)
+    public void End(
+        bool isNeighbour, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures, LockstepAbilities? abilities)
     {
         (_running, _runningNeighbours) = (_running - (isNeighbour ? 0 : 1), _runningNeighbours - (isNeighbour ? 1 : 0));
         _failures.AddRange(failures.Select(finding => (finding, isNeighbour)));

@@ -82,8 +82,9 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
         return earliest == finding ? null : IdOf(earliest);
     }
 
-    private IEnumerable<FailureShrinker> BestOf(IEnumerable<FailureShrinker> findings) => findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
-        (each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
+    private IEnumerable<FailureShrinker> BestOf(IEnumerable<FailureShrinker> findings) =>
+        findings.GroupBy(IdOf).Select(same => same.MinBy(each =>
+            (each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
 
     /// <summary>
     /// A failure that never came back goes with a new finding whose trigger its cluster has had, in whichever episode. An expected finding

@@ -161,7 +161,9 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>Whether it may have no leader in reach until it ends.</summary>
     internal bool IsElection { get; private init; }
 
-    /// <summary>Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.RunActivity"/>.</summary>
+    /// <summary>
+    /// Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.RunActivity"/>.
+    /// </summary>
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
 
     /// <summary>The command of the operator that it needs; null for none.</summary>

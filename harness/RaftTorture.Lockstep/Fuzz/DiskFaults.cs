@@ -10,9 +10,9 @@ internal static class DiskFaults
     /// <summary>A node that only skips a torn record starts once. It then appends behind that record, and loses the rest.</summary>
     public static bool Tear(EpisodeRun run, PowerTail tail)
     {
-        if (run.Conductor.WorstCrash == CrashLimit.None)
+        if (run.Conductor.Processes.WorstCrash == CrashLimit.None)
             return CommitAndCutOff(run);
-        if (run.Node.IsLeaving || !(run.Restart(run.Node, tail).IsTorn || run.Conductor.WorstCrash < CrashLimit.Any))
+        if (run.Node.IsLeaving || !(run.Restart(run.Node, tail).IsTorn || run.Conductor.Processes.WorstCrash < CrashLimit.Any))
             return false;
         CutPowerAndCutOff(run, PowerTail.Lost, CommitAfterRestart(run));
         return true;
@@ -41,7 +41,7 @@ internal static class DiskFaults
         var (c, node, nodes) = (run.Conductor, run.Node, run.Conductor.Cluster.Nodes);
         if (node.IsLeaving)
             return false;
-        if (c.WorstCrash < CrashLimit.Any)
+        if (c.Processes.WorstCrash < CrashLimit.Any)
             return CommitAndCutOff(run);
         if (fault == DiskFault.IoError && nodes.HeldDiskCall(node.Name) is not { CanFail: true })
         {
@@ -49,9 +49,9 @@ internal static class DiskFaults
             return false;
         }
 
-        c.FailDisk(node, fault);
+        c.Disks.Fail(node, fault);
         c.Step(() => nodes.HoldDisk(node.Name, DiskHold.None));
-        c.Drive(node, [], () => c.HasExited(node), elections: 0.1);
+        c.Drive(node, [], () => c.Processes.HasExited(node), elections: 0.1);
         var hasHit = RecordIfHit();
         var other = CommitWithNode(run);
         hasHit = hasHit || RecordIfHit();
@@ -80,7 +80,7 @@ internal static class DiskFaults
         {
             if (nodes.FailedDiskCall(node.Name) is not { } call)
                 return false;
-            c.AddFailureToTimeline(node, call, fault);
+            c.Disks.AddFailureToTimeline(node, call, fault);
             return true;
         }
     }
@@ -98,7 +98,7 @@ internal static class DiskFaults
     /// <param name="other">Null if no write was acknowledged.</param>
     private static void CutPowerAndCutOff(EpisodeRun run, PowerTail tail, Member? other)
     {
-        if (run.Conductor.WorstCrash != CrashLimit.None || run.Activity.IsFirstStart)
+        if (run.Conductor.Processes.WorstCrash != CrashLimit.None || run.Activity.IsFirstStart)
             run.Restart(run.Node, tail);
         if (other is not null)
             FuzzFault.CutOff(run, other);
@@ -117,10 +117,11 @@ internal static class DiskFaults
     private static Member? CommitWithNode(EpisodeRun run)
     {
         var c = run.Conductor;
-        if (c.HasExited(run.Node) || run.CurrentLeader is not { } leader || run.FollowersWithNode(leader) is not [var first, ..] followers)
+        if (c.Processes.HasExited(run.Node) || run.CurrentLeader is not { } leader
+            || run.FollowersWithNode(leader) is not [var first, ..] followers)
             return null;
         var isCommitted = c.Chains.TryExtend(leader, followers, Chains.Count, elections: 0.5);
-        c.Lose([leader], c.Others([leader, .. followers]));
+        c.Network.Lose([leader], c.Others([leader, .. followers]));
         var outcome = isCommitted ? "commits" : "does not commit";
         c.AddToTimeline($"{leader} reaches only {Member.Names(followers)}, and {outcome} {Chains.Count} writes.");
         return !isCommitted ? null : leader == run.Node ? first : leader;

@@ -12,7 +12,7 @@ internal sealed record EarlierEvent(string Name, Action<EpisodeRun, Member> Run,
     public static ImmutableArray<EarlierEvent> All { get; } =
     [
         new("led", (run, node) => MakeLeader(run.Conductor, node)),
-        new("restart", (run, node) => run.Conductor.Restart(node, PowerTail.Metadata)) { Restarts = true },
+        new("restart", (run, node) => run.Conductor.Processes.Restart(node, PowerTail.Metadata)) { Restarts = true },
         new("snapshot", TakeSnapshot, Commands.Snapshot),
         new("install", LogActivities.InstallBefore) { NeedsSnapshots = true },
         new("rejoin", (run, node) => run.Members.Reach(run.Members.Require(node), Stage.Done), Commands.Remove) { Restarts = true },

@@ -134,7 +134,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <param name="move">Makes moves until its argument says to stop, or for a limited time.</param>
     /// <param name="countsMessages">False if the activity needs none.</param>
     /// <exception cref="SetupFailedException">The activity was not seen to end, although nothing has disturbed it.</exception>
-    public void RunActivity(Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
+    public void RunActivity(
+        Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
     {
         (Subject, Node, Peer, _beginning, _countsMessages) = (node, node, peer, beginning, countsMessages);
         var earlierCommand = c.Clients.LastCommand;
@@ -165,7 +166,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             LastingFaults.End(this);
     }
 
-    /// <summary>Like <see cref="RunActivity"/>, for the disk calls of a node that is down: of its start, and of the moves after it.</summary>
+    /// <summary>
+    /// Like <see cref="RunActivity"/>, for the disk calls of a node that is down: of its start, and of the moves after it.
+    /// </summary>
     public void RunNodeStart(Member node, Member peer, string beginning, Action<Func<bool>> move)
     {
         var isDone = false;
@@ -173,7 +176,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         {
             // The cluster waits for one start at a time. So an accident first ends that wait, and strikes in the next step.
             _isStarting = true;
-            c.Start(node, new StartWatch(Hold, PassDiskCalls));
+            c.Processes.Start(node, new StartWatch(Hold, PassDiskCalls));
             _isStarting = false;
             c.Step(() => c.Cluster.Nodes.Tick(node.Name, 0));
             move(until);
@@ -199,11 +202,11 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <exception cref="SetupFailedException">It was not seen.</exception>
     public void Observe(bool isSeen, string otherwise) => SetupFailedException.Require(isSeen || IsInterrupted, otherwise);
 
-    /// <inheritdoc cref="Conductor.Restart"/>
+    /// <inheritdoc cref="NodeProcesses.Restart"/>
     public NodeStop Restart(Member node, PowerTail? tail)
     {
         HasRestartedNode |= node == Subject;
-        return c.Restart(node, tail, Members.IsOpen ? Reachable : []);
+        return c.Processes.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
     /// <summary>Null if every step came, and every accident was seen to hit. With moves or with targets, one hit is enough.</summary>
@@ -239,7 +242,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private bool PassDiskCalls()
     {
         var stepped = c.Cluster.Nodes;
-        while (!_isInjecting && !c.IsStalled(Node) && stepped.HeldDiskCall(Node.Name) is { } call)
+        while (!_isInjecting && !c.Disks.IsStalled(Node) && stepped.HeldDiskCall(Node.Name) is { } call)
         {
             if (NextStep(DiskStep) is null || ++_diskCalls > MaxDiskCalls)
             {
@@ -254,7 +257,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
                 if (!step.IsSyncWrite)
                     _silentLinks.UnionWith([(Node.Name, Peer.Name), (Peer.Name, Node.Name)]);
                 Reach(step, 0, $"{Node} is about to call {call}", call);
-                if (stepped.HeldDiskCall(Node.Name) is null || c.IsStalled(Node))
+                if (stepped.HeldDiskCall(Node.Name) is null || c.Disks.IsStalled(Node))
                     break;
                 if (Hold == DiskHold.CallsAndWrites)
                     stepped.HoldDisk(Node.Name, Hold);
@@ -328,7 +331,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     private void HoldDisk(DiskHold hold)
     {
-        if (!c.IsStalled(Subject))
+        if (!c.Disks.IsStalled(Subject))
             c.Step(() => c.Cluster.Nodes.HoldDisk(Subject.Name, hold));
     }
 
@@ -337,7 +340,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     {
         if (CurrentLeader is { } leader)
             c.Chains.TryExtend(leader, [.. Reachable.Except([leader])], 2 * Chains.Count, elections: 1);
-        LateBursts = c.Unpark();
+        LateBursts = c.Network.Unpark();
         if (LateBursts.Length > 0)
             c.AddToTimeline($"After further writes, the delayed bytes arrive at {LateBursts[0].To}.");
     }

@@ -69,7 +69,7 @@ internal sealed class EpisodeSearch
     /// <returns>Null if the trial is to end.</returns>
     public Episode? Continue(EpisodeBatch batch, EpisodeOutcome last, Conductor c, bool mayGoOn = true)
     {
-        c.Profile = Learn(c);
+        c.Profiler.Adopt(Learn(c));
         End(batch, last, last.ElapsedNs);
         var nodes = HasFixedSize && WhyNoBystander is null ? (int?)null : batch.Episodes[0].MinNodes;
         var mayRemove = !c.All.Any(node => node.WasOnlyVoter);

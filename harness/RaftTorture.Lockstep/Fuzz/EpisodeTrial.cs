@@ -118,7 +118,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         c.EqualizeLogs(leader);
         c.Clients.Keys.Clear();
         c.BeginScenario();
-        c.AddToTimeline($"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
+        c.AddToTimeline(
+            $"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         return new EpisodeRun(c, episode, [leader, .. c.FollowersOf(leader)]);
     }
 
@@ -189,7 +190,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     private static void Build(EpisodeRun run)
     {
         var (c, start) = (run.Conductor, run.Start);
-        c.WorstCrash = start.WorstCrash;
+        c.Processes.WorstCrash = start.WorstCrash;
         if (run.Activity.Name == "install-snapshot")
             LogActivities.LearnSnapshotEntries(run); // That needs values of the default size.
         EarlierEvent.Build(run);

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Fuzz.StepKind;
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -207,7 +207,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         // Another accident of this step may have ended the connection.
         if (!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst))
             return Seen(false);
-        run.Conductor.Lose([run.Burst!]);
+        run.Conductor.Network.Lose([run.Burst!]);
         run.Conductor.AddToTimeline("They are lost with their connection.");
         return Seen(!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst));
     }
@@ -221,9 +221,9 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         // Earlier bytes of the connection arrive first, because TCP leaves no gap. A walk may have chosen a burst behind them.
         var stream = c.Cluster.Nodes.Held.Where(each => (each.Connection, each.From) == (burst.Connection, burst.From));
         foreach (var earlier in stream.TakeWhile(each => each != burst).ToList())
-            c.Release(earlier, earlier.Bytes);
-        var arrived = c.Release(burst, burst.Bytes / 2);
-        c.Lose([burst]);
+            c.Network.Release(earlier, earlier.Bytes);
+        var arrived = c.Network.Release(burst, burst.Bytes / 2);
+        c.Network.Lose([burst]);
         c.AddToTimeline($"{arrived:N0} of them arrive, and the connection ends.");
         return Seen(arrived > 0);
     }
@@ -231,7 +231,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
     private static Func<bool> Delay(EpisodeRun run)
     {
         var (c, burst) = (run.Conductor, run.Burst!);
-        c.ParkAndCut(c.Named(burst.From), c.Named(burst.To));
+        c.Network.ParkAndCut(c.Named(burst.From), c.Named(burst.To));
         c.AddToTimeline($"They are delayed, and {burst.From} sees the connection end.");
         run.HasDelayed = true;
         return () => run.LateBursts.Contains(burst);
@@ -254,8 +254,8 @@ public sealed record FuzzFault(string Name, StepKind Steps)
 
         int Isolate()
         {
-            Burst[] bursts = [.. c.Waiting([node], rest), .. c.Waiting(rest, [node])];
-            c.Lose(bursts);
+            Burst[] bursts = [.. c.Network.Waiting([node], rest), .. c.Network.Waiting(rest, [node])];
+            c.Network.Lose(bursts);
             return bursts.Length;
         }
     }
@@ -372,7 +372,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
             _ = node.Status;
         }
 
-        c.Lose([.. c.Waiting([node], c.All), .. c.Waiting(c.All, [node])]);
+        c.Network.Lose([.. c.Network.Waiting([node], c.All), .. c.Network.Waiting(c.All, [node])]);
         node.IsIsolated = wasIsolated;
         c.AddToTimeline($"{node} is isolated for several election timeouts, and its messages are lost.");
         return Seen(sent > 0);
@@ -381,9 +381,9 @@ public sealed record FuzzFault(string Name, StepKind Steps)
     private static Func<bool> GiveUp(EpisodeRun run)
     {
         var c = run.Conductor;
-        var lost = c.Waiting(c.All, c.All);
+        var lost = c.Network.Waiting(c.All, c.All);
         c.Clients.AbandonAll();
-        c.Lose(lost);
+        c.Network.Lose(lost);
         c.AddToTimeline("All messages in flight are lost, and the clients and the operator time out.");
         return Seen(lost.Length > 0);
     }

@@ -45,7 +45,8 @@ internal sealed class FuzzSearch(
 
     public override Ledger Ledger => new([
         .. episodes.Tallies.Where(tally => tally.IsUntestable || tally.Episodes == 0).Select(tally => new LedgerEntry(
-            tally.Activity.Id, tally.IsUntestable ? new TrialOutcome.MissingPrerequisite(tally.WhyNot!) : new TrialOutcome.NotTriggered("it had no trial"))),
+            tally.Activity.Id,
+            tally.IsUntestable ? new TrialOutcome.MissingPrerequisite(tally.WhyNot!) : new TrialOutcome.NotTriggered("it had no trial"))),
         .. _entries.Select(each => each.Failure is { } failure ? EntryOf(each.Entry, failure) : each.Entry),
     ]);
 
@@ -104,7 +105,8 @@ internal sealed class FuzzSearch(
         var situation = RuleOutcome.From(end.Verdict, end.Result, rule: null);
         var lacksPrerequisite = situation.State == RuleState.Untestable;
         var rest = batch.Episodes.Skip(outcomes.Count).Take(lacksPrerequisite ? int.MaxValue : 1);
-        return [.. outcomes, .. rest.Select(episode => new EpisodeOutcome(episode, situation.Why) { LacksPrerequisite = lacksPrerequisite })];
+        var notRun = rest.Select(episode => new EpisodeOutcome(episode, situation.Why) { LacksPrerequisite = lacksPrerequisite });
+        return [.. outcomes, .. notRun];
 
         static bool IsDoubt(Verdict part) =>
             part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) };
@@ -148,7 +150,7 @@ internal sealed class FuzzSearch(
         {
             trial = new EpisodeTrial(own, cluster, known, batch.Planned) { AskForNext = batch.IsOpen ? AskForNext : null };
             trial.Conductor.KnownStalls = stalls;
-            Enter(_ => trial.Conductor.Profile = episodes.Learn(trial.Conductor));
+            Enter(_ => trial.Conductor.Profiler.Adopt(episodes.Learn(trial.Conductor)));
             return trial;
         }
 

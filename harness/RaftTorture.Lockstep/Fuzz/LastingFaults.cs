@@ -1,5 +1,5 @@
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -39,9 +39,9 @@ internal static class LastingFaults
         var c = run.Conductor;
         if (!c.Abilities.OwnsClocks)
             return () => false;
-        var (before, call) = (node.StalledCalls, c.IsStalled(node) ? null : c.Cluster.Nodes.HeldDiskCall(node.Name));
+        var (before, call) = (node.StalledCalls, c.Disks.IsStalled(node) ? null : c.Cluster.Nodes.HeldDiskCall(node.Name));
         var isAtCall = call is { Kind: not DiskCallKind.AsyncFlush };
-        c.StallFsyncs(node, isAtCall ? DiskHold.WaitingCalls : DiskHold.Flushes);
+        c.Disks.StallFsyncs(node, isAtCall ? DiskHold.WaitingCalls : DiskHold.Flushes);
         if (call is not null && !isAtCall)
             c.Step(() => c.Cluster.Nodes.ReleaseDiskCall(node.Name)); // It only submits the write, which hangs in another call.
         c.AddToTimeline(isAtCall ? "From now on that call is stalled." : $"From now on every fsync of {node} is stalled.");
@@ -71,7 +71,7 @@ internal static class LastingFaults
     public static void End(EpisodeRun run)
     {
         var c = run.Conductor;
-        if (c.Links.HasAny || c.All.Any(c.IsStalled))
+        if (c.Links.HasAny || c.All.Any(c.Disks.IsStalled))
         {
             if (run.LeaderWithout(run.Subject) is { } leader)
                 c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.3);

@@ -10,7 +10,7 @@ internal static class LeaderActivities
         var (c, leader, successor, _) = run;
         var key = Commit(run, leader, isBehind ? c.Others(leader, successor) : c.Others(leader)).Operation.Key;
         if (isBehind)
-            c.Lose([leader], [successor]);
+            c.Network.Lose([leader], [successor]);
         else
             c.EqualizeLogs(leader);
         run.RunActivity(successor, leader, $"{leader} receives requests, and transfers leadership to {successor}", IsDone, until =>
@@ -39,7 +39,7 @@ internal static class LeaderActivities
         c.Elapse([leader], c.Profile.ElectionsFor(Commands.Transfer));
         c.AddToTimeline($"{leader} is isolated, and is asked to transfer leadership to {successor}. Its messages are lost.");
         CutOff(run, successor);
-        c.Lose([leader], c.All);
+        c.Network.Lose([leader], c.All);
         var received = leader.CountFrom(follower);
         run.RunActivity(
             leader, follower, $"{successor} stays cut off, and {Member.Names(run.Reachable)} are connected",
@@ -75,8 +75,9 @@ internal static class LeaderActivities
         c.EqualizeLogs(old);
         List<Request> open = [c.Clients.Read(old, key), .. c.Write(old, 2)];
         if (isReplicated)
-            c.Release(c.Waiting([old], [successor]));
-        c.AddToTimeline($"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
+            c.Network.Release(c.Network.Waiting([old], [successor]));
+        c.AddToTimeline(
+            $"{old} gets a read and two writes" + (isReplicated ? $", which reach {successor}. Replies wait." : ". Its messages wait."));
         c.Elect(successor, c.Others(old, successor));
         key = Commit(run, successor, c.Others(old, successor)).Operation.Key;
         c.CatchUpClock(old, isPause: false);
@@ -106,7 +107,7 @@ internal static class LeaderActivities
             c.Campaign(follower);
         for (var time = 1; time < times && !c.Profile.HasPreVotes; time++)
             c.TimeOut(follower);
-        c.Lose(c.Others(leader), c.All);
+        c.Network.Lose(c.Others(leader), c.All);
         c.AddToTimeline($"{follower} becomes a candidate for term {follower.Term}, and its requests are lost.");
         return follower;
     }
@@ -161,7 +162,7 @@ internal static class LeaderActivities
     private static void CutOff(EpisodeRun run, Member node)
     {
         run.Absent = node;
-        run.Conductor.Lose([node], run.Conductor.All);
-        run.Conductor.Lose(run.Conductor.All, [node]);
+        run.Conductor.Network.Lose([node], run.Conductor.All);
+        run.Conductor.Network.Lose(run.Conductor.All, [node]);
     }
 }

@@ -1,6 +1,6 @@
 using RaftTorture.Scenarios.Faults;
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.SetupFailedException;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -25,8 +25,9 @@ internal static class LogActivities
         var (leader, behind) = Separate(run);
         count = Math.Max(1, run.Start.Lag ?? count);
         c.Chains.Extend(leader, c.Others(leader, behind), count);
-        c.Lose([leader, behind], [leader, behind]);
-        c.AddToTimeline($"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. Its messages to {behind} are lost.");
+        c.Network.Lose([leader, behind], [leader, behind]);
+        c.AddToTimeline(
+            $"{leader} commits {count} writes with {Member.Names(c.Others(leader, behind))}. Its messages to {behind} are lost.");
         var (isDone, move) = CatchingUp(run, leader, behind);
         run.RunActivity(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
     }
@@ -47,7 +48,7 @@ internal static class LogActivities
 
         // A node that takes snapshots by itself needs more or fewer entries for the next one, depending on its last.
         if (!lag.IsSnapshot && !run.IsInterrupted)
-            c.Profile = c.Profile with { SnapshotEntries = Math.Min(2 * count, Lag.ManyWrites) };
+            c.Profiler.NoteSnapshotEntries(Math.Min(2 * count, Lag.ManyWrites));
         run.Observe(lag.IsSnapshot, $"{count} writes caused no visible snapshot");
     }
 
@@ -62,7 +63,7 @@ internal static class LogActivities
         while (run.LargeKeys.Count < LargeKeys)
         {
             run.LargeKeys.Add(c.CommitMany(leader, rest, WritesOfLargeKey, LargeValueBytes));
-            c.Lose([leader], [behind]);
+            c.Network.Lose([leader], [behind]);
         }
 
         c.AddToTimeline($"{leader} commits {LargeKeys} keys of {LargeValueBytes:N0} bytes with {Member.Names(rest)}.");
@@ -158,7 +159,7 @@ internal static class LogActivities
 
         // The connections end only now, because a rival in these elections is recognized by its requests to all nodes.
         if (run.Start.Terms > 0)
-            c.Lose(c.All, [behind]);
+            c.Network.Lose(c.All, [behind]);
         return (leader, behind);
     }
 
@@ -168,7 +169,7 @@ internal static class LogActivities
             return;
         for (var time = 0; time < times; time++)
             c.TimeOut(node);
-        c.Lose([node], c.All);
+        c.Network.Lose([node], c.All);
         c.AddToTimeline($"{node} is isolated for several election timeouts, and its messages are lost.");
     }
 
@@ -233,7 +234,7 @@ internal static class LogActivities
                 if (c.Drive(leader, peers, until, elections, round == 0 ? peersAfter : 0))
                 {
                     var ns = round > 0 && c.WasDisturbed == wasDisturbed ? leader.TickedNs - startNs : 0;
-                    c.Profile = c.Profile with { CatchUpNs = Math.Max(c.Profile.CatchUpNs, ns) };
+                    c.Profiler.NoteCatchUp(ns);
                     return;
                 }
 
@@ -252,7 +253,7 @@ internal static class LogActivities
         {
             var lag = FallBehindAndCatchUp(run, leader, c.Others(leader)[0], count);
             if (lag.IsSnapshot || count == Lag.ManyWrites)
-                c.Profile = c.Profile with { SnapshotEntries = lag.IsSnapshot ? count : 0 };
+                c.Profiler.NoteSnapshotEntries(lag.IsSnapshot ? count : 0);
         }
 
         RequirePrerequisite(c.Profile.SnapshotEntries > 0, Lag.NoSnapshots);

@@ -63,11 +63,11 @@ internal static class MembershipActivities
         {
             changes.Reach(BeginLastRemoval(c, changes, changes.Require(c.Others(c.Stabilize())[^1])).Removal, Stage.Empty);
             changes.Restore();
-            c.Profile = c.Profile with { ShrinksToOne = true };
+            c.Profiler.NoteShrinksToOne(true);
         }
         catch (SetupFailedException failed)
         {
-            c.Profile = c.Profile with { ShrinksToOne = false };
+            c.Profiler.NoteShrinksToOne(false);
             SetupFailedException.RequirePrerequisite(false, $"{OneVoter}, but {failed.Message}");
         }
 
@@ -102,7 +102,7 @@ internal static class MembershipActivities
 
         run.Observe(old.Leads && (request.IsOpen || request.IsOk), $"{old} refused to remove {member}{Clients.ErrorOf(request)}");
         c.Clients.Abandon(request);
-        c.Lose([old], c.All);
+        c.Network.Lose([old], c.All);
         c.AddToTimeline($"{old} is asked to remove {member}, which reaches no other node.");
         LogActivities.CatchUp(run, Chains.Count);
         var leader = run.Members.AwaitWrite();

@@ -47,7 +47,7 @@ internal sealed class MembershipChanges(Conductor c)
     public static void Learn(Conductor c)
     {
         var (changes, node) = (new MembershipChanges(c), c.Others(c.Stabilize())[^1]);
-        c.Profile = c.Profile with { CommandNs = c.Profile.CommandNs.SetItem(Commands.Remove, null) };
+        c.Profiler.NoteCommand(Commands.Remove, null);
         for (var round = 0; round < 2; round++)
         {
             var replacement = changes.Begin(node)!;
@@ -57,7 +57,7 @@ internal sealed class MembershipChanges(Conductor c)
             c.Stabilize();
         }
 
-        c.Profile = c.Profile with { CommandNs = c.Profile.CommandNs.SetItem(Commands.Remove, changes._nowNs / 2) };
+        c.Profiler.NoteCommand(Commands.Remove, changes._nowNs / 2);
     }
 
     /// <summary>Notes that a node is to be replaced. Nothing is asked for yet.</summary>
@@ -72,7 +72,8 @@ internal sealed class MembershipChanges(Conductor c)
         if (!HasAny && !c.WasDisturbed && ClusterActions.LeaderAmong(c.All) is { } leader)
         {
             var members = c.Cluster.AskMembers(leader.Name);
-            SetupFailedException.RequirePrerequisite(members is not null, "'voters' under 'leader' in the target file, with an entry for each node");
+            SetupFailedException.RequirePrerequisite(
+                members is not null, "'voters' under 'leader' in the target file, with an entry for each node");
             SetupFailedException.Require(c.All.All(each => members!.Has(each.Name)), $"{leader} lists only the {members}");
         }
 
@@ -381,14 +382,14 @@ internal sealed class MembershipChanges(Conductor c)
         MemberListCheck.Compare(c, [.. ActiveNodes.Where(each => each.IsPresent && !each.IsLeaving)]);
         if (replacement.Stage == Stage.Removing)
         {
-            c.Wipe(node);
+            c.Processes.Wipe(node);
             replacement.Enter(Stage.Empty);
             AwaitAnswers(replacement);
             return true;
         }
 
         if (IsOrderUnknown)
-            c.Profile = c.Profile with { AddsBeforeStart = replacement.Stage == Stage.Empty };
+            c.Profiler.NoteAddsBeforeStart(replacement.Stage == Stage.Empty);
         if (replacement.Stage == Stage.Empty)
             return Start(replacement);
         node.IsBeingReplaced = false;
@@ -441,7 +442,7 @@ internal sealed class MembershipChanges(Conductor c)
     /// <returns>False if it must be added first after all.</returns>
     private bool Start(Replacement replacement)
     {
-        if (c.Join(replacement.Node) is not { } failure)
+        if (c.Processes.Join(replacement.Node) is not { } failure)
         {
             replacement.Enter(Stage.Adding);
             return true;
@@ -451,7 +452,7 @@ internal sealed class MembershipChanges(Conductor c)
         if (!IsOrderUnknown && Open.Any(each => each != replacement && (each.Stage > Stage.Removing || each.Attempts > 0)))
             throw Excuse(Waivers.CommandBlocked, "a new member did not start while another is out, which its command may name", failure);
         SetupFailedException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
-        c.Wipe(replacement.Node);
+        c.Processes.Wipe(replacement.Node);
         replacement.IsAddedFirst = true;
         return false;
     }
@@ -512,7 +513,7 @@ internal sealed class MembershipChanges(Conductor c)
         c.Elapse(c.Others(replacement.Node), elections: 1);
         var isAtCommit = c.Profile.AppliedOnlyRises && leader.Leads && !replacement.WasRefused
             && shownAt > before && shownAt == leader.Applied;
-        c.Profile = c.Profile with { ListsCommittedRemovals = isAtCommit };
+        c.Profiler.NoteListsCommittedRemovals(isAtCommit);
         SetupFailedException.Require(shownAt is not null || !leader.Leads, Failure(replacement));
     }
 }

@@ -1,5 +1,5 @@
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
@@ -18,12 +18,14 @@ internal static class OverlappingFaults
             return false;
         c.Checks.Publish(new ClusterEvent.Disrupted());
         var hasWon = c.TryElect(winner, voters);
-        c.AddToTimeline($"The traffic of {old} waits, while {winner} {(hasWon ? $"is elected{c.ForTerm(winner)} by" : "asks")} {Names(voters)}.");
+        c.AddToTimeline(
+            $"The traffic of {old} waits, while {winner} {(hasWon ? $"is elected{c.ForTerm(winner)} by" : "asks")} {Names(voters)}.");
         if (!hasWon)
             return false;
         var write = c.Write(old)[0];
         c.Drive(old, voters, () => !write.IsOpen || !old.Leads, elections: 0.3);
-        c.AddToTimeline($"{old} gets a write to {write.Operation.Key}, and can reach {Names(voters)} again (response: {Clients.AnswerOf(write)}).");
+        c.AddToTimeline(
+            $"{old} gets a write to {write.Operation.Key}, and can reach {Names(voters)} again (response: {Clients.AnswerOf(write)}).");
         return true;
     }
 
@@ -33,11 +35,11 @@ internal static class OverlappingFaults
     {
         var c = run.Conductor;
         var behind = run.Node == run.CurrentLeader ? run.Peer : run.Node;
-        if (c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null && !c.IsStalled(run.Node))
+        if (c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null && !c.Disks.IsStalled(run.Node))
             LastingFaults.Hang(run, run.Node);
         if (run.LeaderWithout(behind) is not { Snapshot: var before } leader || !FuzzFault.Compact(run, behind)())
             return false;
-        c.Lose([leader], [behind]);
+        c.Network.Lose([leader], [behind]);
         var received = behind.CountFrom(leader);
         c.Drive(leader, [.. run.Reachable.Except([leader])], () => behind.Applied >= leader.Applied, LongestTimeout);
         c.AddToTimeline($"All that {leader} has sent to {behind} is lost. Then it has time to send its snapshot.");

@@ -19,25 +19,25 @@ internal static class RecoveryActivities
     {
         var (c, leader, node, _) = run;
         var followers = run.FollowersWithNode(leader);
-        if (c.WorstCrash == CrashLimit.None)
+        if (c.Processes.WorstCrash == CrashLimit.None)
         {
             c.Commit(leader, followers);
-            c.Lose([leader], c.Others([leader, .. followers]));
+            c.Network.Lose([leader], c.Others([leader, .. followers]));
             run.Steps.Add(new(StepId.End));
             FuzzFault.CutOff(run, leader);
             return;
         }
 
-        c.StallFsyncs(node);
+        c.Disks.StallFsyncs(node);
         var write = c.Write(leader, bytes: Clients.TearingBytes)[0];
         var key = write.Operation.Key;
         run.LargeKeys.Add(key);
         c.Elapse([leader, .. followers], elections: 0.3, () => !write.IsOpen || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
         var flush = c.Cluster.Nodes.HeldDiskCall(node.Name) is { } call ? $" {node} is about to call {call}." : "";
         c.AddToTimeline($"{leader} receives a write to {key}, and can reach only {Member.Names(followers)}.{flush}");
-        if (!c.Stop(node, tail).IsTorn && tail is not null && c.WorstCrash == CrashLimit.Any)
+        if (!c.Processes.Stop(node, tail).IsTorn && tail is not null && c.Processes.WorstCrash == CrashLimit.Any)
             c.Checks.Waive(Waivers.DiskFaultMissed,
-                $"a torn write needs {(c.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");
+                $"a torn write needs {(c.Processes.CutsPower ? "an entry with two unsynced pages" : "a power cut")}");
 
         run.RunNodeStart(node, leader, $"{node} restarts", Resend);
         if (!write.IsOk && !run.IsInterrupted)

@@ -72,7 +72,8 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     public static StartingState WithClients(Activity activity) => Default.With(Load, "2").For(activity);
 
     /// <summary>Draws about half of the numbers, each order of magnitude equally often. One start in four gives a node a past.</summary>
-    public static StartingState CreateRandom(Activity activity, bool hasTerms, IReadOnlyList<EarlierEvent> possible, ref SeededRandom random)
+    public static StartingState CreateRandom(
+        Activity activity, bool hasTerms, IReadOnlyList<EarlierEvent> possible, ref SeededRandom random)
     {
         var settings = new List<(string, string)>();
         foreach (var each in Quantities.Where(each => each.MaxRandom > 0 && each.Applies(activity) && (hasTerms || each.Name != "ahead")))

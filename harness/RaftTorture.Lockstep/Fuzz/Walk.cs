@@ -73,7 +73,8 @@ internal static class Walk
             c.Write(leader);
         return Largest();
 
-        Burst? Largest() => c.Waiting([node], c.All).Concat(c.Waiting(c.All, [node])).Where(e => e.Bytes > 0).MaxBy(burst => burst.Bytes);
+        Burst? Largest() =>
+            c.Network.Waiting([node], c.All).Concat(c.Network.Waiting(c.All, [node])).Where(e => e.Bytes > 0).MaxBy(burst => burst.Bytes);
     }
 
     /// <summary>Delivers bursts, link by link in a drawn order. Time passes for all nodes when nothing is left to deliver.</summary>
@@ -82,14 +83,14 @@ internal static class Walk
         const int maxEmptyBursts = 200;
         for (var (ticks, empty) = (0, 0); count > 0 && ticks < c.Profile.Ticks(2 * SystemProfile.LongestTimeout) && empty < maxEmptyBursts;)
         {
-            if (c.Waiting(nodes, nodes).DistinctBy(burst => (burst.Connection, burst.From)).ToList() is [_, ..] oldest)
+            if (c.Network.Waiting(nodes, nodes).DistinctBy(burst => (burst.Connection, burst.From)).ToList() is [_, ..] oldest)
             {
                 var burst = random.Pick(oldest);
                 (count, empty) = burst.Bytes > 0 ? (count - 1, empty) : (count, empty + 1);
                 if (burst.FillsBuffer)
-                    c.Release(burst, burst.Bytes); // Without the rest, so that the next move may find the sender still writing.
+                    c.Network.Release(burst, burst.Bytes); // Without the rest, so that the next move may find the sender still writing.
                 else
-                    c.Release([burst]);
+                    c.Network.Release([burst]);
                 continue;
             }
 

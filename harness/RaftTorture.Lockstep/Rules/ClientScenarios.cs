@@ -14,7 +14,7 @@ internal static class ClientScenarios
         var (c, old, successor, voter) = trial;
         var key = c.Commit(old, [successor]).Operation.Key;
         var committed = c.Profile.SlowStatusNs > 0 ? null : old.Applied; // A slow status still has the index from before the write.
-        c.Lose([old], c.All);
+        c.Network.Lose([old], c.All);
         c.Elect(successor, voter);
         c.StatusLag.RequireFreshWin(successor);
         if (c.Abilities.OwnsClocks)
@@ -44,19 +44,19 @@ internal static class ClientScenarios
         Burst[] firstReply = [];
         if (hasLateReplies)
         {
-            c.Drive(old, [], () => c.Waiting([old], [voter]).Length > 0 && c.Waiting([old], [successor]).Length > 0);
-            c.Release(c.Waiting([old], [successor, voter]));
-            firstReply = c.Park(successor, old);
-            Require(c.Park(voter, old).Any(burst => burst.HasMessage), $"{voter} did not answer a heartbeat");
+            c.Drive(old, [], () => c.Network.Waiting([old], [voter]).Length > 0 && c.Network.Waiting([old], [successor]).Length > 0);
+            c.Network.Release(c.Network.Waiting([old], [successor, voter]));
+            firstReply = c.Network.Park(successor, old);
+            Require(c.Network.Park(voter, old).Any(burst => burst.HasMessage), $"{voter} did not answer a heartbeat");
             c.AddToTimeline("Its followers answer a heartbeat, but their replies are delayed.");
         }
 
         var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
         if (!trial.TakesDecisiveAction)
             return;
-        c.Release(firstReply); // So that the old leader does not step down for lack of replies.
+        c.Network.Release(firstReply); // So that the old leader does not step down for lack of replies.
         var read = c.Clients.Read(old, key);
-        var late = c.Unpark();
+        var late = c.Network.Unpark();
         AwaitAnswer(trial, read, []);
         RequirePrerequisite(!hasLateReplies || late.Length > 0, "delayed replies, but a deposed leader closes its connections first");
         if (isPause && hasLease && read.IsOk)
@@ -82,8 +82,8 @@ internal static class ClientScenarios
         var (c, old, successor, voter) = trial;
         var (isQueueLost, leadsAgain) = trial.Variant((false, false), (true, false), (true, true));
         var kept = c.Write(old)[0];
-        c.Release(c.Waiting([old], [successor]));
-        c.Lose([successor], [old]);
+        c.Network.Release(c.Network.Waiting([old], [successor]));
+        c.Network.Lose([successor], [old]);
         c.AddToTimeline($"{old} receives a write of {kept.Operation.Key}, which reaches only {successor}. The reply is lost.");
         Request[] writes = [kept, .. c.WriteAlone(old, leadsAgain ? 6 : 3, clientsWait: true)];
         c.Clients.Abandon(trial.TakesDecisiveAction ? [] : writes);
@@ -95,13 +95,13 @@ internal static class ClientScenarios
             $"{waiting} of {writes.Length} clients were still waiting at {old} when it learned of the new leader {successor}");
 
         trial.BeginTest();
-        c.Lose([old], c.All);
+        c.Network.Lose([old], c.All);
         if (isQueueLost)
-            c.Lose([successor], [old]); // The first that it hears may then be what has been committed, and not only the new term.
+            c.Network.Lose([successor], [old]); // The first that it hears may then be what has been committed, and not only the new term.
         var isReplaced = c.CommitWithRepair(successor, old);
         if (leadsAgain)
         {
-            c.Lose([successor], c.All);
+            c.Network.Lose([successor], c.All);
             c.Elect(old, voter);
             isReplaced &= c.TryCommit(old, [voter], writes.Length).IsOk;
         }

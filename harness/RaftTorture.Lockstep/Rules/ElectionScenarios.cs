@@ -1,5 +1,5 @@
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.SetupFailedException;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -20,7 +20,7 @@ internal static class ElectionScenarios
         }
 
         var key = c.Commit(leader, [voter]).Operation.Key;
-        c.Lose([leader, candidate], c.All);
+        c.Network.Lose([leader, candidate], c.All);
         if (!trial.TakesDecisiveAction)
         {
             c.CommitWithRepair(leader, candidate);
@@ -32,10 +32,10 @@ internal static class ElectionScenarios
         {
             // A voter may ignore an old leader, which would then never become a candidate.
             c.Drive(voter, [candidate], () => !candidate.Leads);
-            c.Lose([candidate], [voter]);
+            c.Network.Lose([candidate], [voter]);
         }
 
-        c.Lose([voter], c.All);
+        c.Network.Lose([voter], c.All);
         trial.BeginTest();
         var (answered, term) = (candidate.CountFrom(voter), voter.Term);
         var hasWon = c.TryElect(candidate, [voter], 3 * LongestTimeout, votersGetTime: false);
@@ -52,7 +52,8 @@ internal static class ElectionScenarios
         }
 
         Require(mayLead, $"{voter} never asks for votes, so it cannot bring {candidate} up to date");
-        c.AddToTimeline($"Time passes for both. {voter} has {(isLonger ? "the shorter log, but " : "")}the later entry, so it must be elected.");
+        c.AddToTimeline(
+            $"Time passes for both. {voter} has {(isLonger ? "the shorter log, but " : "")}the later entry, so it must be elected.");
         if (!c.TryElect(voter, [candidate]) || !c.TryCommit(voter, [candidate]).IsOk)
             c.AwaitWrite(candidate, voter);
         c.Exchange(voter, [candidate]);
@@ -101,16 +102,17 @@ internal static class ElectionScenarios
             return;
         }
 
-        c.Lose([successor], c.All);
+        c.Network.Lose([successor], c.All);
         if (restarts)
-            c.Restart(voter);
+            c.Processes.Restart(voter);
         Require(old.Leads, $"{old} stepped down too early");
 
         trial.BeginTest();
         var (largest, term, bytes) = (voter.LargestFrom(old), old.Term, c.Clients.MarkedBytes);
         var write = c.Write(old, bytes: bytes)[0];
         c.Drive(old, [voter], () => write.IsOk || !old.Leads);
-        c.AddToTimeline($"{old} receives a write of {write.Operation.Key} and can reach only {voter}. Response: {Clients.AnswerOf(write)}.");
+        c.AddToTimeline(
+            $"{old} receives a write of {write.Operation.Key} and can reach only {voter}. Response: {Clients.AnswerOf(write)}.");
         c.Clients.Abandon(write); // A wrong answer after the step-down would break deposed-answer, and not this rule.
 
         // Only the voter can have told it the later term. A voter may also ignore an old leader; then the entry must have reached it.
@@ -118,7 +120,7 @@ internal static class ElectionScenarios
         var refusal = isTold ? $"made it step down from term {term}" : "received its entry, but did not commit it";
         var isRefused = !write.IsOk && (isTold || (c.Clients.CanMarkEntries && largest() >= c.Clients.WireBytes(1, bytes)));
         trial.Observe(isRefused, $"the deposed {old} reached {(restarts ? "the restarted " : "")}{voter}, which {refusal}");
-        c.Lose([old], c.All);
+        c.Network.Lose([old], c.All);
         var (leader, follower) = hasEntries ? (voter, old) : (successor, voter);
         var goesOn = (!hasEntries || c.TryElect(voter, [old])) && c.TryCommit(leader, [follower]).IsOk;
         trial.Control(goesOn, $"{follower} accepts an entry from {leader}");

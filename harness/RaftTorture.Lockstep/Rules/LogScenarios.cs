@@ -19,9 +19,9 @@ internal static class LogScenarios
         WriteConflict(trial, old, 8);
         c.Elect(second, third);
         c.Commit(second, [third], 2);
-        c.Lose([second, old], [second, old]);
+        c.Network.Lose([second, old], [second, old]);
         c.Elect(third, second);
-        c.Lose([old], c.All);
+        c.Network.Lose([old], c.All);
         trial.BeginTest();
         trial.Control(c.CommitWithRepair(third, old), $"{third}, elected with other entries in their place, commits with {old} alone");
     }
@@ -32,12 +32,13 @@ internal static class LogScenarios
     {
         var (c, leader, follower, _) = trial;
         var bytes = c.Clients.MarkedBytes;
-        RequirePrerequisite(c.Clients.CanMarkEntries, $"values of {bytes} bytes, to distinguish AppendEntries with an entry from other messages");
+        RequirePrerequisite(
+            c.Clients.CanMarkEntries, $"values of {bytes} bytes, to distinguish AppendEntries with an entry from other messages");
         var key = c.Write(leader, bytes: bytes)[0].Operation.Key;
         if (trial.Variant(false, true))
-            c.Lose([leader], [follower]);
-        c.Drive(leader, [follower], () => c.Waiting([leader], [follower]).Any(HasEntry), elections: 0.5);
-        var late = c.ParkAndCut(leader, follower).FirstOrDefault(HasEntry);
+            c.Network.Lose([leader], [follower]);
+        c.Drive(leader, [follower], () => c.Network.Waiting([leader], [follower]).Any(HasEntry), elections: 0.5);
+        var late = c.Network.ParkAndCut(leader, follower).FirstOrDefault(HasEntry);
         Require(late is not null, $"{leader} sent no request with {key} that could be delayed");
         c.AddToTimeline($"{leader} receives a write of {key}. Its request to {follower} is delayed, and it makes a new connection.");
         c.Commit(leader, [follower], 2);
@@ -59,19 +60,19 @@ internal static class LogScenarios
         c.AddToTimeline($"All logs have these {common + 1} entries.");
         WriteConflict(trial, old, 8);
         if (leaders > 1 && c.Abilities.WhyNoRestart is null)
-            c.Restart(old); // It forgets what is committed, so a leader may go back further than one request reaches.
+            c.Processes.Restart(old); // It forgets what is committed, so a leader may go back further than one request reaches.
         c.Elect(successor, voter);
         c.Commit(successor, [voter], 2);
         if (leaders > 1)
         {
             // The first request of a further leader does not match, so that it has to go back.
-            c.Lose([successor, old], [successor, old]);
+            c.Network.Lose([successor, old], [successor, old]);
             c.Elect(voter, successor);
             (successor, voter) = (voter, successor);
             c.Commit(successor, [voter]);
         }
 
-        c.Lose([successor, old], [successor, old]);
+        c.Network.Lose([successor, old], [successor, old]);
         trial.BeginTest();
         var follows = c.DeliverOnOneConnection(old, successor, connection);
         c.AddToTimeline($"{old} hears from {successor}, whose commit index lies within the entries that only {old} has.");
@@ -151,45 +152,46 @@ internal static class LogScenarios
         var writes = c.Write(leader, count, bytes);
         for (var round = 0; round < 4 * count; round++)
         {
-            c.Release(c.Waiting([leader], [late]));
+            c.Network.Release(c.Network.Waiting([leader], [late]));
             if (received() >= c.Clients.WireBytes(count, bytes))
                 break;
-            c.Release(c.Waiting([late], [leader])); // A request may hold only the first entries.
-            if (c.Waiting([leader], [late]).Length == 0)
+            c.Network.Release(c.Network.Waiting([late], [leader])); // A request may hold only the first entries.
+            if (c.Network.Waiting([leader], [late]).Length == 0)
                 c.Tick(leader);
         }
 
         for (var step = 0; step < 10; step++)
             c.Tick(late, SystemProfile.MsNs); // A node that writes asynchronously seems to rest before it has answered.
-        var reply = c.Park(late, leader).LastOrDefault(burst => burst.HasMessage);
+        var reply = c.Network.Park(late, leader).LastOrDefault(burst => burst.HasMessage);
         Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not acknowledge {count} entries");
         c.AddToTimeline($"{leader} receives {count} writes, which reach only {late}. Its reply is delayed.");
         c.Clients.Abandon(writes);
-        c.Lose([leader], c.Others(leader, late));
+        c.Network.Lose([leader], c.Others(leader, late));
         c.Elect(successor, fourth, fifth);
         c.Commit(successor, [leader, fourth, fifth]);
         var applied = successor.Applied;
         c.Drive(successor, [leader, fourth, fifth], () => leader.Applied >= applied, elections: 1); // It may have to connect again.
-        c.Lose([successor], c.All);
+        c.Network.Lose([successor], c.All);
         c.Elect(leader, fourth, fifth);
 
         trial.BeginTest();
         var write = c.Write(leader)[0];
         if (!trial.TakesDecisiveAction)
-            c.LoseParked();
-        var hasArrived = c.Unpark().Contains(reply);
+            c.Network.LoseParked();
+        var hasArrived = c.Network.Unpark().Contains(reply);
         c.Exchange(leader, [fourth], () => !write.IsOpen, rounds: 2 * count);
         c.AwaitApplier(leader);
         c.AddToTimeline($"The old reply arrives. A write of {write.Operation.Key} reaches only {fourth}. Response: {AnswerOf(write)}.");
         c.Clients.Abandon(write);
         if (write.IsOk)
         {
-            c.Lose([leader], c.All);
+            c.Network.Lose([leader], c.All);
             if (c.TryElect(successor, [late, fifth]))
                 c.TryCommit(successor, [late, fifth]);
         }
 
-        RequirePrerequisite(hasArrived || !trial.TakesDecisiveAction, "a late reply, but a leader closes its connection before the next term");
+        RequirePrerequisite(
+            hasArrived || !trial.TakesDecisiveAction, "a late reply, but a leader closes its connection before the next term");
         trial.Observe(!write.IsOk, $"a reply for {count} replaced entries reached {leader} two terms later, and did not commit a write");
         trial.Control(c.TryCommit(leader, [fourth, fifth]).IsOk, "two replies from the current term commit it");
     }
@@ -203,25 +205,27 @@ internal static class LogScenarios
         var (c, leader, follower, third) = trial;
         var (victim, fails) = trial.Variant((follower, false), (leader, false), (follower, true), (leader, true));
         var other = victim == leader ? follower : leader;
-        var isSeen = fails && trial.TakesDecisiveAction && c.CutsPower && c.Abilities.OwnsClocks
+        var isSeen = fails && trial.TakesDecisiveAction && c.Processes.CutsPower && c.Abilities.OwnsClocks
             ? WriteWhileFsyncFails(trial, victim)
             : WriteWhileFsyncStalls(trial, victim);
 
-        c.Lose([leader], [third]);
+        c.Network.Lose([leader], [third]);
         trial.BeginTest();
         if (trial.TakesDecisiveAction)
-            c.Restart(victim, fails ? PowerTail.Metadata : PowerTail.Lost);
-        c.ResumeFsyncs();
-        c.Lose([other], c.All);
+            c.Processes.Restart(victim, fails ? PowerTail.Metadata : PowerTail.Lost);
+        c.Disks.ResumeFsyncs();
+        c.Network.Lose([other], c.All);
         var (successor, voter) = c.TryElect(victim, [third]) ? (victim, third) : (third, victim);
         c.Elect(successor, voter);
         var commits = c.TryCommit(successor, [voter]).IsOk;
         var whyKilled = c.Abilities.WhyNoPowerCut ?? "nodes do not restart after one";
-        RequirePrerequisite(c.CutsPower || !trial.TakesDecisiveAction, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
+        RequirePrerequisite(
+            c.Processes.CutsPower || !trial.TakesDecisiveAction, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
 
         // Data that survive prove nothing by themselves: an asynchronous flush may have ended after the acknowledgement.
         var unseen = c.Cluster.Nodes.UsesIoUring ? "it uses io_uring, which is not traced" : "an fsync through io_submit cannot be stalled";
-        RequirePrerequisite(isSeen || !trial.TakesDecisiveAction, $"an fsync that a write waits for, but none was seen on {victim}; {unseen}");
+        RequirePrerequisite(
+            isSeen || !trial.TakesDecisiveAction, $"an fsync that a write waits for, but none was seen on {victim}; {unseen}");
         trial.Control(commits, $"the cluster continues without {other}, which had the only other copy");
     }
 
@@ -240,13 +244,14 @@ internal static class LogScenarios
     internal static void ReleaseLate(RuleTrial trial, Burst late, string what)
     {
         var (c, leader, follower, third) = trial;
-        c.Lose([leader], [follower, third]);
+        c.Network.Lose([leader], [follower, third]);
         trial.BeginTest();
         if (!trial.TakesDecisiveAction)
-            c.LoseParked();
+            c.Network.LoseParked();
         var bytes = late.Bytes;
-        var hasArrived = c.Unpark().Contains(late);
-        RequirePrerequisite(hasArrived || !trial.TakesDecisiveAction, $"a late {what}, but a follower closes the old connection when there is a new one");
+        var hasArrived = c.Network.Unpark().Contains(late);
+        RequirePrerequisite(
+            hasArrived || !trial.TakesDecisiveAction, $"a late {what}, but a follower closes the old connection when there is a new one");
         c.AddToTimeline($"The delayed {what} {(hasArrived ? $"reaches {follower}" : "is lost")}, and {leader} is cut off.");
         trial.Observe(hasArrived, $"a {what} of {bytes} bytes reached {follower} after later entries that only it and {leader} had");
         c.Elect(follower, third);
@@ -257,16 +262,17 @@ internal static class LogScenarios
     private static bool WriteWhileFsyncStalls(RuleTrial trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
-        c.StallFsyncs(victim);
+        c.Disks.StallFsyncs(victim);
         var write = WriteUntilFsync(trial, victim, Hangs);
         var hasWaited = Hangs() && !write.IsOk;
         if (write.IsOk)
         {
-            c.AddToTimeline($"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no fsync on {victim} has returned.");
+            c.AddToTimeline(
+                $"{leader} acknowledges {write.Operation.Key} with {follower} alone, although no fsync on {victim} has returned.");
         }
         else
         {
-            c.ResumeFsyncs();
+            c.Disks.ResumeFsyncs();
             write = c.Commit(leader, [follower]);
         }
 
@@ -283,14 +289,15 @@ internal static class LogScenarios
     {
         var (c, leader, follower, _) = trial;
         Request write = null!;
-        if (c.WhileFsyncsFail(victim, spared: 0, () => write = WriteUntilFsync(trial, victim, () => victim.HasDiskFailed)) is not { } call)
+        if (c.Disks.WhileFsyncsFail(victim, spared: 0, () => write = WriteUntilFsync(trial, victim, () => victim.HasDiskFailed))
+            is not { } call)
         {
             c.Checks.Waive(Waivers.DiskFaultMissed, "no fsync of an entry in the data directory was seen, so none could fail");
             return WriteWhileFsyncStalls(trial, victim);
         }
 
         // It may refuse the entry at first, and then find it in its memory when the leader sends it again.
-        c.Drive(leader, [follower], () => !write.IsOpen || c.HasExited(victim), elections: 0.5);
+        c.Drive(leader, [follower], () => !write.IsOpen || c.Processes.HasExited(victim), elections: 0.5);
         c.AddToTimeline($"{leader} can reach only {follower}, and the client of {write.Operation.Key} gets: {AnswerOf(write)}.");
         trial.Observe(victim.HasDiskFailed, $"{call} failed at {victim}, the client got: {AnswerOf(write)}, and {victim} lost power");
         c.Clients.Abandon(write);
@@ -322,9 +329,9 @@ internal static class LogScenarios
         var (applied, received, earlier, idleTicks) = (leader.Applied, follower.CountFrom(leader), 0L, 0);
         for (var round = 0; round < 600 && idleTicks < 8 && leader.Applied == applied; round++)
         {
-            if (c.Waiting([leader], [follower]) is [var next, ..])
+            if (c.Network.Waiting([leader], [follower]) is [var next, ..])
             {
-                if (c.Release(next, pieceBytes) > 0 && c.Profile.ReactionNs > 0)
+                if (c.Network.Release(next, pieceBytes) > 0 && c.Profile.ReactionNs > 0)
                     c.Tick(follower, c.Profile.ReactionNs);
             }
             else if (idleTicks++ < 8)
@@ -334,9 +341,9 @@ internal static class LogScenarios
                     c.Tick(follower);
             }
 
-            var replies = c.Waiting([follower], [leader]);
+            var replies = c.Network.Waiting([follower], [leader]);
             var hasReply = replies.Any(burst => burst.HasMessage);
-            if (c.Release(replies, () => leader.Applied != applied) || !hasReply)
+            if (c.Network.Release(replies, () => leader.Applied != applied) || !hasReply)
                 continue;
             if (received() - earlier >= c.Clients.WireBytes(1, LargeBytes))
                 c.AwaitApplier(leader);
@@ -344,7 +351,7 @@ internal static class LogScenarios
         }
 
         var outcome = leader.Applied != applied ? $"as soon as {leader} applies entries, it is cut off" : $"then {leader} is cut off";
-        c.Lose([leader], c.All);
+        c.Network.Lose([leader], c.All);
         c.AddToTimeline($"{leader} sends its old entries to {follower} piece by piece; {outcome}.");
         return (earlier, received() - earlier);
     }

@@ -36,7 +36,8 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A node forgot its term after a restart.",
             Prevents = [Harm.WrongData, Harm.TwoLeaders],
-            Scenario = ElectionScenarios.DurableTerm, DecisiveAction = "the restart", Prerequisites = Leader | Restarts, FollowsFrom = ["old-leader"],
+            Scenario = ElectionScenarios.DurableTerm, DecisiveAction = "the restart", Prerequisites = Leader | Restarts,
+            FollowsFrom = ["old-leader"],
             Cases = ["a term of which it knows only by its vote", "a term of which it has entries"],
         },
         new("old-vote", "Votes from an earlier term do not count.", "§5.1")
@@ -92,7 +93,8 @@ public sealed record Rule(string Name, string Statement, string Source)
         {
             Violation = "A leader committed entries from an earlier term by counting replicas.",
             Prevents = [Harm.WrongData, Harm.Stall],
-            Scenario = LogScenarios.Figure8, DecisiveAction = "the loss of the leader", Prerequisites = Applied, Cases = ["", "", "", "", ""],
+            Scenario = LogScenarios.Figure8, DecisiveAction = "the loss of the leader", Prerequisites = Applied,
+            Cases = ["", "", "", "", ""],
         },
         new("old-reply", "AppendEntries replies from an earlier term do not count.", "§5.1")
         {
@@ -247,7 +249,8 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <summary>What the rule needs and is known to be missing before a node has started; null for nothing.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>
         (Prerequisites & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
-        : Prerequisites.HasFlag(Terms) && !abilities.ChecksOneLeader ? "needs the status check 'one-leader', which the target file switches off"
+        : Prerequisites.HasFlag(Terms) && !abilities.ChecksOneLeader
+            ? "needs the status check 'one-leader', which the target file switches off"
         : RestartsNodes && abilities.WhyNoRestart is { } why ? $"needs restarts, but {WorldCatalog.WithoutAdviceToOmit(why)}"
         : NodeCount > abilities.Voters ? $"needs {NodeCount} voters, but 'voters' is {abilities.Voters}"
         : null;

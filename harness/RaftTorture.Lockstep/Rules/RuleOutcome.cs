@@ -81,7 +81,8 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <summary>Why a trial or a run that has disturbed its cluster does not show whether that is right.</summary>
     /// <param name="isCutShort">Whether it was interrupted, which leaves some checks unknown by itself.</param>
     /// <returns>Null if it does show that, or if it has only not reached what it was to test.</returns>
-    internal static string? WhyInconclusive(Verdict trial, TrialResult? result, bool isCutShort) => trial.Validity != Validity.Unknown ? null
+    internal static string? WhyInconclusive(Verdict trial, TrialResult? result, bool isCutShort) =>
+        trial.Validity != Validity.Unknown ? null
         : result?.WhyInconclusive
         ?? trial.Parts.FirstOrDefault(part => !isCutShort && part is
         {

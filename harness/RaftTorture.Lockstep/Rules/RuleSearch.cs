@@ -30,7 +30,9 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
     /// <remarks>A failure gets the name of its rule only here, because the baselines after it decide whether that is to blame.</remarks>
     public override Ledger Ledger => new([
         .. Tallies.Where(tally => tally.Outcome?.State is null or RuleState.Untestable).Select(tally => new LedgerEntry(
-            tally.Rule.Name, tally.Outcome is { } prerequisite ? new TrialOutcome.MissingPrerequisite(prerequisite.Why) : new TrialOutcome.NotTriggered("it had no trial"))),
+            tally.Rule.Name, tally.Outcome is { } prerequisite
+                ? new TrialOutcome.MissingPrerequisite(prerequisite.Why)
+                : new TrialOutcome.NotTriggered("it had no trial"))),
         .. _entries.Select(each => each.Failure is { } failure && Blame(failure) is { IsBroken: true, Failure: var broken }
             ? each.Entry with { Outcome = new TrialOutcome.Failed(broken.Id, broken.Harm) { DecidesSubject = true } }
             : each.Entry),
@@ -97,7 +99,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         SteppedTrial Create(ILockstepCluster cluster, SystemProfile known)
         {
             trial = new RuleTrial(rule, own, cluster, known, choice.IsBaseline);
-            trial.Conductor.WorstCrash = choice.IsKill ? CrashLimit.Kill : CrashLimit.Any;
+            trial.Conductor.Processes.WorstCrash = choice.IsKill ? CrashLimit.Kill : CrashLimit.Any;
             return trial;
         }
     }
@@ -144,7 +146,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             outcome = outcome with { Why = $"{end.WhyStopped}: {outcome.Why}", Blocker = blocker };
         }
 
-        var crashes = trial?.Conductor.Crashes.WithoutImplied() ?? TriggerClass.None;
+        var crashes = trial?.Conductor.Processes.Crashes.WithoutImplied() ?? TriggerClass.None;
         var own = new LedgerEntry(rule.Name, new TrialOutcome.Passed()) { Trial = rule.Cases[choice.Number % rule.Variants] ?? "optional" };
         foreach (var (n, failure) in TrialFailure.AllIn(end.Verdict, episode: null).Index())
         {
@@ -159,7 +161,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             : [outcome.IsInconclusive ? new TrialOutcome.Inconclusive(outcome.Why) : new TrialOutcome.NotTriggered(outcome.Why)];
         var checks = (trial?.CheckOutcomes ?? []).Select(each => each.WithCommand($"rules --rule {rule.Name}"));
         _entries.AddRange(others.Concat(checks).Select(each => (own with { Outcome = each }, (RuleFailure?)null)));
-        if (trial?.Conductor is { CutsPower: false } killing)
+        if (trial?.Conductor is { Processes.CutsPower: false } killing)
             _whyKilled[rule] = Replay.WhyKillIsNotEnough(killing.Abilities);
         if (!(isCutShort && tally.HasOutcomeOf(choice)) && tally.Add(choice, outcome, crashes) && !outcome.HasCrashed)
             _explaining[rule] = name;

@@ -206,7 +206,8 @@ internal sealed class RuleTally(Rule rule)
 
     /// <summary>A crash may have another cause, so it clears the rule only if no baseline has passed.</summary>
     private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0 ? suspicion.Outcome
-        : suspicion.Crash is { } crash ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveAction}, {crash.Why}")
+        : suspicion.Crash is { } crash
+            ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveAction}, {crash.Why}")
         : suspicion.Outcome with { Why = $"{suspicion.Outcome.Why} (no test has shown whether that needs {rule.DecisiveAction})" };
 
     /// <summary>Each case has the best outcome of its variants, and the rule has the worst of its cases.</summary>

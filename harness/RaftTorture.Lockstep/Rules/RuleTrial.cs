@@ -75,7 +75,8 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
         // Followers differ, for example in who opens their connections. So every second attempt takes them in the other order.
         Nodes = [leader, .. Attempt % 2 == 0 ? c.FollowersOf(leader) : c.FollowersOf(leader).Reverse()];
         c.BeginScenario();
-        c.AddToTimeline($"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
+        c.AddToTimeline(
+            $"{leader} leads{(c.Profile.HasTerms ? $" term {leader.Term}" : "")}, and {Member.Names(c.Others(leader))} follow it.");
         var built = Build();
         Situation = built.IsSetUp || built.IsRuledOut ? null : built;
         var gap = FinalChecks.Run(c);
@@ -86,7 +87,8 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     {
         try
         {
-            Conductor.StatusLag.During(rule.Prerequisites.HasFlag(RulePrerequisites.Terms) ? Conductor.Profile.StatusLagNs : 0, () => rule.Scenario(this));
+            Conductor.StatusLag.During(
+                rule.Prerequisites.HasFlag(RulePrerequisites.Terms) ? Conductor.Profile.StatusLagNs : 0, () => rule.Scenario(this));
             if (isBaseline)
                 return new(IsSetUp: true, $"set up without {rule.DecisiveAction}");
             SetupFailedException.Require(_missing is null, _missing ?? "");
@@ -96,7 +98,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             // An optional variant does not decide its rule, so it needs no control. It must be able to pass as the replay of a finding.
             var hasControl = _controls.Count > 0 || rule.Cases[_number % rule.Variants] is null;
             SetupFailedException.Require(_observations.Count > 0 && hasControl, "the scenario has no observation, or no control");
-            var isKilled = rule.RestartsNodes && !Conductor.CutsPower;
+            var isKilled = rule.RestartsNodes && !Conductor.Processes.CutsPower;
             var kill = isKilled ? ". The power cut was replaced by kill -9, which cannot expose a missing fsync" : "";
             var controls = string.Join("; ", _controls.DefaultIfEmpty("none"));
             var evidence = $"{string.Join("; ", _observations)}. Control experiment: {controls}{kill}";

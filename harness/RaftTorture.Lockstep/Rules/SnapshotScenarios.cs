@@ -24,7 +24,7 @@ internal static class SnapshotScenarios
         var late = NextLarge();
         Require(late is not null, $"{leader} sent {follower} nothing large enough to be a snapshot");
         c.AddToTimeline($"{leader} begins to bring {follower} up to date. Those messages are delayed.");
-        c.ParkAndCut(leader, follower);
+        c.Network.ParkAndCut(leader, follower);
 
         // The leader begins again. If that is a snapshot, and begins with as many bytes, the delayed burst is one too.
         var (lateBytes, nextBytes) = (late!.Bytes, NextLarge()?.Bytes);
@@ -37,7 +37,7 @@ internal static class SnapshotScenarios
 
         Burst? NextLarge() => c.Drive(leader, [follower], () => Large() is not null, 10) ? Large() : null;
 
-        Burst? Large() => c.Waiting([leader], [follower]).FirstOrDefault(burst => burst.Bytes >= leastBytes);
+        Burst? Large() => c.Network.Waiting([leader], [follower]).FirstOrDefault(burst => burst.Bytes >= leastBytes);
     }
 
     /// <summary>A deposed leader gets a snapshot that ends within its own entries, or after them.</summary>
@@ -53,7 +53,7 @@ internal static class SnapshotScenarios
         if (trial.Variant(false, true) && c.Abilities.WhyNoRestart is null)
         {
             c.CommitWithRepair(successor, old);
-            c.Restart(old); // What is left of its entries may be only on its disk.
+            c.Processes.Restart(old); // What is left of its entries may be only on its disk.
         }
 
         trial.Control(c.CommitWithRepair(successor, old), $"{successor} commits with {old} alone");
@@ -138,9 +138,9 @@ internal sealed class Lag
     /// <param name="bytes">The size of their values.</param>
     public static Lag Begin(Conductor c, Member leader, Member[] followers, Member absent, int count, int bytes)
     {
-        c.Lose([leader, absent], [leader, absent]);
+        c.Network.Lose([leader, absent], [leader, absent]);
         c.Drive(leader, followers, () => false, elections: 0.5); // What it had queued for the lost connection comes now.
-        c.Lose([leader, absent], [leader, absent]);
+        c.Network.Lose([leader, absent], [leader, absent]);
         return new Lag(leader, absent, count, (long)count * c.Clients.ValueBytes(bytes));
     }
 
@@ -160,7 +160,7 @@ internal sealed class Lag
     public void RequireSnapshot(Conductor c)
     {
         if (c.Profile.SnapshotEntries is null && (IsSnapshot || Count == ManyWrites))
-            c.Profile = c.Profile with { SnapshotEntries = IsSnapshot ? Count : 0 };
+            c.Profiler.NoteSnapshotEntries(IsSnapshot ? Count : 0);
         RequirePrerequisite(c.Profile.SnapshotEntries != 0, $"snapshots, but {Count} writes caused none: {Advice}");
         Require(IsSnapshot, $"{Count} writes caused no visible snapshot: {Advice}");
     }

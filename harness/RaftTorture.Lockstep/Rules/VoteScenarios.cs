@@ -1,6 +1,6 @@
 using RaftTorture.Scenarios.Faults;
-using static RaftTorture.Lockstep.SystemProfile;
 using static RaftTorture.Lockstep.SetupFailedException;
+using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
@@ -32,9 +32,9 @@ internal static class VoteScenarios
         Win(trial, first, voter);
         c.IsAtDecisiveStep = true;
         if (trial.TakesDecisiveAction)
-            c.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
+            c.Processes.Restart(voter, spared is null ? PowerTail.Lost : PowerTail.Metadata);
         if (race is Race.HoldPreVote or Race.HoldPreVoteAndRedial)
-            c.Lose([voter], [second]); // The heartbeats of its time as leader would end the other's candidacy.
+            c.Network.Lose([voter], [second]); // The heartbeats of its time as leader would end the other's candidacy.
         AskInSameTerm(trial, second, voter, race, preVotes, first.Term, "the restarted ");
     }
 
@@ -53,11 +53,11 @@ internal static class VoteScenarios
         else if (!restarts)
             DelayVote(c, first, voter);
         if (rival.Term < term)
-            c.Lose([first], [rival]);
+            c.Network.Lose([first], [rival]);
         if (restarts)
-            c.Restart(first);
+            c.Processes.Restart(first);
         if (restarts && c.Profile.HasPreVotes)
-            c.Lose([first], [rival]); // Its request may have been in a queue, and have left on a new connection.
+            c.Network.Lose([first], [rival]); // Its request may have been in a queue, and have left on a new connection.
         if (!trial.TakesDecisiveAction)
             return;
 
@@ -67,11 +67,12 @@ internal static class VoteScenarios
         if (hasWon && !restarts)
         {
             c.AddToTimeline($"{first} votes for it. Then the vote of {voter} arrives.");
-            c.Unpark();
+            c.Network.Unpark();
             WinsItsTerm(c, first, term);
         }
 
-        RequirePrerequisite(!hasWon, $"a code review: {first} voted for its rival, which is safe only if it persists its own vote before it counts it");
+        RequirePrerequisite(
+            !hasWon, $"a code review: {first} voted for its rival, which is safe only if it persists its own vote before it counts it");
     }
 
     /// <summary>A vote arrives when its candidate runs for the next term, of which nobody has heard.</summary>
@@ -82,21 +83,21 @@ internal static class VoteScenarios
         BeginCampaign(c, candidate, voter);
         var term = candidate.Term;
         var vote = DelayVote(c, candidate, voter);
-        c.Lose([candidate], [third]);
+        c.Network.Lose([candidate], [third]);
         if (c.Profile.HasPreVotes)
             c.TimeOut(third);
-        c.Lose([third, candidate], [third, candidate]); // The candidate may have sent its request again, on a new connection.
+        c.Network.Lose([third, candidate], [third, candidate]); // The candidate may have sent its request again, on a new connection.
         c.Campaign(candidate, c.Profile.HasPreVotes ? [third] : []);
         Require(!candidate.Leads, $"{candidate} won before the vote arrived");
 
         trial.BeginTest();
         if (!trial.TakesDecisiveAction)
         {
-            c.LoseParked();
+            c.Network.LoseParked();
             return;
         }
 
-        var hasArrived = c.Unpark().Contains(vote);
+        var hasArrived = c.Network.Unpark().Contains(vote);
         c.AddToTimeline(
             $"{candidate} starts an election for term {candidate.Term}. Its requests are delayed, and the reply from term {term} arrives.");
         var nextTerm = candidate.Term;
@@ -114,18 +115,18 @@ internal static class VoteScenarios
     {
         var followers = Array.FindAll(c.Others(leader), node => node != deaf);
         c.StepDown(leader);
-        c.Release(c.Waiting([leader], followers));
+        c.Network.Release(c.Network.Waiting([leader], followers));
         if (!leader.Leads)
             return;
         c.Exchange(leader, followers, rounds: 1);
         if (c.Profile.LeaderMayRefuseVotes && c.Abilities.WhyNoRestart is null)
         {
             // No request deposes it, and it may refuse them all. Without pre-votes, a timeout would cost it the vote of the next term.
-            c.Restart(leader);
+            c.Processes.Restart(leader);
             if (c.Profile.HasPreVotes)
             {
                 c.TimeOut(leader);
-                c.Lose([leader], c.All);
+                c.Network.Lose([leader], c.All);
             }
             else
             {
@@ -179,9 +180,9 @@ internal static class VoteScenarios
         void CollectPreVote()
         {
             c.TimeOut(second);
-            c.Release(c.Waiting([second], [helper]));
-            preVotes = c.Waiting([helper], [second]);
-            c.Lose([second], c.Others(second, helper));
+            c.Network.Release(c.Network.Waiting([second], [helper]));
+            preVotes = c.Network.Waiting([helper], [second]);
+            c.Network.Lose([second], c.Others(second, helper));
         }
     }
 
@@ -201,11 +202,11 @@ internal static class VoteScenarios
     {
         var term = second.Term;
         c.Campaign(first, voter);
-        c.Lose([first], c.All);
+        c.Network.Lose([first], c.All);
         c.Campaign(first, voter);
         Require(c.Drive(first, [voter], () => voter.Term > term + 1), $"{voter} did not learn of term {first.Term}");
         c.Drive(second, [voter], () => second.Term > term, 3 * LongestTimeout, peersAfter: 3 * LongestTimeout);
-        c.Profile = c.Profile with { PreVotesKeepTerm = second.Term == term + 1 };
+        c.Profiler.NotePreVotesKeepTerm(second.Term == term + 1);
         throw new SetupFailedException("this attempt only tested whether a PreVote reply carries the term");
     }
 
@@ -243,8 +244,8 @@ internal static class VoteScenarios
 
         AskForPreVotes(c, second);
         c.Exchange(second, [refuser], () => second.Term > term, DrainRounds);
-        c.Release(c.Waiting([second], [helper]));
-        var preVotes = c.Waiting([helper], [second]);
+        c.Network.Release(c.Network.Waiting([second], [helper]));
+        var preVotes = c.Network.Waiting([helper], [second]);
         Require(first.Term == term && second.Term == term, "a node granted a pre-vote although it had a leader");
         if (helper == first)
             StepDownToVoter(c, voter, deaf: second);
@@ -273,15 +274,16 @@ internal static class VoteScenarios
     private static bool RefusesAfterFailedFsync(RuleTrial trial, Member candidate, Member voter, int spared)
     {
         var (c, term) = (trial.Conductor, candidate.Term);
-        var failed = !c.CutsPower ? null : c.WhileFsyncsFail(
+        var failed = !c.Processes.CutsPower ? null : c.Disks.WhileFsyncsFail(
             voter, spared, () => c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term));
         Require(failed is not null || candidate.Term == term, $"{candidate} did not win term {term}");
         if (failed is null && spared == 0)
-            c.Checks.Waive(Waivers.DiskFaultMissed, c.CutsPower ? "no fsync of a vote was seen" : "a failed fsync needs a power cut");
+            c.Checks.Waive(
+                Waivers.DiskFaultMissed, c.Processes.CutsPower ? "no fsync of a vote was seen" : "a failed fsync needs a power cut");
         if (failed is null || (candidate.Leads && candidate.Term == term))
             return false;
         trial.Observe(candidate.Term > term || !candidate.Leads, $"{failed} failed at {voter}, and {candidate} did not win term {term}");
-        c.Restart(voter, PowerTail.Metadata);
+        c.Processes.Restart(voter, PowerTail.Metadata);
         trial.Control(c.TryElect(candidate, [voter]), $"{voter} restarts and elects it");
         return true;
     }
@@ -297,11 +299,11 @@ internal static class VoteScenarios
     private static void WinWithoutFsync(RuleTrial trial, Member candidate, Member voter)
     {
         var c = trial.Conductor;
-        if (c.CutsPower && c.Abilities.OwnsClocks)
+        if (c.Processes.CutsPower && c.Abilities.OwnsClocks)
         {
-            c.StallFsyncs(candidate);
+            c.Disks.StallFsyncs(candidate);
             if (!c.Exchange(candidate, [voter], () => candidate.Leads))
-                c.ResumeFsyncs();
+                c.Disks.ResumeFsyncs();
         }
 
         Win(trial, candidate, voter);
@@ -311,10 +313,10 @@ internal static class VoteScenarios
     private static Burst DelayVote(Conductor c, Member candidate, Member voter)
     {
         var term = candidate.Term;
-        c.Release(c.Waiting([candidate], [voter]));
+        c.Network.Release(c.Network.Waiting([candidate], [voter]));
         c.Drive(candidate, [voter], () => voter.Term >= term, elections: 0.3);
         Require(voter.Term == term && candidate.Term == term && !candidate.Leads, $"{voter} did not receive the RequestVote");
-        var vote = c.Park(voter, candidate).LastOrDefault(burst => burst.HasMessage);
+        var vote = c.Network.Park(voter, candidate).LastOrDefault(burst => burst.HasMessage);
         Require(vote is not null, $"{voter} did not reply to the RequestVote");
         c.AddToTimeline($"{voter} replies to its RequestVote, but the reply is delayed.");
         return vote!;
@@ -332,8 +334,8 @@ internal static class VoteScenarios
             Redial(c, candidate, voter);
         if (race == Race.AskAfterRestart)
             c.Drive(candidate, [voter], () => candidate.Term >= term, 4 * LongestTimeout, peersAfter: 4 * LongestTimeout);
-        var isPreVoteHeld = c.Waiting(c.All, [candidate]).Intersect(preVotes ?? []).Any(burst => burst.HasMessage);
-        c.Release(preVotes ?? [], () => candidate.Term >= term);
+        var isPreVoteHeld = c.Network.Waiting(c.All, [candidate]).Intersect(preVotes ?? []).Any(burst => burst.HasMessage);
+        c.Network.Release(preVotes ?? [], () => candidate.Term >= term);
         c.Drive(candidate, [], () => candidate.Term >= term, elections: preVotes is null ? 12 : LongestTimeout);
         var despite = candidate.Term < term && isPreVoteHeld
             ? " after the delayed reply from a node without a leader: that node refuses pre-votes, or late ones are ignored"
@@ -362,7 +364,7 @@ internal static class VoteScenarios
         trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
         trial.Control(isWilling, $"{voter} votes for {candidate} right away in a later term");
         if (!(isWilling && isHeard) && (isWilling || WinsAfterWait(c, candidate, voter)))
-            c.Profile = c.Profile with { VoterWaitNs = voter.TickedNs - sinceNs };
+            c.Profiler.NoteVoterWait(voter.TickedNs - sinceNs);
         return false;
     }
 
@@ -370,7 +372,8 @@ internal static class VoteScenarios
     private static void Redial(Conductor c, Member candidate, Member voter)
     {
         c.Drive(candidate, [], () => false, elections: 2);
-        c.Drive(candidate, [], () => c.Waiting([candidate], [voter]).Any(burst => burst.HasMessage), ElectionActions.RedialElections);
+        c.Drive(
+            candidate, [], () => c.Network.Waiting([candidate], [voter]).Any(burst => burst.HasMessage), ElectionActions.RedialElections);
     }
 
     /// <summary>Lets candidate and voter connect again, and gives the voter the time that it is known to need before it votes.</summary>
@@ -378,12 +381,12 @@ internal static class VoteScenarios
     {
         // With pre-votes the wait is harmless, but they must be lost. Without, it comes last, because the voter must not time out.
         if (c.Profile.HasPreVotes && Wait())
-            c.Lose([voter], [candidate]);
+            c.Network.Lose([voter], [candidate]);
         if (!isCandidate)
             c.Drive(candidate, [voter], () => candidate.Term >= term, elections: 0.25);
         Wait();
         if (voter.Term > term && c.Profile.VoterWaitNs > c.Profile.ElectionNs)
-            c.Profile = c.Profile with { VoterWaitNs = c.Profile.ElectionNs };
+            c.Profiler.NoteVoterWait(c.Profile.ElectionNs);
         Require(voter.Term <= term, $"{voter} timed out before it was ready to vote");
         Require(candidate.Term < term || isCandidate, $"{candidate} was in term {term} too early");
 
@@ -404,7 +407,7 @@ internal static class VoteScenarios
         for (var step = 0; step < steps; step++)
         {
             if (c.SendsToAll(voter, c.Tick(voter, stepNs)))
-                c.Lose([voter], c.All);
+                c.Network.Lose([voter], c.All);
             if (c.TryElect(candidate, [voter], LongestTimeout, votersGetTime: false))
                 return true;
         }

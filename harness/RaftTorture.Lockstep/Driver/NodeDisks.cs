@@ -2,29 +2,51 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>
-/// The worst that may happen to a node in a test. Anything worse is replaced by this, to show whether a failure needs it.
-/// </summary>
-internal enum CrashLimit
+/// <summary>Stalls and fails the disk calls of nodes.</summary>
+/// <remarks>A node whose disk has failed may exit or stop working, so the caller must restart it before the final checks.</remarks>
+internal sealed class NodeDisks(Conductor c)
 {
-    /// <summary>Activities and disk faults leave out their own restarts. Any other restart is a kill.</summary>
-    None,
-    Kill,
+    private readonly List<Member> _stalled = [];
 
-    /// <summary>Power cuts tear no write, and no disk fails.</summary>
-    PowerCut,
-    Any,
-}
+    /// <summary>Makes a node's calls of fsync wait until <see cref="ResumeFsyncs"/>, or until it restarts.</summary>
+    /// <param name="hold">Which calls wait.</param>
+    public void StallFsyncs(Member node, DiskHold hold = DiskHold.Flushes)
+    {
+        SetupFailedException.RequirePrerequisite(c.Abilities.OwnsClocks, "a stalled fsync, but c machine cannot trace the nodes");
+        c.Cluster.Record(new LockstepMove(MoveKind.HoldFlushes, node.Name));
+        _stalled.Add(node);
+        c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, hold));
+    }
 
-/// <summary>The moves that make a disk fail. The node may then end or stop working, so it must be restarted before the audit.</summary>
-internal static class DiskActions
-{
+    /// <summary>Whether <see cref="StallFsyncs"/> is in effect.</summary>
+    public bool IsStalled(Member node) => _stalled.Contains(node);
+
+    /// <summary>Lets the flushes of all nodes go on.</summary>
+    public void ResumeFsyncs()
+    {
+        while (_stalled is [var node, ..])
+        {
+            EndStall(node);
+            c.Cluster.Record(new LockstepMove(MoveKind.AllowFlushes, node.Name));
+            c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
+            node.IsStatusStale = true;
+        }
+
+        c.Supervisor.RestartExited();
+    }
+
+    public void EndStall(Member node)
+    {
+        if (_stalled.RemoveAll(each => each == node) > 0 && c.Cluster.Nodes.HeldDiskCall(node.Name) is not null)
+            node.StalledCalls++;
+    }
+
     /// <summary>Makes the disk of a node fail. It takes no step of the conductor, so a watcher may call it.</summary>
-    public static void FailDisk(this Conductor c, Member node, DiskFault fault)
+    public void Fail(Member node, DiskFault fault)
     {
         c.Cluster.AllowExit(node.Name);
         (node.HasDiskFailed, node.IsStatusStale) = (true, true);
-        c.Crashes |= TriggerClass.DiskError;
+        c.Processes.Crashes |= TriggerClass.DiskError;
         foreach (var peer in c.Others(node))
             peer.LoseContact(node.Name);
         var text = fault switch
@@ -40,7 +62,7 @@ internal static class DiskActions
     /// <summary>Makes moves while each flush of new data fails. A flush that is only repeated succeeds, as it does on Linux.</summary>
     /// <param name="spared">So many flushes succeed first.</param>
     /// <returns>The first that has failed; null if none has.</returns>
-    public static DiskCall? WhileFsyncsFail(this Conductor c, Member node, int spared, Action moves)
+    public DiskCall? WhileFsyncsFail(Member node, int spared, Action moves)
     {
         var failing = new FailingFsyncs(c, node, spared);
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
@@ -56,13 +78,11 @@ internal static class DiskActions
 
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
         if (failing.First is { } call)
-            c.AddFailureToTimeline(node, call, DiskFault.IoError);
+            AddFailureToTimeline(node, call, DiskFault.IoError);
         return failing.First;
     }
 
-    public static bool HasExited(this Conductor c, Member node) => c.Cluster.Nodes.HasEnded(node.Name);
-
-    public static void AddFailureToTimeline(this Conductor c, Member node, DiskCall call, DiskFault fault)
+    public void AddFailureToTimeline(Member node, DiskCall call, DiskFault fault)
     {
         var result = fault switch
         {
@@ -70,7 +90,7 @@ internal static class DiskActions
             DiskFault.Full => "fails with ENOSPC (disk full)",
             _ => "writes only its first pages (a short write)",
         };
-        c.AddToTimeline($"{node} calls {call}, which {result}. {node} {(c.HasExited(node) ? "exits" : "keeps running")}.");
+        c.AddToTimeline($"{node} calls {call}, which {result}. {node} {(c.Processes.HasExited(node) ? "exits" : "keeps running")}.");
     }
 
     private sealed class FailingFsyncs(Conductor c, Member node, int spared) : IStepWatcher
@@ -98,7 +118,7 @@ internal static class DiskActions
                 else if (call is { CanFail: true, HasNewData: true } && ++_dataFsyncs > spared)
                 {
                     First ??= call;
-                    c.FailDisk(node, DiskFault.IoError);
+                    c.Disks.Fail(node, DiskFault.IoError);
                 }
                 else
                 {

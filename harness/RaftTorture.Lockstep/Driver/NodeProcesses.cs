@@ -1,0 +1,158 @@
+using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Kills, restarts and wipes nodes, and cuts their power.</summary>
+internal sealed class NodeProcesses(Conductor c)
+{
+    private bool _wasLastStopPowerCut;
+
+    /// <summary>Whether a restart loses what was not flushed.</summary>
+    public bool CutsPower => c.Abilities.WhyNoPowerCut is null && !c.Profile.FailsAfterPowerCut && WorstCrash >= CrashLimit.PowerCut;
+
+    public CrashLimit WorstCrash { get; set; } = CrashLimit.Any;
+
+    /// <summary>The kinds of crashes and disk errors since the scenario began.</summary>
+    public TriggerClass Crashes { get; set; }
+
+    public bool HasExited(Member node) => c.Cluster.Nodes.HasEnded(node.Name);
+
+    /// <summary>Restarts a node. What it has sent is still on its way.</summary>
+    /// <param name="tail">What the power cut leaves; null for a kill. A kill also stands in if no power cut is possible.</param>
+    /// <param name="activeNodes">
+    /// The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.
+    /// </param>
+    /// <exception cref="RestartFailedException">It does not start again.</exception>
+    public NodeStop Restart(Member node, PowerTail? tail = PowerTail.Lost, params Member[] activeNodes)
+    {
+        var (stop, how) = End(node, tail);
+        var failure = stop.Failure ?? c.Cluster.Start(node.Name, () => TickWhileStarting(node, activeNodes), watch: null);
+        c.AddToTimeline($"{node} {how} and {(failure is null ? "restarts" : "fails to restart")}.{stop.SentenceOfLosses}");
+        RequireStarted(node, failure);
+        return stop;
+    }
+
+    /// <summary>The first half of a <see cref="Restart"/> whose start is watched.</summary>
+    public NodeStop Stop(Member node, PowerTail? tail)
+    {
+        var (stop, how) = End(node, tail);
+        c.AddToTimeline($"{node} {how}.{stop.SentenceOfLosses}");
+        return stop.Failure is null ? stop : throw new RestartFailedException(stop.Failure);
+    }
+
+    /// <summary>Starts a node that is down. The watch may end the wait before it is ready.</summary>
+    public void Start(Member node, StartWatch watch)
+    {
+        var failure = c.Cluster.Start(node.Name, () => TickWhileStarting(node, []), watch);
+        if (failure is not null)
+            c.AddToTimeline($"{node} fails to restart.");
+        RequireStarted(node, failure);
+    }
+
+    /// <summary>Ends a node that was removed from the cluster, and empties its disk. All its traffic is lost.</summary>
+    public void Wipe(Member node)
+    {
+        c.Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "loses its disk" });
+        c.Cluster.Wipe(node.Name);
+        c.Links.Forget(node);
+        (node.LastStatus, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
+        (node.IsWiped, node.IsIsolated) = (true, false);
+        c.Supervisor.Forget(node);
+        c.Disks.EndStall(node);
+        c.Step(() => c.Cluster.Nodes.Tick(node.Name, 0));
+        c.Network.Lose([.. c.Network.Held.Where(burst => burst.From == node.Name || burst.To == node.Name)]);
+        c.AddToTimeline($"{node} is shut down, and its disk is wiped.");
+    }
+
+    /// <summary>Starts a wiped node as a new member.</summary>
+    /// <returns>Null, or why it did not start.</returns>
+    public string? Join(Member node)
+    {
+        c.Awaited = $"{node} to start as a new member";
+        c.Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "starts empty" });
+        if (c.Cluster.Join(node.Name, () => TickWhileStarting(node, c.All)) is { } failure)
+            return $"{node} did not start as a new member: {failure}";
+        (node.IsWiped, node.IsLeaving, node.HasJoined) = (false, false, true);
+        Started(node);
+        c.AddToTimeline($"{node} starts as a new member.");
+        return null;
+    }
+
+    private (NodeStop Stop, string How) End(Member node, PowerTail? tail)
+    {
+        c.Checks.Publish(new ClusterEvent.NodeStopping(node));
+        c.Supervisor.Forget(node);
+        _wasLastStopPowerCut = CutsPower && tail is not null;
+        Crashes |= _wasLastStopPowerCut ? TriggerClass.PowerCut : TriggerClass.Restart;
+        tail = WorstCrash < CrashLimit.Any && tail != PowerTail.Metadata ? PowerTail.Lost : tail;
+        var how = _wasLastStopPowerCut ? "loses power" : c.Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
+        c.Awaited = $"{node} to restart";
+        c.Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
+        (node.LastStatus, node.HasDiskFailed) = (node.LastStatus with { Leads = false }, false);
+        c.Disks.EndStall(node);
+        foreach (var leader in c.All.Where(each => each.LastStatus.Leads))
+            leader.LoseContact(node.Name); // It may wait for a while before it connects again.
+        return (c.Cluster.Stop(node.Name, _wasLastStopPowerCut ? tail : null), how);
+    }
+
+    private void RequireStarted(Member node, string? failure)
+    {
+        if (failure is not null)
+        {
+            var (isAfterPowerCut, hanging) = (_wasLastStopPowerCut, Hangs(node, failure) ? node : null);
+            throw new RestartFailedException(failure) { IsAfterPowerCut = isAfterPowerCut, Hanging = hanging };
+        }
+
+        Started(node);
+    }
+
+    private void TickWhileStarting(Member node, Member[] activeNodes)
+    {
+        c.PassTime(node, c.Profile.TickNs, MoveKind.Tick);
+        c.Cluster.Nodes.Tick(node.Name, c.Profile.TickNs);
+        foreach (var peer in activeNodes.Where(peer => peer != node))
+            c.Tick(peer);
+        c.Deliver(activeNodes);
+    }
+
+    /// <summary>Waits once more for a node that runs and is not ready, with time and traffic for all: it may only need its peers.</summary>
+    private bool Hangs(Member node, string failure)
+    {
+        if (node.IsLeaving || !c.Cluster.IsStarting(node.Name))
+            return false;
+        (c.Watcher, c.WhyInconclusive) = (null, failure);
+        foreach (var each in c.Others())
+            c.Step(() => c.Cluster.Nodes.HoldDisk(each.Name, DiskHold.None));
+        c.HealAll();
+        var isReady = c.Cluster.AwaitStart(node.Name, () => TickWhileStarting(node, c.All));
+        c.AddToTimeline($"All traffic is delivered, and time passes for all nodes. {node} {(isReady ? "becomes" : "is still not")} ready.");
+        c.WhyInconclusive = isReady ? null : failure;
+        return !isReady && c.Cluster.IsStarting(node.Name);
+    }
+
+    private void Started(Member node)
+    {
+        if (node.IsLeaving)
+            c.Cluster.AllowExit(node.Name); // An election may restart a voter whose removal is open.
+        c.Checks.Publish(new ClusterEvent.NodeStarted(node));
+        c.Step(() => c.Cluster.Nodes.Tick(node.Name, 0));
+        c.Status.Refresh(node);
+        foreach (var each in c.All)
+            each.ReconnectTicks = PeerNetwork.ReconnectTicks;
+    }
+}
+
+/// <summary>
+/// The worst that may happen to a node in a test. Anything worse is replaced by this, to show whether a failure needs it.
+/// </summary>
+internal enum CrashLimit
+{
+    /// <summary>Activities and disk faults leave out their own restarts. Any other restart is a kill.</summary>
+    None,
+    Kill,
+
+    /// <summary>Power cuts tear no write, and no disk fails.</summary>
+    PowerCut,
+    Any,
+}

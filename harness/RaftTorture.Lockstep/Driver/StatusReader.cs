@@ -1,0 +1,36 @@
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Lockstep;
+
+/// <summary>Reads the role and term of nodes, and remembers the leader of each term.</summary>
+internal sealed class StatusReader(Conductor c)
+{
+    private readonly Dictionary<long, Member> _leaders = [];
+
+    /// <summary>The first node that was seen to lead a term; null for none.</summary>
+    public Member? LeaderOf(long term) => _leaders.GetValueOrDefault(term);
+
+    /// <summary>A write that a node has acknowledged confirms its claim to lead, unless it can have forwarded it to its rival.</summary>
+    public void ConfirmClaim(Member node)
+    {
+        if (node.IsClaimDoubtful && node.ClaimsToLead && (_leaders.TryAdd(node.Term, node) || _leaders[node.Term] == node))
+            node.IsClaimDoubtful = false;
+    }
+
+    public void Refresh(Member node)
+    {
+        var isDown = node.HasDiskFailed && c.Cluster.Nodes.HasEnded(node.Name);
+        if (isDown)
+            node.LastStatus = node.LastStatus with { Leads = false };
+        if (!c.Abilities.ReportsLeader || node.IsWiped || isDown || c.IsBootstrapping || c.StatusLag.Ask(node) is not { } report)
+            return;
+        var last = node.LastStatus;
+        if ((report.Leads, report.Term) != (last.Leads, last.Term))
+            c.Cluster.Record(new LockstepMove(MoveKind.Role, node.Name) { Amount = report.Term, Text = report.Leads ? "leader" : null });
+        node.IsClaimDoubtful = report.Leads && last.Leads && (node.IsClaimDoubtful || (c.HasTerms && report.Term != last.Term));
+        node.LastStatus = report;
+        node.HasSentSnapshot |= report.SendsSnapshot;
+        var isNewLeader = report.Leads && !node.IsClaimDoubtful && c.HasTerms && _leaders.TryAdd(report.Term, node);
+        c.Checks.Publish(new ClusterEvent.StatusRead(node, report, isNewLeader));
+    }
+}
