@@ -24,13 +24,13 @@ internal abstract class TrialSearch
     /// <summary>Whether it has ended before the time limit, because the rest is too short for further trials.</summary>
     public bool IsOutOfTime { get; protected set; }
 
-    /// <summary>The trial that is most wanted; null if none is before a running one has ended.</summary>
+    /// <summary>Returns the most urgent trial, or null if there is none until a running trial ends.</summary>
     /// <param name="elapsedShare">The share of the time limit that has passed.</param>
     public abstract SweepTrial? Next(double elapsedShare);
 }
 
 /// <summary>A trial that a sweep wants.</summary>
-/// <param name="Name">That of its folder.</param>
+/// <param name="Name">The name of the trial's folder.</param>
 /// <param name="Create">Takes the cluster, and what is known of the system.</param>
 /// <param name="Add">Records how it has ended, and returns a line for the log.</param>
 internal sealed record SweepTrial(

@@ -61,7 +61,8 @@ internal sealed class CorrectDesignTests
         Calibration.AwaitAllMembers(c);
         var leader = c.Stabilize();
         var followers = c.Others(leader);
-        (c.IsCalibrated, c.RunsEpisodes) = (true, true);
+        c.Profiler.EndCalibration();
+        c.RunsEpisodes = true;
         c.Elapse([leader, .. followers[..3]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 4);
         c.Elapse([leader, .. followers[..2]], elections: 10, () => cluster.VotersInLog(followers[0].Name) == 3);
 

@@ -10,7 +10,7 @@ using RaftTorture.Worlds.Netns;
 
 namespace RaftTorture.Engine.Sweeps;
 
-/// <summary>Tries accidents until the time is up, and makes rows and sightings of what its <see cref="FuzzSearch"/> has recorded.</summary>
+/// <summary>Runs a <see cref="FuzzSearch"/> until the time is up, and reports what it has recorded.</summary>
 internal sealed class FuzzSweep : Sweep
 {
     private readonly Lazy<FuzzSearch> _search;

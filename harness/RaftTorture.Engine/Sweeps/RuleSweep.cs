@@ -7,7 +7,7 @@ using RaftTorture.Systems;
 
 namespace RaftTorture.Engine.Sweeps;
 
-/// <summary>Tests the rules of a plan, and makes rows and sightings of what its <see cref="RuleSearch"/> has recorded.</summary>
+/// <summary>Tests the rules of a plan with a <see cref="RuleSearch"/>, and reports what it has recorded.</summary>
 internal sealed class RuleSweep : Sweep
 {
     private readonly Lazy<RuleSearch> _search;
@@ -87,7 +87,7 @@ internal sealed class RuleSweep : Sweep
 
     private string RepeatOf(Rule rule) => (Template with { Plan = Plan with { Rules = [rule.Name], StopAtViolation = false } }).Repeat;
 
-    /// <summary>The row has the story of one failure, and names the others.</summary>
+    /// <summary>The row has the timeline of one failure, and names the others.</summary>
     private RuleRow RowOf(RuleTally tally, Ledger ledger)
     {
         var (outcome, trial) = (OutcomeOf(tally, ledger), Search.ExplainingTrial(tally.Rule));

@@ -22,7 +22,7 @@ namespace RaftTorture.Engine.Sweeps;
 /// </remarks>
 public abstract class Sweep
 {
-    /// <summary>So many trials may fail before one has measured the system. A start that fails counts twice.</summary>
+    /// <summary>This many trials may fail before one has measured the system. A start that fails counts twice.</summary>
     private const int MaxFailedMeasurements = 3;
 
     private readonly Stopwatch _watch = Stopwatch.StartNew();
@@ -50,7 +50,7 @@ public abstract class Sweep
     /// <summary>Receives a line about the progress after each trial.</summary>
     public Action<string> Progress { get; set; } = _ => { };
 
-    /// <summary>Receives the counts and the result so far after each trial, so that an end of this process loses no finding.</summary>
+    /// <summary>Receives the counts and the result so far after each trial, so that no finding is lost if this process is killed.</summary>
     internal Action<string, MethodResult>? Changed { get; set; }
 
     /// <summary>Whether another sweep needs the cores more. Half of the jobs begin only when it no longer does.</summary>
@@ -118,7 +118,7 @@ public abstract class Sweep
 
     private bool IsStopped => Plan.StopAtViolation && Search.HasFinding;
 
-    /// <summary>Whether a plan is one of many trials, and no single run.</summary>
+    /// <summary>Whether a plan describes a sweep, and not a single run.</summary>
     public static bool IsFor(Plan plan) => plan.Traits().IsStepped && plan is { Trial: null, Episodes: null };
 
     /// <summary>The sweep of a run's plan.</summary>

@@ -5,24 +5,24 @@ using static RaftTorture.Lockstep.SystemProfile;
 namespace RaftTorture.Lockstep;
 
 /// <summary>
-/// What comes before a scenario: measuring the <see cref="SystemProfile"/> of a system, and waiting until its cluster is whole.
+/// Measures the <see cref="SystemProfile"/> before the first scenario, and waits until all nodes of a cluster are voters.
 /// </summary>
 internal static class Calibration
 {
-    /// <summary>A leader that has not stepped down within so many election times is taken never to do so.</summary>
+    /// <summary>A leader that has not stepped down within this many election timeouts is taken never to do so.</summary>
     private const int MaxStepDownElections = 30;
 
     /// <summary>Nodes that join as learners are promoted by a timer, in dqlite every 30 seconds.</summary>
     private const long MaxPromotionNs = 100_000 * MsNs;
 
-    /// <exception cref="FindingException">The cluster does not serve, or elects no second leader.</exception>
+    /// <exception cref="FindingException">The cluster accepts no write, or elects no second leader.</exception>
     public static void Measure(Conductor c)
     {
         var hasHeartbeats = MeasureSteps(c);
         var problem = AwaitAllMembers(c);
         c.Profiler.Calibrate(c.Profile with { MajorityProblem = problem?.Text, IsQuorumTooSmall = problem is { IsTooSmall: true } });
         if (!hasHeartbeats)
-            MeasureSteps(c); // A follower that has not joined yet gets none.
+            MeasureSteps(c); // A follower that had not joined yet got no heartbeats.
 
         var heartbeatNs = c.Profile.HeartbeatNs;
         var elections = ElectionMeasurement.MeasureSome(c);
@@ -46,7 +46,7 @@ internal static class Calibration
         MeasureLeadership(c);
         MeasureDigests(c);
         c.Stabilize();
-        Voters.AwaitReturn(c); // Nodes were silent during the measurements.
+        Voters.AwaitReturn(c); // The measurements made nodes unreachable, so the system may have demoted them.
         var listsMembers = c.All.Count(node => c.Cluster.AskMembers(node.Name) is not null) > 1;
         var doDiffer = listsMembers && MemberListCheck.FindDifference(c, c.All) is not null;
         c.Profiler.Calibrate(c.Profile with { AreMembersComparable = listsMembers && !doDiffer, DoMembersDiffer = doDiffer });
@@ -66,7 +66,7 @@ internal static class Calibration
     /// <summary>
     /// Waits until the leader commits with any majority, and not with less. Until then some nodes may still be joining, or have no vote.
     /// </summary>
-    /// <returns>Null, or what was seen instead, as with a bug in the counting, or with a node that only stands by.</returns>
+    /// <returns>Null, or how the quorum differs from a majority, for example because of a counting bug or a standby node.</returns>
     public static QuorumProblem? AwaitAllMembers(Conductor c)
     {
         for (var (waitedNs, pauseNs) = (0L, c.Profile.ElectionNs); ; waitedNs += pauseNs, pauseNs *= 2)
@@ -102,7 +102,9 @@ internal static class Calibration
         c.Profiler.Calibrate(c.Profile with { NonLeaders = [.. nonLeaders] });
     }
 
-    /// <summary>Measures the times of a cluster that serves, and guesses that of an election from them.</summary>
+    /// <summary>
+    /// Measures the heartbeat interval and the delays of a healthy cluster, and estimates the election timeout from them.
+    /// </summary>
     /// <returns>Whether heartbeats were seen.</returns>
     private static bool MeasureSteps(Conductor c)
     {
@@ -114,7 +116,9 @@ internal static class Calibration
         return measuredNs is not null;
     }
 
-    /// <returns>Also whether any few followers are enough, and fewer are not. All of them vote then, so waiting changes nothing.</returns>
+    /// <returns>
+    /// The problem, if any, and whether all followers were seen to count alike. They all vote then, so waiting changes nothing.
+    /// </returns>
     private static (QuorumProblem? Problem, bool DoAllCount) TryMajorities(Conductor c, Member leader)
     {
         var (followers, needed) = (c.Others(leader), c.All.Length / 2);
@@ -144,7 +148,7 @@ internal static class Calibration
         {
             var write = c.Clients.Write(leader, UnreadKey);
             for (var step = 0; step < 10 && !c.Exchange(leader, group, () => !write.IsOpen); step++)
-                c.Tick(leader, MsNs); // A node that writes asynchronously seems to rest before it has answered.
+                c.Tick(leader, MsNs); // A node that writes asynchronously looks idle before it has replied.
             c.AwaitApplier(leader);
             c.Clients.Abandon(write);
             c.Exchange(leader, followers);
@@ -152,7 +156,7 @@ internal static class Calibration
         }
     }
 
-    /// <summary>The leader talks to one follower alone, because a reply of one may cause a message to another.</summary>
+    /// <summary>Measures the heartbeat interval with only one follower, because a reply from one may cause a message to another.</summary>
     private static long? MeasureHeartbeat(Conductor c, Member leader)
     {
         const int beats = 3;
@@ -178,7 +182,9 @@ internal static class Calibration
         return gaps.Count <= beats ? null : gaps.Skip(1).Order().ElementAt((gaps.Count - 1) / 2);
     }
 
-    /// <summary>Finds the least time after a delivery with which a write is committed while ticks go only to the leader.</summary>
+    /// <summary>
+    /// Finds the shortest time that a node needs after a delivery, so that a write commits while only the leader gets ticks.
+    /// </summary>
     private static void MeasureReaction(Conductor c)
     {
         foreach (var ns in (long[])[0, c.Profile.TickNs / 4, c.Profile.TickNs, Math.Max(c.Profile.TickNs, 20 * MsNs)])
@@ -194,7 +200,10 @@ internal static class Calibration
         c.Profiler.Calibrate(c.Profile with { ReactionNs = 0 });
     }
 
-    /// <summary>Each write follows the answer to the last one at once, so it waits for a whole period of a timer.</summary>
+    /// <summary>
+    /// Measures how long a leader takes to apply a write. Each write follows the last response at once, so it waits for a whole period of
+    /// any timer.
+    /// </summary>
     private static void MeasureApply(Conductor c)
     {
         var (leader, longestNs, tickNs) = (c.Stabilize(), 0L, c.Profile.TickNs / 4);
@@ -216,7 +225,9 @@ internal static class Calibration
         c.Profiler.Calibrate(c.Profile with { ApplyNs = longestNs });
     }
 
-    /// <summary>The first connection after a long time may be made at once, so the second one counts.</summary>
+    /// <summary>
+    /// Measures the reconnection delay twice and keeps the second result, because the first reconnection may have no backoff.
+    /// </summary>
     private static void MeasureReconnect(Conductor c)
     {
         var leader = c.Stabilize();
@@ -243,7 +254,9 @@ internal static class Calibration
         c.Profiler.Calibrate(c.Profile with { GreetingBytes = largest.Max(bytes => bytes()) });
     }
 
-    /// <summary>Reads the digests right after each of some writes. They replace one value, so a count of the keys does not pass.</summary>
+    /// <summary>
+    /// Tests whether digests change with each write, and agree. The writes overwrite one key, so a mere key count does not pass.
+    /// </summary>
     private static void MeasureDigests(Conductor c)
     {
         const int rounds = 3;
@@ -270,7 +283,9 @@ internal static class Calibration
         c.Profiler.Calibrate(c.Profile with { HasDigests = problem is null, DigestProblem = problem, Witnesses = [.. witnesses] });
     }
 
-    /// <summary>Whether a write that reaches no follower leaves the applied index alone. The length of a log may rightly go back.</summary>
+    /// <summary>
+    /// Whether an uncommitted write leaves the applied index unchanged. If not, the index is really a log length, which may decrease.
+    /// </summary>
     private static bool AwaitsCommit(Conductor c, Member leader)
     {
         var (applied, write) = (leader.Applied, c.Clients.Write(leader, UnreadKey));
@@ -316,6 +331,6 @@ internal static class Calibration
     }
 }
 
-/// <summary>What shows that a write does not need exactly a majority of the nodes.</summary>
+/// <summary>Evidence that a write does not need exactly a majority of the nodes.</summary>
 /// <param name="IsTooSmall">Whether fewer were enough, and nothing indicates that some nodes have no vote.</param>
 internal sealed record QuorumProblem(string Text, bool IsTooSmall);

@@ -1,6 +1,6 @@
 namespace RaftTorture.Lockstep;
 
-/// <summary>Tells a failure that the harness has caused by moving the wall clocks apart from one that the system has by itself.</summary>
+/// <summary>Distinguishes a real failure from one that the harness has caused by letting the wall clocks drift apart.</summary>
 /// <remarks>
 /// Only the node that moves gets time, and some systems exit or refuse messages if their peers' clocks are off. Synchronized wall clocks
 /// are not the default, because they would fire the timers of every node that reads the wall clock.

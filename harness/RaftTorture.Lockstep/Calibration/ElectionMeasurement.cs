@@ -9,13 +9,15 @@ namespace RaftTorture.Lockstep;
 /// <param name="IsTermPrompt">Whether a node reported a new term that a message had brought, before it got any time.</param>
 internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsTermPrompt)
 {
-    /// <summary>Nodes draw their timeouts, and a vote may be split. So one election says little.</summary>
+    /// <summary>How many elections are measured. One says little, because timeouts are random and votes may split.</summary>
     private const int Elections = 3;
 
-    /// <summary>A timer may refresh the status just after a change, so one sample of its lag says little either.</summary>
+    /// <summary>
+    /// How often the status lag is measured. One sample says little, because a timer may refresh the status just after a change.
+    /// </summary>
     private const int LagSamples = 8;
 
-    /// <summary>An election in which statuses are awaited is given up after so many election times on any node's clock.</summary>
+    /// <summary>An election in which statuses are awaited is given up after this many election timeouts on any node's clock.</summary>
     private const int MaxElectionsWithWaits = 30;
 
     public static ElectionMeasurement[] MeasureSome(Conductor c, long statusLagNs = 0) =>
@@ -46,7 +48,9 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         c.Profiler.Calibrate(c.Profile with { HasTerms = problem is null, TermProblem = problem, StatusLagNs = lagNs });
     }
 
-    /// <summary>Finds out whether leaders keep their role while nothing happens. One loss may be an effect of earlier moves.</summary>
+    /// <summary>
+    /// Finds out whether the leader of an idle cluster stays the leader. One step-down may be an effect of earlier actions.
+    /// </summary>
     public static void MeasureStability(Conductor c)
     {
         if (FindLossOfRole(c) is not null && FindLossOfRole(c) is { } loss)
@@ -83,7 +87,9 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         return old.Term > term ? old.ClockNs - startNs : 0;
     }
 
-    /// <summary>The waits may make each candidate time out. That is no fault of the system.</summary>
+    /// <summary>
+    /// Measures elections while waiting for each status. The waits may make every candidate time out, which is not a bug.
+    /// </summary>
     /// <returns>Null if terms are current after a wait.</returns>
     private static string? MeasureWithWaits(Conductor c, string? wrongAtOnce)
     {
@@ -155,7 +161,9 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
         Member? Successor() => rest.Except(claims).FirstOrDefault(node => node.Leads);
     }
 
-    /// <summary>Without roles, a new leader shows by its heartbeats. A write may succeed much later, with a client's retry.</summary>
+    /// <summary>
+    /// Detects a new leader by its heartbeats if nodes report no roles. A write may succeed only much later, after a client's retry.
+    /// </summary>
     /// <returns>When they began; null if they did not, or if these nodes talk that often anyway.</returns>
     private static long? AwaitHeartbeats(Conductor c, Member[] nodes, Deadline deadline)
     {

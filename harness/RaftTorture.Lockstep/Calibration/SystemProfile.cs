@@ -3,12 +3,14 @@ using System.Collections.Immutable;
 namespace RaftTorture.Lockstep;
 
 /// <summary>
-/// What is known about a system's times, and about those of its ways in which correct Rafts differ. <see cref="Calibration"/> measures
-/// most of it once for a sweep, and trials add what they meet.
+/// A system's timing, and the behaviours in which correct Raft implementations differ. <see cref="Calibration"/> measures most of it once
+/// per sweep, and trials add what they observe. The property names are stored as JSON.
 /// </summary>
 internal sealed record SystemProfile
 {
-    /// <summary>Within so many election times every node has timed out. The measured one may be the shortest of a random range.</summary>
+    /// <summary>
+    /// Within this many election timeouts every node has timed out. The measured one may be the shortest of a random range.
+    /// </summary>
     public const double LongestTimeout = 2.5;
 
     public const long MsNs = 1_000_000;
@@ -28,16 +30,20 @@ internal sealed record SystemProfile
     /// <summary>The time that a node gets after a delivery, if it polls its sockets or collects messages.</summary>
     public long ReactionNs { get; init; }
 
-    /// <summary>The time that a leader needs to answer a write although all is delivered, as with an applier on a timer.</summary>
+    /// <summary>
+    /// The time that a leader needs to answer a write when no message is delayed, for example because it applies on a timer.
+    /// </summary>
     public long ApplyNs { get; init; }
 
-    /// <summary>The time after the end of a connection until a leader and its follower talk again.</summary>
+    /// <summary>The time that a leader and a follower need to reconnect.</summary>
     public long ReconnectNs { get; init; }
 
     /// <summary>The time after which a leader that hears nobody steps down; null if it never does.</summary>
     public long? StepDownNs { get; init; }
 
-    /// <summary>Whether a node reports a new term at once. That of its last applied entry, or a gauge that lags, proves nothing.</summary>
+    /// <summary>
+    /// Whether nodes report their current term at once. The term of the last applied entry, or a lagging gauge, proves nothing.
+    /// </summary>
     public bool HasTerms { get; init; }
 
     /// <summary>Within this time a status that lags shows a new role or term; 0 if it does not lag, or if waiting does not help.</summary>
@@ -49,7 +55,7 @@ internal sealed record SystemProfile
     /// <summary>Why the terms that nodes report are not current; null if they are, or if none is reported.</summary>
     public string? TermProblem { get; init; }
 
-    /// <summary>What shows that leaders lose their role without any fault; null if they keep it.</summary>
+    /// <summary>Evidence that leaders step down without any fault; null if they do not.</summary>
     public string? LeaderProblem { get; init; }
 
     /// <summary>Whether a node that times out keeps its term until others agree (thesis, section 9.6).</summary>
@@ -61,7 +67,7 @@ internal sealed record SystemProfile
     /// <summary>Whether a node that still leads may give its vote only after a restart.</summary>
     public bool LeaderMayRefuseVotes => HasPreVotes || LeaderIgnoresCandidates;
 
-    /// <summary>Whether the answer to a pre-vote does not bring a later term; null before that was tried.</summary>
+    /// <summary>Whether a node keeps its term after a PreVote reply from a later term; null until that is tested.</summary>
     public bool? PreVotesKeepTerm { get; init; }
 
     /// <summary>Whether nodes report their role, and no applied index.</summary>
@@ -73,7 +79,7 @@ internal sealed record SystemProfile
     /// <summary>Whether followers reach an applied index of the leader, at least with further writes.</summary>
     public bool IsAppliedComparable { get; init; }
 
-    /// <summary>What shows that a write does not need exactly a majority; null if it does.</summary>
+    /// <summary>Evidence that a write does not need exactly a majority; null if it does.</summary>
     public string? MajorityProblem { get; init; }
 
     /// <inheritdoc cref="QuorumProblem" path="/param[@name='IsTooSmall']"/>
@@ -82,20 +88,20 @@ internal sealed record SystemProfile
     /// <summary>The nodes that do not stay the leader even without faults.</summary>
     public ImmutableSortedSet<string> NonLeaders { get; init; } = [];
 
-    /// <summary>Those of them that hold no state.</summary>
+    /// <summary>The <see cref="NonLeaders"/> that hold no state.</summary>
     public ImmutableSortedSet<string> Witnesses { get; init; } = [];
 
     /// <summary>The ids of the checks that have warned. Later tests do not wait for the same warning again.</summary>
     public ImmutableSortedSet<string> Warnings { get; init; } = [];
 
-    /// <summary>Whether the cluster was never seen to need exactly a majority for a write, so that nobody waits for that.</summary>
+    /// <summary>Whether calibration never saw a write need exactly a majority. Later clusters do not wait for that.</summary>
     public bool IsNeverWhole => MajorityProblem is not null;
 
     /// <summary>Why a test that needs terms cannot run, if there are none.</summary>
     public string NeedOfTerms =>
         TermProblem is { } why ? $"needs the current term of each node, but {why}" : "needs 'term' under 'leader' in the target file";
 
-    /// <summary>The largest burst without a large value that follows a lost connection, such as the greeting of TLS.</summary>
+    /// <summary>The size of the largest burst during a reconnection, such as a TLS handshake.</summary>
     public int GreetingBytes { get; init; }
 
     /// <summary>Whether digests were seen to change with each write, and to agree at each position. Otherwise none is compared.</summary>
@@ -107,7 +113,7 @@ internal sealed record SystemProfile
     /// <summary>Whether several nodes list the members, and agree on them while nothing happens.</summary>
     public bool AreMembersComparable { get; init; }
 
-    /// <summary>Whether the lists differ even then.</summary>
+    /// <summary>Whether the member lists of the nodes differ even in an idle cluster.</summary>
     public bool DoMembersDiffer { get; init; }
 
     /// <summary>Whether followers forward writes; null before that was tried. Only for a system that reports no roles.</summary>
@@ -119,7 +125,9 @@ internal sealed record SystemProfile
     /// <summary>For how long a node refuses all candidates after a vote or a start, as a lease requires (thesis, section 6.4.1).</summary>
     public long VoterWaitNs { get; init; }
 
-    /// <summary>So many writes have made a node catch up by a snapshot; 0 if even many have not, and null before that was tried.</summary>
+    /// <summary>
+    /// How many missed writes make a node catch up from a snapshot; 0 if even many did not, and null until that is tested.
+    /// </summary>
     public int? SnapshotEntries { get; init; }
 
     /// <summary>Whether a node did not start after a power cut. Later trials kill nodes, so that this hides no other finding.</summary>
@@ -128,7 +136,7 @@ internal sealed record SystemProfile
     /// <summary>Whether the applied index counts only committed entries, and was never seen to dip. It must not go back then.</summary>
     public bool AppliedOnlyRises { get; init; }
 
-    /// <summary>The longest time that an undisturbed node has needed to catch up, as by a snapshot in many small messages.</summary>
+    /// <summary>The longest time that an undisturbed node has needed to catch up, as from a snapshot in many small messages.</summary>
     public long CatchUpNs { get; init; }
 
     /// <summary>
@@ -137,13 +145,13 @@ internal sealed record SystemProfile
     /// </summary>
     public ImmutableDictionary<string, long?> CommandNs { get; init; } = ImmutableDictionary<string, long?>.Empty;
 
-    /// <summary>The order in which a node has joined; null before one has.</summary>
+    /// <summary>Whether a new member was added before it started; null until one has joined.</summary>
     public bool? AddsBeforeStart { get; init; }
 
     /// <summary>Whether a leader lists a removal only when it is committed, and not as soon as it is in its log.</summary>
     public bool ListsCommittedRemovals { get; init; }
 
-    /// <summary>Whether a majority has stalled, because the system was taking the vote of one of its nodes.</summary>
+    /// <summary>Whether a majority has stalled because the system was demoting one of its nodes.</summary>
     public bool DropsVoters { get; init; }
 
     /// <summary>Whether an undisturbed cluster has shrunk to one voter, and has grown again; null before that was tried.</summary>
@@ -164,7 +172,7 @@ internal sealed record SystemProfile
 
     public int Ticks(double elections) => (int)Math.Ceiling(elections * ElectionNs / TickNs);
 
-    /// <summary>How long to wait for the effect of a command, in election times.</summary>
+    /// <summary>How long to wait for the effect of a command, in election timeouts.</summary>
     public double ElectionsFor(string command) => Math.Max(LongestTimeout, 1.5 * (CommandNs.GetValueOrDefault(command) ?? 0) / ElectionNs);
 
     /// <summary>The next tick of a wait. Ticks grow while nothing is known, for a system whose timeouts are many seconds.</summary>
@@ -191,7 +199,7 @@ internal sealed record SystemProfile
         Warnings = Warnings.Union(after.Warnings),
     };
 
-    /// <summary>What a later sweep of the same system can begin with. What has failed is tried anew.</summary>
+    /// <summary>Returns the profile with which a later sweep of the same system starts. Whatever failed is tested again.</summary>
     /// <remarks>Rules and episodes write values of different sizes, so only the absence of snapshots holds for both.</remarks>
     public SystemProfile ForNextSweep() => IsNeverWhole ? new() : this with
     {

@@ -29,7 +29,7 @@ internal static class FinalChecks
         if (followers.Length < c.All.Length - 1)
             c.Checks.Waive(Waivers.NotElected);
 
-        // The first one leads twice, because its first answers may come from a state that it has had since before the scenario.
+        // The current leader is read twice, because its first responses may come from state that it cached before the scenario.
         Member[] readers = !isShort ? [first, .. followers, first] : areEqual && trustsDigests ? [first] : [first, .. followers];
         var gap = LeaderReadCheck.Read(c, readers, areDigestsEnough: isShort && areEqual);
         c.Checks.Publish(new ClusterEvent.StateVerified());

@@ -31,7 +31,9 @@ internal static class LeaderReadCheck
         return firstGap;
     }
 
-    /// <summary>Checks the history of these keys now. The whole history is checked when the cluster has ended.</summary>
+    /// <summary>
+    /// Checks the history of the keys that are read back. The whole history is checked only after the cluster has stopped.
+    /// </summary>
     public static bool HasViolation(Conductor c)
     {
         const long maxBytes = 1L << 28, limitNs = 5000 * SystemProfile.MsNs;
@@ -40,7 +42,7 @@ internal static class LeaderReadCheck
         return new LinearizabilityChecker().Check(history, new(maxBytes, () => c.Cluster.ElapsedNs > endNs)).Validity == Validity.Invalid;
     }
 
-    /// <summary>The leader has just committed a write with all others, so no lease is in doubt.</summary>
+    /// <summary>Reads every key from a leader that has just committed a write with all followers, so that any lease is valid.</summary>
     private static string? ReadKeys(Conductor c, Member leader)
     {
         foreach (var first in c.TryReadAll(leader, c.Others(leader), [.. KeysOf(c).DefaultIfEmpty(Clients.UnreadKey)]))

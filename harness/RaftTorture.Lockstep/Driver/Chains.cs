@@ -4,16 +4,16 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Lockstep;
 
 /// <summary>
-/// Keys that only compare-and-sets change, each from the value of the one before. A replica that skips one keeps the old value for good,
-/// so one read checks all entries. A plain write would hide that, because the next one leads to the right state again.
+/// Writes chains of compare-and-sets, in which each link expects the value of the previous one. A replica that skips a link keeps the old
+/// value forever, so one read checks all entries. With plain writes, the next write would repair the state.
 /// </summary>
 /// <remarks>
-/// On the first key a decoy comes before each link. It expects the value that is about to be written, and so misses. A replica that
-/// applies both again keeps the decoy's value. A system without compare-and-set gets plain writes.
+/// On the first key, a decoy precedes each link. It expects the value that is about to be written, and so has no effect. A replica that
+/// applies both a second time ends up with the decoy's value. A system without compare-and-set gets plain writes.
 /// </remarks>
 internal sealed class Chains(Conductor c)
 {
-    /// <summary>One link of each is sent in one step, because their order does not matter.</summary>
+    /// <summary>The number of chains. One step sends a link of each, because their order does not matter.</summary>
     public const int Count = 8;
 
     /// <summary>How many links of one chain are open at once.</summary>
@@ -21,19 +21,19 @@ internal sealed class Chains(Conductor c)
 
     private readonly Chain[] _chains = [.. Enumerable.Range(1, Count).Select(number => new Chain($"chain{number}"))];
 
-    /// <summary>Those that were written.</summary>
+    /// <summary>The keys of the chains that have been written.</summary>
     public IEnumerable<string> Keys => _chains.Where(chain => chain.Last is not null).Select(chain => chain.Key);
 
     /// <summary>Whether the last round of each extension has two values of <see cref="Clients.TearingBytes"/>.</summary>
     public bool HasLargeValues { get; set; }
 
-    /// <summary>The least size of all values in that round, and so in the state.</summary>
+    /// <summary>The minimum size of the values in the last round of each extension, which are the ones that stay in the state.</summary>
     public int LastBytes { get; set; }
 
-    /// <summary>Commits at least so many entries at a leader that talks only to these followers.</summary>
+    /// <summary>Commits at least this many entries at a leader that talks only to these followers.</summary>
     /// <param name="bytes">The size of each value; 0 for a short one.</param>
-    /// <param name="elections">How long the leader may take for some of them.</param>
-    /// <returns>Whether it has.</returns>
+    /// <param name="elections">How many election timeouts the leader may take for each batch.</param>
+    /// <returns>Whether all were committed.</returns>
     public bool TryExtend(Member leader, Member[] followers, int count, int bytes = 0, double elections = SystemProfile.LongestTimeout)
     {
         var (width, rounds) = (Math.Min(count, Count), Math.Clamp(c.Abilities.MaxOpenRequests / (Count + 1), 1, MaxRounds));
@@ -63,7 +63,7 @@ internal sealed class Chains(Conductor c)
     public void Extend(Member leader, Member[] followers, int count, int bytes = 0) => SetupFailedException.Require(
         TryExtend(leader, followers, count, bytes), $"{leader} did not commit {count} writes with {Member.Names(followers)}");
 
-    /// <summary>Sends a link of the first so many chains, and does not wait for the answers.</summary>
+    /// <summary>Sends the next link of the first <paramref name="width"/> chains, and does not wait for the responses.</summary>
     public Request[] SendRound(Member leader, int width = Count, int bytes = 0, bool isLast = true)
     {
         bytes = Math.Max(bytes, isLast ? LastBytes : 0);

@@ -8,13 +8,13 @@ namespace RaftTorture.Lockstep;
 /// <summary>The clients of a <see cref="Conductor"/>. A request is open until it is answered or abandoned.</summary>
 internal sealed class Clients(Conductor conductor, long seed)
 {
-    /// <summary>The size of values by which a burst with entries differs from a heartbeat.</summary>
+    /// <summary>The value size that distinguishes a burst with entries from a heartbeat.</summary>
     public const int LargeBytes = 1000;
 
-    /// <summary>A value of this size spans three pages of a file, also if it is compressed. So its write can tear in all ways.</summary>
+    /// <summary>A value of this size spans three pages of a file, even if it is compressed. So its write can tear in all ways.</summary>
     public const int TearingBytes = 12_000;
 
-    /// <summary>For writes that only show whether the cluster serves.</summary>
+    /// <summary>The key of writes that only probe whether the cluster is available.</summary>
     public const string UnreadKey = "unread";
 
     private readonly List<Request> _open = [];
@@ -28,24 +28,24 @@ internal sealed class Clients(Conductor conductor, long seed)
     public IEnumerable<Request> Unanswered =>
         _open.Where(request => request.IsOpen && request != _incomplete && (request.IsWrite || request.Operation.F == Functions.Read));
 
-    /// <summary>The last command of the operator; null before the first.</summary>
+    /// <summary>The last operator command; null before the first.</summary>
     public Request? LastCommand { get; private set; }
 
     /// <summary>A clause that quotes the last answer of a node, if that was an error; otherwise empty.</summary>
     public string LastError { get; private set; } = "";
 
-    /// <summary>The keys that the audit reads.</summary>
+    /// <summary>The keys that the final checks read.</summary>
     public List<string> Keys { get; } = [];
 
-    /// <summary>The size of a value by which a burst with its entry also differs from the greeting on a new connection.</summary>
+    /// <summary>The value size that also distinguishes a burst with one entry from the handshake of a new connection.</summary>
     public int MarkedBytes => Math.Max(LargeBytes, 2 * conductor.Profile.GreetingBytes);
 
-    /// <summary>Whether the system takes such values.</summary>
+    /// <summary>Whether the system accepts values of about <see cref="MarkedBytes"/>.</summary>
     public bool CanMarkEntries => WireBytes(1, MarkedBytes) > conductor.Profile.GreetingBytes;
 
     private ILockstepCluster Cluster => conductor.Cluster;
 
-    /// <summary>What a client was told, for a sentence.</summary>
+    /// <summary>Describes the response to a request, for the timeline.</summary>
     public static string AnswerOf(Request request) => request.Completion switch
     {
         null => "no answer",
@@ -67,7 +67,7 @@ internal sealed class Clients(Conductor conductor, long seed)
     /// <summary>The size that a value really gets, within the system's limit.</summary>
     public int ValueBytes(int wanted) => Math.Min(wanted, Cluster.Abilities.MaxValueBytes ?? int.MaxValue);
 
-    /// <summary>The least size of these values in a message. Compression leaves more than that of random letters.</summary>
+    /// <summary>A lower bound for the size of these values in a message. Random letters cannot be compressed below it.</summary>
     public long WireBytes(int count, int bytes) => 7L * count * ValueBytes(bytes) / 10;
 
     public string NewKey(bool isReadBack)
@@ -78,7 +78,7 @@ internal sealed class Clients(Conductor conductor, long seed)
         return key;
     }
 
-    /// <summary>Every value is unique. A long one is random, so that compression does not hide its size.</summary>
+    /// <summary>Creates a unique value. A long one is random, so that compression does not hide its size.</summary>
     /// <param name="bytes">The size of the value; 0 for a short one.</param>
     public Value NewValue(int bytes, string prefix = "v")
     {
@@ -99,7 +99,7 @@ internal sealed class Clients(Conductor conductor, long seed)
     public Request[] SendAll(Member node, params Operation[] operations) =>
         Open(node, operations, () => Cluster.SendAll(node.Name, operations));
 
-    /// <summary>Starts a command of the operator. It is open until the node has answered, like the request of a client.</summary>
+    /// <summary>Starts an operator command. It is open until the node has answered, like the request of a client.</summary>
     /// <param name="command">One of <see cref="Commands"/>.</param>
     public Request Operate(Member node, string command, Member member)
     {

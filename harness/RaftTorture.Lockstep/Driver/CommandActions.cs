@@ -2,14 +2,16 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>Asks a healthy cluster for a transfer or a snapshot: to learn whether that works, and how long it takes.</summary>
+/// <summary>
+/// Requests leadership transfers and snapshots from a healthy cluster, to learn whether they work and how long they take.
+/// </summary>
 internal static class CommandActions
 {
-    /// <summary>A node may accept a command, and carry it out so much later.</summary>
+    /// <summary>How long a node may take to carry out a command that it has accepted.</summary>
     public const long MaxDelayNs = 10_000 * MsNs;
 
-    /// <summary>Tries a command until it has worked twice at the same node, because each node may grant it only now and then.</summary>
-    /// <remarks>For a transfer that takes three: there, back, and there again.</remarks>
+    /// <summary>Tries a command until it has worked twice at the same node, because a node may limit how often it accepts one.</summary>
+    /// <remarks>A leadership transfer therefore needs three successes: there, back, and there again.</remarks>
     public static void Learn(Conductor c, string command)
     {
         const int maxAttempts = 6, maxFailures = 3;
@@ -64,7 +66,7 @@ internal static class CommandActions
         return command is { IsOk: true } && !(node.Snapshot <= before);
     }
 
-    /// <summary>Whether the command for a snapshot has had no effect undisturbed, and all nodes report that they have none.</summary>
+    /// <summary>Whether the snapshot command had no effect even without faults, and no node reports a snapshot.</summary>
     public static bool HasNoSnapshots(Conductor c) =>
         c.Profile.CommandNs.GetValueOrDefault(Commands.Snapshot, 0) is null && c.Others().All(node => node.LastStatus.Snapshot == 0);
 

@@ -4,16 +4,18 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The moves that give time to one node, and decide who leads. Their limits are multiples of the election time.</summary>
+/// <summary>The actions that give time to one node, and decide who leads. Their limits are multiples of the election timeout.</summary>
 internal static class ElectionActions
 {
-    /// <summary>A system need never fall silent, because each reply may cause another message.</summary>
+    /// <summary>Limits an exchange of messages, which might never end because each reply can cause another message.</summary>
     public const int MaxRoundTrips = 4;
 
-    /// <summary>Three timeouts: TCP takes the first write to an ended connection, and fails the second. The third may arrive.</summary>
+    /// <summary>
+    /// Three timeouts, because TCP accepts the first write to a closed connection and fails the second. The third may arrive.
+    /// </summary>
     public const double RedialElections = 3 * LongestTimeout;
 
-    /// <summary>Round trips between one node and some peers, in which no time passes.</summary>
+    /// <summary>Delivers round trips between one node and some peers. No time passes.</summary>
     public static bool Exchange(this Conductor c, Member node, Member[] peers, Func<bool>? until = null, int rounds = MaxRoundTrips)
     {
         for (var round = 0; round < rounds; round++)
@@ -25,12 +27,12 @@ internal static class ElectionActions
         return until?.Invoke() is true;
     }
 
-    /// <summary>Time passes for one node, and it talks only to these peers. Ends in the very step that fulfils the condition.</summary>
+    /// <summary>Advances one node's clock and delivers its traffic with these peers. Stops in the step that meets the condition.</summary>
     /// <remarks>
-    /// The peers get time only to reconnect, and more once the node has failed for a while: a voter may keep to its last leader until
-    /// its own timer runs out. What they send as candidates then waits or is lost, and their clocks slow down, so that none wins.
+    /// At first the peers get time only to reconnect. Later they get more, because a voter may stay loyal to its last leader until its own
+    /// timer expires. If they campaign, their requests are delayed or lost and their clocks slow down, so that none wins.
     /// </remarks>
-    /// <param name="peersAfter">That while, in election times.</param>
+    /// <param name="peersAfter">After how many election timeouts the peers get time too.</param>
     public static bool Drive(
         this Conductor c, Member node, Member[] peers, Func<bool> until, double elections = LongestTimeout,
         double peersAfter = LongestTimeout)
@@ -74,7 +76,7 @@ internal static class ElectionActions
                 c.Network.Lose([peer], [node]);
         }
 
-        // Its heartbeats would keep the node from timing out.
+        // A leader gets no time, because its heartbeats would keep the node from timing out.
         bool IsLeader(Member peer) => c.Abilities.ReportsLeader && peer.Leads;
     }
 
@@ -99,7 +101,7 @@ internal static class ElectionActions
     /// <summary>Time passes for a leader that hears nobody. Many step down then (thesis, section 6.2), but none has to.</summary>
     public static void StepDown(this Conductor c, Member leader)
     {
-        // Without pre-votes a later term deposes it, so a late step-down is not worth its idle connections.
+        // Without PreVote a later term deposes the leader anyway, and a long wait could make idle connections time out.
         if (c.Profile.StepDownNs is not { } ns || (ns > 2 * LongestTimeout * c.Profile.ElectionNs && !c.Profile.HasPreVotes))
             ns = c.Abilities.ReportsLeader ? 0 : c.Profile.ElectionNs;
         var limitNs = leader.TickedNs + (LongestTimeout * ns);
@@ -134,7 +136,7 @@ internal static class ElectionActions
             var startNs = node.TickedNs;
             var peersAfter = !votersGetTime ? elections : c.Profile.VotersNeedTime ? 0 : LongestTimeout;
 
-            // Each timeout of a voter ends its connection, and may cost its next answers. So at last its clock stands.
+            // Each timeout of a voter closes its connection, and may lose its next replies. The last attempt therefore freezes its clock.
             var isDecided = c.Drive(node, voters, IsDecided, elections, peersAfter);
             if (!isDecided && votersGetTime && c.Profile.HasPreVotes && !voters.Any(voter => voter.Leads))
                 c.Drive(node, voters, IsDecided, RedialElections, peersAfter: RedialElections);
@@ -164,7 +166,7 @@ internal static class ElectionActions
         bool HasWon() => node.Leads && voters.All(voter => voter.Term <= node.Term);
     }
 
-    /// <summary>Like <see cref="TryElect"/>, but a voter that leads on and refuses candidates is restarted to get its vote.</summary>
+    /// <summary>Like <see cref="TryElect"/>, but restarts a voter that still leads and rejects candidates, to get its vote.</summary>
     public static bool TryElectWithRestart(this Conductor c, Member node, params Member[] voters)
     {
         if (c.TryElect(node, voters))
@@ -212,7 +214,9 @@ internal static class ElectionActions
         return leader == node;
     }
 
-    /// <summary>Lets a node hear a leader on one connection alone. Heartbeats often have their own, so which one is a guess.</summary>
+    /// <summary>
+    /// Delivers a leader's messages on only one connection. Heartbeats often have a separate one, so the caller has to guess.
+    /// </summary>
     /// <param name="guess">Counts from the newest connection.</param>
     /// <returns>Whether it follows that leader afterwards; or has a message from it, if its status is too slow to show that.</returns>
     public static bool DeliverOnOneConnection(this Conductor c, Member node, Member leader, int guess)
@@ -252,10 +256,10 @@ internal static class ElectionActions
         return lagNs;
     }
 
-    /// <summary><c> for term 4</c>, or nothing if terms are not known.</summary>
+    /// <summary>Returns a phrase such as <c> for term 4</c>, or an empty string if terms are not known.</summary>
     public static string ForTerm(this Conductor c, Member node) => c.HasTerms ? $" for term {node.Term}" : "";
 
-    /// <summary>Also true if only leaders report their terms, so that a follower's is that in which it last led.</summary>
+    /// <summary>Whether a node is in the leader's term. If only leaders report terms, any older term of a follower counts too.</summary>
     public static bool IsInTermOf(this Conductor c, Member node, Member leader) =>
         node.Term == leader.Term || (!c.Abilities.ReportsFollowerTerms && node.Term < leader.Term);
 

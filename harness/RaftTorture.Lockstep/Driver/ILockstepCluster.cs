@@ -6,16 +6,18 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>Nodes whose traffic is held and whose clocks stand. Each call is a step: it returns when the nodes are at rest again.</summary>
+/// <summary>
+/// Nodes whose traffic is held back and whose clocks are frozen. Each call is a step, and returns when the nodes are idle.
+/// </summary>
 internal interface ISteppedNodes
 {
-    /// <summary>What is on its way between nodes, oldest first.</summary>
+    /// <summary>The bursts in flight between nodes, oldest first.</summary>
     IReadOnlyList<Burst> Held { get; }
 
     /// <summary>Whether a node has set up io_uring. Neither timers nor disk calls are seen there.</summary>
     bool UsesIoUring { get; }
 
-    /// <summary>Lets time pass for one node, and fires its timers. With 0 it only waits for the node to rest.</summary>
+    /// <summary>Advances one node's clock, and fires its timers. With 0 it only waits until the node is idle.</summary>
     void Tick(string node, long ns);
 
     /// <summary>Moves a node's clock as a pause would: its timers fire only after it has taken the next input.</summary>
@@ -29,20 +31,20 @@ internal interface ISteppedNodes
     /// <returns>Those that arrived.</returns>
     Burst[] ReleaseAll(IReadOnlyList<Burst> bursts) => [.. bursts.Where(burst => Held.Contains(burst) && Release(burst, burst.Bytes))];
 
-    /// <summary>Ends a connection for one of its nodes. What was on its way to that node is lost.</summary>
+    /// <summary>Closes a connection at one of its ends. The bytes in flight to that node are lost.</summary>
     void Cut(int connection, string node);
 
-    /// <summary>Lets each connection take only about so many bytes that are not delivered. Its sender must then wait.</summary>
-    /// <param name="bytes">Null for megabytes.</param>
+    /// <summary>Limits the undelivered bytes that each connection accepts before its sender blocks.</summary>
+    /// <param name="bytes">Null restores the default of several megabytes.</param>
     void LimitBuffers(int? bytes);
 
-    /// <summary>Makes a node's disk calls wait, or lets them go on. A restart ends that.</summary>
+    /// <summary>Sets which disk calls of a node block. A restart resets this.</summary>
     void HoldDisk(string node, DiskHold hold);
 
-    /// <summary>A disk call before which the node waits; null if there is none.</summary>
+    /// <summary>Returns the disk call in which a node is blocked, or null.</summary>
     DiskCall? HeldDiskCall(string node);
 
-    /// <summary>Lets that call go on.</summary>
+    /// <summary>Lets the <see cref="HeldDiskCall"/> of a node proceed.</summary>
     void ReleaseDiskCall(string node);
 
     /// <summary>Makes a node's disk fail, or work again. A restart ends that.</summary>
@@ -74,13 +76,13 @@ internal interface ILockstepCluster
     /// <summary>Real time since the run began.</summary>
     long ElapsedNs { get; }
 
-    /// <summary>All that the clients have sent and got so far.</summary>
+    /// <summary>The clients' requests and responses so far.</summary>
     IReadOnlyList<HistoryEvent> History { get; }
 
-    /// <summary>Null if the node does not answer.</summary>
+    /// <summary>Reads a node's status. Returns null if the node does not answer.</summary>
     RoleReport? AskRole(string node);
 
-    /// <summary>Null if the node does not answer, or lists no voters.</summary>
+    /// <summary>Reads a node's member list. Returns null if the node does not answer, or lists no voters.</summary>
     MemberList? AskMembers(string node);
 
     /// <summary>Records an operation in the history, and returns when the node has it.</summary>
@@ -90,7 +92,7 @@ internal interface ILockstepCluster
     /// <summary>Sends operations in one step. The node may take them in any order.</summary>
     Request[] SendAll(string node, IReadOnlyList<Operation> operations);
 
-    /// <summary>Starts a command of the operator, and returns when the node has it. It is no part of the history.</summary>
+    /// <summary>Starts an operator command, and returns when the node has it. It is not part of the history.</summary>
     /// <param name="command">One of <see cref="Commands"/>, with the member that it is about as its key.</param>
     Request Operate(string node, Operation command);
 
@@ -104,10 +106,10 @@ internal interface ILockstepCluster
     void Abandon(Request request);
 
     /// <summary>Starts all nodes for the first time, and sets the cluster up.</summary>
-    /// <param name="startLast">Called in the place of the last node's start, to do that by <see cref="Start"/>; or null.</param>
+    /// <param name="startLast">If not null, it is called to start the last node with <see cref="Start"/>.</param>
     void StartAll(Action? startLast);
 
-    /// <summary>Ends a node. What it has sent is still on its way.</summary>
+    /// <summary>Kills a node, or cuts its power. The messages that it has sent stay in flight.</summary>
     /// <param name="tail">What a power cut leaves; null for a kill.</param>
     NodeStop Stop(string node, PowerTail? tail);
 
@@ -117,14 +119,14 @@ internal interface ILockstepCluster
     /// <returns>Null, or what went wrong.</returns>
     string? Start(string node, Action tick, StartWatch? watch);
 
-    /// <summary>Whether the node of a restart that went wrong has a new process, which runs and has not been ready.</summary>
+    /// <summary>Whether a node whose restart timed out is still running, and has never become ready.</summary>
     bool IsStarting(string node);
 
-    /// <summary>Waits for such a node for as long again.</summary>
+    /// <summary>Waits another start timeout for a node that <see cref="IsStarting"/>.</summary>
     /// <returns>Whether it has become ready.</returns>
     bool AwaitStart(string node, Action tick);
 
-    /// <summary>Until its next start it is no finding if the node ends, as it may when it is removed or its disk fails.</summary>
+    /// <summary>Lets a node exit without a finding until its next start, as it may after its removal or a disk error.</summary>
     /// <param name="isAllowed">False takes that back.</param>
     void AllowExit(string node, bool isAllowed = true);
 
@@ -149,33 +151,33 @@ internal interface ILockstepCluster
     /// <summary>Asks a node to compact its log, if the system has a way to ask.</summary>
     void TakeSnapshot(string node);
 
-    /// <summary>The hash of each node's state, with the position in the log that it is of; empty if the system reports none.</summary>
+    /// <summary>Returns the hash of each node's state with its log position; empty if the system reports none.</summary>
     IReadOnlyList<(string Node, string Position, string Value)> ReadDigests();
 
-    /// <summary>Throws if the run cannot go on: it was interrupted, or a node has ended.</summary>
+    /// <summary>Records an action for the report. Throws if the run was interrupted or a node has crashed.</summary>
     void Record(LockstepMove move);
 }
 
-/// <summary>What the end of a node has done.</summary>
-/// <param name="Failure">Null, or why it is not confirmed.</param>
+/// <summary>The effects of a kill or a power cut.</summary>
+/// <param name="Failure">Why the fault could not be confirmed; null if it was.</param>
 /// <param name="Losses">A clause for each change of a file that a power cut was seen to lose.</param>
-/// <param name="IsTorn">Whether a file has kept only some of its unflushed pages.</param>
+/// <param name="IsTorn">Whether a file has kept only some of its unsynced pages.</param>
 internal sealed record NodeStop(string? Failure, IReadOnlyList<string> Losses, bool IsTorn)
 {
-    /// <summary>With a space before it; empty if nothing was lost.</summary>
+    /// <summary>The losses as a sentence with a leading space; empty if nothing was lost.</summary>
     public string SentenceOfLosses => Losses is [] ? "" : $" On its disk, {string.Join("; ", Losses)}.";
 }
 
-/// <summary>Makes steps of the disk calls of a start.</summary>
+/// <summary>Turns the disk calls of a starting node into steps.</summary>
 /// <param name="Hold">Which calls wait from the beginning.</param>
-/// <param name="PassCalls">Called again and again to let them go on. If it returns false, nobody waits for the node any longer.</param>
+/// <param name="PassCalls">Is called repeatedly to release blocked calls. Returning false ends the wait for the start.</param>
 internal sealed record StartWatch(DiskHold Hold, Func<bool> PassCalls);
 
 /// <summary>What a system and this machine offer to the scenarios.</summary>
 /// <param name="WhyNoRestart">Null if nodes can be killed.</param>
-/// <param name="WhyNoPowerCut">Null if a restart loses what was not flushed.</param>
+/// <param name="WhyNoPowerCut">Null if a restart can drop unsynced data.</param>
 /// <param name="OwnsClocks">False if nodes are only stopped between their steps, while their clocks run on.</param>
-/// <param name="MaxOpenRequests">Each open request of a client program is a process.</param>
+/// <param name="MaxOpenRequests">Limits concurrent requests, because a client program needs a process for each.</param>
 /// <param name="Voters">Null if all nodes vote.</param>
 internal sealed record LockstepAbilities(
     bool ReportsLeader, string? WhyNoRestart, string? WhyNoPowerCut, bool OwnsClocks, int MaxOpenRequests, int? Voters)
@@ -191,7 +193,7 @@ internal sealed record LockstepAbilities(
 
     public bool HasCas { get; init; } = true;
 
-    /// <summary>Whether the operator has the command for it.</summary>
+    /// <summary>Whether the target file has this operator command.</summary>
     public bool CanTransfer { get; init; }
 
     /// <inheritdoc cref="CanTransfer"/>
@@ -203,10 +205,10 @@ internal sealed record LockstepAbilities(
     /// <summary>Whether a new member must be added before it starts. Otherwise it starts first.</summary>
     public bool AddsBeforeStart { get; init; }
 
-    /// <summary>Whether only trying shows if that order works.</summary>
+    /// <summary>Whether <see cref="AddsBeforeStart"/> is only a guess, which the first join has to confirm.</summary>
     public bool IsOrderGuessed { get; init; }
 
-    /// <summary>Whether a new member asks to join when it starts. Nobody can ask again for it.</summary>
+    /// <summary>Whether a new member asks to join when it starts, so that the operator cannot repeat the request.</summary>
     public bool JoinsByItself { get; init; }
 
     /// <summary>False if the target file switches off <c>rising-applied</c>.</summary>
@@ -269,7 +271,7 @@ internal abstract class Burst(int connection, string from, string to)
 
     public string To => to;
 
-    /// <summary>0 if it only opens or ends the connection.</summary>
+    /// <summary>The number of undelivered bytes; 0 if the burst only opens or closes the connection.</summary>
     public abstract int Bytes { get; }
 
     /// <summary>How many bytes the sender had written to the connection before those that are still held.</summary>

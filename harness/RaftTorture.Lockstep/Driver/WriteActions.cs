@@ -7,10 +7,12 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The moves that put entries into logs, and read them back.</summary>
+/// <summary>The actions that put entries into logs, and read them back.</summary>
 internal static class WriteActions
 {
-    /// <summary>The audit reads all keys of so few writes, and of more the first two and the last.</summary>
+    /// <summary>
+    /// The final checks read all keys of a batch up to this size. Of a larger batch they read the first two and the last.
+    /// </summary>
     private const int MaxReadBack = 6;
 
     /// <summary>Sends writes of new keys, and does not wait for answers.</summary>
@@ -26,7 +28,7 @@ internal static class WriteActions
     }
 
     /// <summary>Writes at a leader that talks only to these followers. Ends in the step in which the last write is answered.</summary>
-    /// <returns>That write.</returns>
+    /// <returns>The last write.</returns>
     public static Request TryCommit(this Conductor c, Member leader, Member[] followers, int count = 1)
     {
         c.Awaited = $"{leader} to commit a write with {Names(followers)}";
@@ -51,7 +53,7 @@ internal static class WriteActions
         {
             var write = c.Clients.Write(leader, c.Clients.NewKey(isReadBack));
             isAnswered = c.Drive(leader, followers, () => !write.IsOpen);
-            c.Clients.Abandon(write); // A wrong answer in a later term is no fault of the rule at hand.
+            c.Clients.Abandon(write); // A wrong response in a later term must not be blamed on the current rule.
             return write;
         }
     }
@@ -64,9 +66,11 @@ internal static class WriteActions
         return write;
     }
 
-    /// <summary>Commits a write with one follower that has other entries than the leader. They are a majority, and must serve.</summary>
-    /// <returns>Whether the leader did, and not one that was elected afterwards.</returns>
-    /// <exception cref="FindingException">They do not serve.</exception>
+    /// <summary>
+    /// Commits a write with one follower that has other entries than the leader. They are a majority, and must accept writes.
+    /// </summary>
+    /// <returns>Whether this leader committed the write, and not a later one.</returns>
+    /// <exception cref="FindingException">The two nodes accept no write.</exception>
     public static bool CommitWithRepair(this Conductor c, Member leader, Member follower)
     {
         if (c.TryCommit(leader, [follower]).IsOk)
@@ -76,7 +80,7 @@ internal static class WriteActions
     }
 
     /// <summary>Gives a leader entries that nobody else gets.</summary>
-    /// <param name="clientsWait">Otherwise they give up, so that a wrong answer to them does not break a rule about the log.</param>
+    /// <param name="clientsWait">False makes the clients give up, so that a wrong response is not blamed on a rule about the log.</param>
     public static Request[] WriteAlone(this Conductor c, Member leader, int count, int bytes = 0, bool clientsWait = false)
     {
         c.Awaited = $"{leader} to accept {count} writes";

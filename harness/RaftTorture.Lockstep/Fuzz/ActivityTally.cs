@@ -3,14 +3,16 @@ using System.Collections.Immutable;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The faults that one activity can have, and which of them were tried.</summary>
-/// <remarks>An episode is taken, and ended when its audit is over. It counts only when its whole trial has been checked.</remarks>
+/// <remarks>
+/// An episode is taken when it begins, and ended after its final checks. It counts only when its whole trial has been checked.
+/// </remarks>
 /// <param name="earlier">The faults that earlier searches have tried, each as an episode. They come last.</param>
 internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earlier)
 {
-    /// <summary>Nodes draw their own timeouts. So its steps are counted, and its first accident is tried, so often before others.</summary>
+    /// <summary>How many attempts at counting the steps, and at a first fault, have priority. Random timeouts can spoil any one.</summary>
     private const int UrgentAttempts = 4;
 
-    /// <summary>After those, a starting state that is not built gets further attempts in its turns, up to so many.</summary>
+    /// <summary>The most attempts at counting the steps of an activity whose setup keeps failing.</summary>
     private const int MaxCountings = 30;
 
     private readonly HashSet<FaultAt> _tried = [];
@@ -19,33 +21,33 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
 
     public Activity Activity => activity;
 
-    /// <summary>Those of its first undisturbed run; empty before that.</summary>
+    /// <summary>The steps of the activity's first run without faults; empty before that.</summary>
     public ImmutableArray<SeenStep> Steps { get; private set; } = [];
 
-    /// <summary>The accidents and moves that it can have on this system.</summary>
+    /// <summary>The faults and actions that the activity can have on this system.</summary>
     public ImmutableArray<FuzzFault> Possible { get; private set; } = [];
 
     /// <summary>Each possible fault at each step that suits it.</summary>
     public ImmutableArray<FaultAt> Faults { get; private set; } = [];
 
-    /// <summary>Those of the <see cref="Faults"/> that were seen to hit.</summary>
+    /// <summary>Those of the <see cref="Faults"/> that were seen to take effect.</summary>
     public IEnumerable<FaultAt> Tried => Faults.Where(_tried.Contains);
 
-    /// <summary>In the order of their first steps.</summary>
+    /// <summary>The coverage classes, in the order of their first steps.</summary>
     public ImmutableArray<CoverageClass> Classes { get; private set; } = [];
 
-    /// <summary>Why its last episode was not tried; null if none has failed to.</summary>
+    /// <summary>Why the last episode that did not count was not triggered; null if all counted.</summary>
     public string? WhyNot { get; private set; }
 
-    /// <summary>The last obstacle in a trial in which one of its episodes was not tried; null for none.</summary>
+    /// <summary>The last blocker in a trial in which one of its episodes was not tried; null for none.</summary>
     public string? Blocker { get; private set; }
 
     public bool IsUntestable { get; private set; }
 
-    /// <summary>Its episodes that were seen to hit, and those that have failed.</summary>
+    /// <summary>The number of episodes that failed, or whose faults took effect.</summary>
     public int Episodes { get; private set; }
 
-    /// <summary>Those of them that were random fault sequences.</summary>
+    /// <summary>How many of the <see cref="Episodes"/> were random fault sequences.</summary>
     public int Combinations { get; private set; }
 
     public int Failures { get; private set; }
@@ -56,7 +58,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>The time of its episodes, with a guess for those that run.</summary>
     public long SpentNs => _spentNs + (_running * _spentNs / Math.Max(1, Turns - _running));
 
-    /// <summary>Whether it lacks its steps or its first accident, none of its episodes runs, and only a few have missed.</summary>
+    /// <summary>Whether the activity has priority: it lacks its steps or a first fault, is not running, and has had few attempts.</summary>
     public bool IsWaiting => _running == 0 && (Steps.IsEmpty ? MayBeCounted : _hits == 0 && _misses + Failures < UrgentAttempts);
 
     public bool MayBeCounted => IsUncounted && _countings < UrgentAttempts;
@@ -77,7 +79,7 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
     /// <summary>Whether this search or an earlier one has seen a fault hit at its step.</summary>
     public bool WasTried(FaultAt fault) => _tried.Contains(fault) || (earlier.Count > 0 && earlier.Contains($"{activity}: {fault}"));
 
-    /// <summary>Notes what it needs, unless it has been built.</summary>
+    /// <summary>Marks the activity as lacking a prerequisite, unless it has already been set up once.</summary>
     public void Exclude(string prerequisite)
     {
         if (Steps.IsEmpty && !IsUntestable)
@@ -133,7 +135,10 @@ internal sealed class ActivityTally(Activity activity, IReadOnlySet<string> earl
         Failures++;
     }
 
-    /// <summary>Only the first fault can miss. A later one may have lost its step to the faults before it, and keeps its turn.</summary>
+    /// <summary>
+    /// Records the faults that were not triggered. Only the first counts as a miss, because earlier faults may have removed the step of a
+    /// later one.
+    /// </summary>
     private void NoteMisses(Episode episode, EpisodeOutcome outcome)
     {
         var hit = ClassesOf(episode, outcome.WhyNot is null ? outcome.Hits : []).ToHashSet();
@@ -203,13 +208,13 @@ internal sealed class CoverageClass(string fault, string step, StartingState sta
     /// <summary>How often it was planned, without the times at which an earlier fault of the episode was in its way.</summary>
     public int Turns { get; set; }
 
-    /// <summary>How often it was the first fault of an episode, and was not seen to hit.</summary>
+    /// <summary>How often it was the first fault of an episode, and was not seen to take effect.</summary>
     public int Misses { get; set; }
 
     /// <summary>Whether it has ever failed to hit as a later fault of an episode.</summary>
     public bool WasSkipped { get; set; }
 
-    /// <summary>Whether one of its faults was seen to hit in an episode that was checked to its end.</summary>
+    /// <summary>Whether one of its faults was seen to take effect in an episode that was checked to its end.</summary>
     public bool IsCovered { get; set; }
 
     /// <summary>Whether an earlier search has seen one of them hit. That is not stored for the starts at boundaries.</summary>

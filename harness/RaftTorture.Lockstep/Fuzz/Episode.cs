@@ -4,11 +4,11 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>An activity with its starting state, and accidents at steps of it. Its text is all that it takes to run it again.</summary>
-/// <remarks>The moves after an accident follow it at once, in the middle of the activity. A walk has only moves.</remarks>
+/// <summary>An activity with its starting state, and faults at some of its steps. Its text is enough to replay it.</summary>
+/// <remarks>Actions that are listed after a fault follow it at once, in the middle of the activity. A walk has only actions.</remarks>
 public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
 {
-    /// <summary>A plan with episodes has at least so many nodes.</summary>
+    /// <summary>A plan with episodes has at least this many nodes.</summary>
     public const int NodeCount = 3;
 
     private const int MaxNodes = 5;
@@ -29,7 +29,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
 
     internal int MinNodes => Faults.Select(each => each.Kind.MinNodes).Append(Activity.MinNodes).Max();
 
-    /// <summary>The commands of the operator that it uses.</summary>
+    /// <summary>The operator commands that it uses.</summary>
     internal IEnumerable<string> UsedCommands => Faults.Select(each => each.Kind.Command).Prepend(Activity.Command)
         .Concat(Start.EarlierEvents.Select(each => each.Past.Command)).OfType<string>().Distinct();
 
@@ -41,7 +41,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
         return plan.Nodes.Length < NodeCount ? plan.Nodes : [.. plan.Nodes, .. spare.Take(needed - plan.Nodes.Length)];
     }
 
-    /// <exception cref="PlanException">The text is no episode.</exception>
+    /// <exception cref="PlanException">The text is not a valid episode.</exception>
     public static Episode Parse(string text)
     {
         var parts = text.Split(':', 2, StringSplitOptions.TrimEntries);
@@ -134,7 +134,7 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
         _ => null,
     };
 
-    /// <summary>Null if the text is an episode.</summary>
+    /// <summary>Explains why a text is not a valid episode; null if it is one.</summary>
     internal static string? WhyInvalid(string text)
     {
         try
@@ -149,13 +149,13 @@ public sealed record Episode(Activity Activity, ImmutableArray<FaultAt> Faults)
     }
 }
 
-/// <summary>An accident that happens just before a step.</summary>
+/// <summary>A fault that happens just before a step.</summary>
 public sealed record FaultAt(FuzzFault Kind, StepId Step)
 {
-    /// <summary>For a move: one of <see cref="Walk.Roles"/>. Otherwise null.</summary>
+    /// <summary>For an action: one of <see cref="Walk.Roles"/>. Otherwise null.</summary>
     public string? Role { get; init; }
 
-    /// <summary>The step of the undisturbed activity that a search aims it at; otherwise null. It is no part of the text.</summary>
+    /// <summary>The step of the undisturbed activity that a search aims it at; otherwise null. It is not part of the text.</summary>
     internal SeenStep? Target { get; init; }
 
     public override string ToString() => Role is null ? $"{Kind} at {Step}" : $"{Kind} {Role} {Step}";
@@ -175,7 +175,7 @@ public readonly record struct StepId(StepKind Kind, int Number)
     /// </summary>
     public bool IsRepeat { get; init; }
 
-    /// <summary>For a disk call: whether it is a write that flushes, or an asynchronous flush. These are counted apart too.</summary>
+    /// <summary>Whether the disk call is a synchronous write or an asynchronous fsync. These are numbered separately.</summary>
     public bool IsSyncWrite { get; init; }
 
     public override string ToString() => Kind switch
@@ -193,12 +193,12 @@ public enum StepKind
     /// <summary>The delivery of a burst to the node that the activity is about, or from it.</summary>
     Message = 1,
 
-    /// <summary>A flush, a rename or an unlink of that node.</summary>
+    /// <summary>An fsync, a rename or an unlink by the node that the activity is about.</summary>
     Disk = 2,
 
     /// <summary>The moment in which the activity is complete.</summary>
     End = 4,
 
-    /// <summary>After a move, so many bursts are delivered before the next.</summary>
+    /// <summary>An action of a random fault sequence. Its number says how many bursts are delivered before the next action.</summary>
     Move = 8,
 }

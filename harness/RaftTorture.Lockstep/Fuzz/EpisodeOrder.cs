@@ -10,13 +10,15 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// </remarks>
 internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, SeededRandom random)
 {
-    /// <summary>More faults would seldom be reached, and would take too long to shrink.</summary>
+    /// <summary>The most faults in one episode. More would seldom be reached, and would take too long to shrink.</summary>
     private const int MaxFaults = 12;
 
-    /// <summary>Crashes that have missed only so many steps wait for their turn like any other class.</summary>
+    /// <summary>Crashes lose their priority when only this many steps remain, all of which were skipped before.</summary>
     private const int FewSteps = 3;
 
-    /// <summary>One turn in so many is a random fault sequence. Once an activity's classes are covered, all the other turns are.</summary>
+    /// <summary>
+    /// One episode in this many is a random fault sequence. The ratio is reversed once an activity's classes are covered.
+    /// </summary>
     private const int RandomOneIn = 8;
 
     /// <summary>Each activity weighs as if it had this many further untried classes, so that a short one gets turns too.</summary>
@@ -39,7 +41,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
             .ToDictionary(tally => tally, tally => MinWeight + tally.Classes.Sum(each => Novelty(tally, each)));
         var average = weights.Values.DefaultIfEmpty(1).Average();
 
-        // Some things need a new cluster, and the verdict waits for one accident in each activity.
+        // Episodes that need a new cluster come first, and then activities without a fault yet, because the verdict needs one in each.
         var ranked =
             from tally in tallies
             where slot.Fits(tally.Activity)
@@ -60,7 +62,7 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         }
     }
 
-    /// <summary>It is 1 for an untried class, and falls with its turns from this starting state and from similar ones.</summary>
+    /// <summary>Scores a class: 1 if it is untried, and less with each episode from this starting state or a similar one.</summary>
     private double Novelty(ActivityTally tally, CoverageClass each) =>
         1 / Math.Pow(1 + each.Turns, 2) / (1 + _turns.GetValueOrDefault((tally.Activity.Name, each.Fault, each.Step)));
 
@@ -78,14 +80,14 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         var classes = tally.Classes.Where(each => each.Instances.Any(Fits)).ToList();
         var open = classes.FindAll(each => each is { IsCovered: false, IsUnreachable: false });
 
-        // An accident completes a start, which leaves no step for a second one.
+        // A fault during a start restarts the node, which leaves no step for a second fault.
         if (classes is [] || (activity.IsRecovery && open is [] && classes.TrueForAll(each => each.Turns >= each.Instances.Count)))
             return null;
         var isRandom = !activity.IsRecovery && !tally.IsWaiting && (_random.Below(RandomOneIn) == 0) == (open.Count > 0);
         if (!isRandom)
             return Cover(tally, open is [] ? classes : open, Fits, possible);
 
-        // A fault with moves waits for a step number, and the early numbers vary least.
+        // The first fault of a random sequence waits for a step number, and early numbers vary least.
         var first = _random.Shuffle(_random.Pick(classes).Instances.Where(Fits)).MinBy(each => each.Step.Number)! with { Target = null };
         var episode = WithStart(activity, [first, .. Walk.CreateRandom(activity, possible, 1 + _random.Below(4), ref _random)], slot);
         return episode with { Start = new([.. tally.Classes[0].Start.Settings, .. episode.Start.Settings]) };
@@ -98,11 +100,11 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
         activity is { IsWalk: false, IsFirstStart: false, Command: not Commands.Remove }
         && slot.Abilities is { } abilities && PowerCut.IsPossible(abilities) && !IsAvoided(PowerCut);
 
-    /// <summary>A failure costs a cluster. So an accident is left out about as often as its episodes have failed.</summary>
+    /// <summary>Skips a fault about as often as its episodes have failed, because each failure costs a new cluster.</summary>
     private bool IsAvoided(FuzzFault fault) =>
         _results.TryGetValue(fault, out var seen) && seen.Failures > 0 && _random.Below(seen.Episodes + 1) < seen.Failures;
 
-    /// <summary>Plans the newest class, and then one fault at each class of steps that comes later.</summary>
+    /// <summary>Plans a fault of the least tried class, and then one fault at each later class of steps.</summary>
     private Episode Cover(ActivityTally tally, List<CoverageClass> classes, Func<FaultAt, bool> fits, List<FuzzFault> possible)
     {
         var lead = ChooseLead(tally, classes);
@@ -120,8 +122,8 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 
         return new(tally.Activity, [.. faults]) { Start = lead.Start };
 
-        bool CanFollow(FaultAt fault) => fault.Kind is { HitsWrites: false } fault && fault.MinNodes <= nodes
-            && (fault.Prepare is null || fault.Prepare == first.Prepare) && possible.Contains(fault);
+        bool CanFollow(FaultAt fault) => fault.Kind is { HitsWrites: false } kind && kind.MinNodes <= nodes
+            && (kind.Prepare is null || kind.Prepare == first.Prepare) && possible.Contains(kind);
     }
 
     /// <summary>Chooses the class of the first fault. An early step leaves the most steps for further faults.</summary>
@@ -151,14 +153,14 @@ internal sealed class EpisodeOrder(ImmutableArray<ActivityTally> tallies, Seeded
 }
 
 /// <summary>The place in a trial for which an episode is chosen.</summary>
-/// <param name="Nodes">How many the episode must need, so that it is repeated on as many; null for any number.</param>
+/// <param name="Nodes">The cluster size that the episode must need, so that its replay has the same size; null for any size.</param>
 /// <param name="Abilities">Null until a trial has had a cluster.</param>
 /// <param name="Running">The episodes of the other trials.</param>
 internal sealed record EpisodeSlot(int? Nodes, SystemProfile Profile, LockstepAbilities? Abilities, IReadOnlyList<Episode> Running)
 {
     public bool IsFirst { get; init; } = true;
 
-    /// <summary>Whether no accident has happened to the cluster.</summary>
+    /// <summary>Whether no fault has happened to the cluster.</summary>
     public bool IsFresh { get; init; } = true;
 
     /// <summary>False once a node <see cref="Member.WasOnlyVoter"/>.</summary>
@@ -166,19 +168,19 @@ internal sealed record EpisodeSlot(int? Nodes, SystemProfile Profile, LockstepAb
 
     public bool HasSize(int needed) => needed == (Nodes ?? needed);
 
-    /// <summary>Whether an activity can run here now. What one trial is learning, the others wait for.</summary>
+    /// <summary>Whether an activity can run here now. It waits while another trial is measuring something that it needs.</summary>
     public bool Fits(Activity activity) => (IsFirst || !activity.IsFirstStart)
         && (Abilities is null || activity.WhyUntestable(Abilities, Profile) is null)
         && (CanUse(activity.Command) || MayLearn(activity.Command!))
         && !(IsUnknown(activity) && Running.Any(other => other.Activity.Name == activity.Name && IsUnknown(other.Activity)));
 
-    /// <summary>Whether an accident or a past may use a command.</summary>
+    /// <summary>Whether a fault or an <see cref="EarlierEvent"/> may use a command.</summary>
     public bool Allows(string? command) => CanUse(command) || Learns(command);
 
-    /// <summary>Whether an episode with this command would be the first to try it. That needs a cluster that has had no accident.</summary>
+    /// <summary>Whether an episode with this command would be the first to try it. That needs a cluster that has had no fault.</summary>
     public bool Learns(string? command) => command is not null && !Profile.CommandNs.ContainsKey(command) && MayLearn(command);
 
-    /// <summary>Whether a command was tried before. A change of members must also have worked, or it would spoil the cluster.</summary>
+    /// <summary>Whether a command was tried before. A membership change must also have worked, or it would spoil the cluster.</summary>
     public bool CanUse(string? command) => command is null
         || (Profile.CommandNs.TryGetValue(command, out var ns) && (command != Commands.Remove || (ns is not null && MayRemove)));
 

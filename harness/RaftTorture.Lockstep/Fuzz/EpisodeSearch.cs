@@ -4,16 +4,18 @@ using RaftTorture.Scenarios;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Keeps what the trials of a search show about each activity. <see cref="EpisodeOrder"/> chooses episodes.</summary>
-/// <remarks>A trial asks for each episode when the last has ended, so that it goes on from all that any trial has learned.</remarks>
+/// <remarks>A trial asks for one episode at a time, so that each choice uses what all trials have learned so far.</remarks>
 internal sealed class EpisodeSearch
 {
-    /// <summary>A new cluster costs as much as a few episodes. A failure of a longer trial would take too long to shrink.</summary>
+    /// <summary>
+    /// The most episodes on one cluster. A new cluster costs a few episodes, but a longer trial would take too long to shrink.
+    /// </summary>
     private const int EpisodesOfTrial = 3 * EpisodeTrial.EpisodesOfRound;
 
-    /// <summary>One trial in so many has four nodes. It has only one round, because few accidents need them.</summary>
+    /// <summary>One trial in this many has four nodes. It has only one round, because few faults need them.</summary>
     private const int LargeOneIn = 5;
 
-    /// <summary>So many trials on more than three nodes may end before their first episode, while none has got that far.</summary>
+    /// <summary>Clusters of more than three nodes are given up after this many failed setups without a success.</summary>
     private const int MaxFailedLargeTrials = 2;
 
     /// <summary>The trials whose last episode has not ended.</summary>
@@ -36,7 +38,7 @@ internal sealed class EpisodeSearch
 
     public ImmutableArray<ActivityTally> Tallies { get; }
 
-    /// <summary>All that have ended, also those of shrinking and those that missed.</summary>
+    /// <summary>The number of finished episodes, including shrinking attempts and those that were not triggered.</summary>
     public int Episodes { get; private set; }
 
     /// <summary>Whether the cluster has all nodes from the start, so that any episodes can share a trial.</summary>
@@ -56,7 +58,7 @@ internal sealed class EpisodeSearch
         var isLarge = ++_trials % LargeOneIn == 0 || (_trials > LargeOneIn && _trials % 2 == 1 && isLargeWaiting);
         int?[] sizes = WhyNoBystander is not null ? [3] : HasFixedSize ? [null] : isLarge ? [4, 3] : [3, 4];
 
-        // A job without work would end for good, although steps are still being counted.
+        // If other trials are still counting steps, this one counts too, because a job that gets no work would exit.
         var first = sizes.Select(nodes => _order.Choose(SlotFor(nodes))).FirstOrDefault(episode => episode is not null)
             ?? Tallies.Where(tally => tally.MayBeCounted).Select(tally => tally.CreateCounting()).FirstOrDefault();
         return first is null ? null : Give(new([]) { IsOpen = true, Planned = first }, first);
@@ -83,8 +85,8 @@ internal sealed class EpisodeSearch
             && (activity.IsFirstStart || !slot.HasSize(activity.MinNodes) || !slot.CanUse(activity.Command));
     }
 
-    /// <summary>Takes what a trial knows of the system. An activity that needs something that is missing gets no episode.</summary>
-    /// <returns>What all trials know.</returns>
+    /// <summary>Merges a trial's profile into that of the search, and excludes the activities that lack a prerequisite.</summary>
+    /// <returns>The merged profile.</returns>
     public SystemProfile Learn(Conductor c)
     {
         (Abilities, _profile) = (c.Abilities, c.Profile.Merge(_profile, _profile) with { FailsAfterPowerCut = false });
@@ -101,7 +103,7 @@ internal sealed class EpisodeSearch
         return _profile;
     }
 
-    /// <param name="outcomes">Of the first episodes of the batch.</param>
+    /// <param name="outcomes">The outcomes of the batch's first episodes.</param>
     /// <param name="failed">The episodes that the trial had begun if it has failed; otherwise null.</param>
     /// <param name="isCutShort">Whether the sweep has stopped the trial.</param>
     /// <param name="seconds">How long the trial took.</param>
@@ -143,7 +145,7 @@ internal sealed class EpisodeSearch
         _order.Note(outcome?.Episode ?? episode, hasFailed: outcome is null);
     }
 
-    /// <summary>A system may not run on four nodes. Each further attempt would cost a cluster.</summary>
+    /// <summary>Gives up clusters of four nodes if they keep failing to start, because each attempt costs a cluster.</summary>
     private void NoteSize(EpisodeBatch batch, IReadOnlyList<EpisodeOutcome> outcomes, bool isExcused)
     {
         if (HasFixedSize || batch.Episodes[0].MinNodes == Episode.NodeCount || isExcused)
@@ -171,6 +173,6 @@ internal sealed class EpisodeBatch(ImmutableArray<Episode> episodes)
     /// <summary>Whether the last episode got as far as injecting a fault. It is set when the cluster has stopped.</summary>
     public bool LastHadFault { get; set; }
 
-    /// <summary>Whether the trial asks for further ones.</summary>
+    /// <summary>Whether the trial asks the search for further episodes.</summary>
     public bool IsOpen { get; init; }
 }

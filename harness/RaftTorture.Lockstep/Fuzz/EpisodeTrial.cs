@@ -4,16 +4,20 @@ using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Runs the episodes of a plan on one cluster, with an audit after each, until one of them fails.</summary>
-/// <remarks>Unlike rules, it goes on cutting the power after a node did not start: that must be repeated and shrunk.</remarks>
-/// <param name="planned">In a search: the episode of the plan, with what its text does not say.</param>
+/// <summary>Runs the episodes of a plan on one cluster, each followed by the final checks, until one fails.</summary>
+/// <remarks>
+/// Unlike a rule's trial, it keeps cutting the power after a node has failed to restart, because that failure must be shrunk.
+/// </remarks>
+/// <param name="planned">The plan's episode as a search made it, with the targets that its text omits; null outside a search.</param>
 internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemProfile known, Episode? planned = null)
     : SteppedTrial(plan, cluster, known with { FailsAfterPowerCut = false })
 {
-    /// <summary>After each so many episodes the followers must serve without the leader. A search ends its trials there.</summary>
+    /// <summary>
+    /// The length of a round, after which the followers must accept writes without the leader. A search ends trials only there.
+    /// </summary>
     public const int EpisodesOfRound = 10;
 
-    /// <summary>A finding of a longer trial is run again by itself.</summary>
+    /// <summary>Longer trials collect no log lines, because their failures are replayed in a short trial.</summary>
     private const int MaxEpisodesWithLogLines = 4;
 
     private readonly Episode[] _episodes = planned is not null ? [planned] : [.. (plan.Episodes ?? []).Select(Episode.Parse)];
@@ -22,10 +26,10 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     /// <summary>In a search: takes the outcome of each episode, and gives the next one or null. The plan has only the first.</summary>
     public Func<EpisodeOutcome, Episode?>? AskForNext { get; init; }
 
-    /// <summary>Of the episodes that have ended without a finding, in their order.</summary>
+    /// <summary>The outcomes of the episodes that have ended without a finding, in order.</summary>
     public List<EpisodeOutcome> Outcomes { get; } = [];
 
-    /// <summary>How many episodes have begun. If it is one more than the outcomes, the trial has ended in the last.</summary>
+    /// <summary>How many episodes have begun. It exceeds the number of outcomes if the trial ended during an episode.</summary>
     public int Begun { get; private set; }
 
     /// <summary>Whether the episode that began last has injected a fault.</summary>
@@ -69,7 +73,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             : first.LacksPrerequisite ? Untestable(why) : NotSetUp(why);
     }
 
-    /// <returns>Also whether another episode can follow on this cluster.</returns>
+    /// <returns>The outcome, and whether another episode can follow on this cluster.</returns>
     private (EpisodeOutcome Outcome, bool IsUsable) RunScenario(Episode episode)
     {
         var c = Conductor;
@@ -123,7 +127,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         return new EpisodeRun(c, episode, [leader, .. c.FollowersOf(leader)]);
     }
 
-    /// <summary>The episode's audit follows when the cluster is set up and measured.</summary>
+    /// <summary>Runs an episode during the bootstrap. Its final checks follow when the cluster is calibrated.</summary>
     private void RunFirstStart(Episode episode)
     {
         var c = Conductor;
@@ -151,7 +155,8 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
     }
 
     /// <summary>
-    /// The audit demands only what has worked undisturbed. Episodes that are run again by themselves learn all before their first accident.
+    /// Tries the operator commands without faults, because the final checks require only commands that have worked. A replay tries the
+    /// commands of all its episodes before its first fault.
     /// </summary>
     private void LearnCommands(Episode episode)
     {
@@ -206,7 +211,9 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         run.Activity.Script(run);
     }
 
-    /// <summary>The first entries after an accident are links of the chains, so that it shows if a node skips them.</summary>
+    /// <summary>
+    /// Runs the final checks of an episode. It extends the chains first, which exposes a node that skips entries after a fault.
+    /// </summary>
     /// <returns>Null, or what could not be done.</returns>
     /// <exception cref="SetupFailedException">The members could not be restored.</exception>
     private string? RunFinalChecks(EpisodeRun run)
@@ -224,12 +231,12 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
             run.Members.Restore();
         }
 
-        // A digest may be one of the log, and miss a wrong state. So each activity is once followed by reads of all nodes.
+        // A digest may cover only the log, and miss a wrong state. Each activity is therefore followed by reads on all nodes once.
         var gap = FinalChecks.Run(c, isShort: true, trustsDigests: run.Episode is { Faults: [_, ..], CountsSteps: false });
         foreach (var command in run.AsRun.UsedCommands.Where(command => run.IsDisturbed && command != Commands.Remove))
             CommandCheck.Require(c, command, command == Commands.Snapshot ? run.Node : run.Leader);
 
-        // An election costs as much as a short episode, and what keeps the followers from one lasts until the end of the trial.
+        // An election costs as much as a short episode. It can wait, because a bug that prevents it lasts until the trial ends.
         var mayBeLast = Begun % EpisodesOfRound == 0 || (AskForNext is null ? Begun == _episodes.Length : run == _firstStart);
         if (run.Members.HasAny || run.Activity.IsWalk || mayBeLast)
             AvailabilityCheck.RequireWithoutLeader(c, c.AwaitWrite(c.All), c.All);
@@ -242,10 +249,12 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
 }
 
 /// <summary>What an episode without a finding has shown.</summary>
-/// <param name="WhyNot">Null if the activity was built, each accident was seen to hit, and the audit was complete.</param>
+/// <param name="WhyNot">
+/// Why the episode does not count; null if it was set up, its faults took effect, and the final checks were complete.
+/// </param>
 internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
 {
-    /// <summary>Whether the system, its description or the machine lacks something, so that another attempt is useless.</summary>
+    /// <summary>Whether the system, its target file or the machine lacks something, so that another attempt is useless.</summary>
     public bool LacksPrerequisite { get; init; }
 
     /// <inheritdoc cref="TrialOutcome.Inconclusive"/>
@@ -263,9 +272,9 @@ internal sealed record EpisodeOutcome(Episode Episode, string? WhyNot)
     /// <inheritdoc cref="EpisodeRun.Hits"/>
     public ImmutableArray<FaultAt> Hits { get; init; } = [];
 
-    /// <summary>The real time that it took with its audit; 0 if that is not known.</summary>
+    /// <summary>The real time that the episode took with its final checks; 0 if that is not known.</summary>
     public long ElapsedNs { get; init; }
 
-    /// <summary>Those that are possible in its activity on this system.</summary>
+    /// <summary>The faults that the episode's activity can have on this system.</summary>
     public ImmutableArray<FuzzFault> PossibleFaults { get; init; } = [];
 }

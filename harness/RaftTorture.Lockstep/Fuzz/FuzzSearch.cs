@@ -8,7 +8,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>
 /// Makes trials of episodes, and records what they show. It explains failures first, then replays known findings, then searches.
 /// </summary>
-/// <remarks>It keeps the shortest trial of each finding, and those that stay unresolved.</remarks>
+/// <remarks>It keeps the shortest trial of each finding, and those that stay inconclusive.</remarks>
 /// <param name="addsNodes">False if the cluster has the same nodes whatever the episodes need.</param>
 /// <param name="knownIds">See <see cref="Fuzz.Triage"/>.</param>
 internal sealed class FuzzSearch(
@@ -16,10 +16,10 @@ internal sealed class FuzzSearch(
         null)
     : TrialSearch
 {
-    /// <summary>For the systems that take it from the plan. Some episodes then have a snapshot that nobody asked for.</summary>
+    /// <summary>Makes some episodes include an automatic snapshot, in systems that take the threshold from the plan.</summary>
     private const int SnapshotThreshold = 100;
 
-    /// <summary>The accident of an unresolved episode may miss in a repeat, which resolves nothing.</summary>
+    /// <summary>How often an inconclusive episode is repeated. A repeat in which its fault is not triggered decides nothing.</summary>
     private const int MaxRepeats = 4;
 
     /// <summary>Once there are findings, the search ends this much earlier, so that its last failures can be compared with them.</summary>
@@ -112,7 +112,7 @@ internal sealed class FuzzSearch(
             part is { Validity: Validity.Unknown, Checker: not (RuleOutcome.Situation or LivenessVerdict.Name) };
     }
 
-    /// <summary>The steps of a repeat may have other numbers. It resolves its episode only if it has injected all the faults.</summary>
+    /// <summary>Counts a repeat for the original episode, whose step numbers may differ. It must have injected all the faults.</summary>
     private static EpisodeOutcome AsRepeatOf(Episode episode, EpisodeOutcome repeat) => repeat with
     {
         Episode = episode,
@@ -204,7 +204,7 @@ internal sealed class FuzzSearch(
         episodes.Add(batch, ended.Outcomes, ended.Failures.FirstOrDefault()?.Episodes, ended.IsCutShort, ended.End.Seconds);
     }
 
-    /// <summary>Any other failure that an attempt meets is a finding of its own.</summary>
+    /// <summary>Records a shrinking attempt. A failure with another symptom becomes a separate finding.</summary>
     private void EndAttempt(FailureShrinker finding, EpisodeBatch attempt, EndedTrial ended)
     {
         var same = Array.Find(ended.Failures, failure => failure.Symptom == finding.Symptom);
@@ -257,7 +257,7 @@ internal sealed class FuzzSearch(
         }
         else if (_inconclusive.TryGetValue(text, out var open) && _inconclusive.Values.All(each => each.Repeats < MaxRepeats))
         {
-            // Once an episode has stayed unresolved, no repeat of another can change the verdict.
+            // Once an episode has stayed inconclusive, no repeat of another can change the verdict.
             _inconclusive[text] = open with { Repeats = open.Repeats + 1 };
             _repeats.Enqueue(episode);
         }

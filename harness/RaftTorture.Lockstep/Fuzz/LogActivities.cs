@@ -10,7 +10,7 @@ internal static class LogActivities
     /// <summary>With values of this size, a snapshot of the chains is much smaller than the entries that it replaces.</summary>
     private const int ValueBytes = 200;
 
-    /// <summary>More than most nodes keep after a snapshot, if they are set up for a test.</summary>
+    /// <summary>More entries than most nodes retain after a snapshot when they are configured for a test.</summary>
     public const int SomeWrites = 60;
 
     /// <summary>A state of this size takes several messages or reads. Each key is written three times, so that the log is larger.</summary>
@@ -32,7 +32,7 @@ internal static class LogActivities
         run.RunActivity(behind, leader, $"{leader} brings {behind} up to date", isDone, move);
     }
 
-    /// <param name="snapshots">How many the leader takes while the node is away.</param>
+    /// <param name="snapshots">How many snapshots the leader takes while the follower is isolated.</param>
     public static void InstallSnapshot(EpisodeRun run, int snapshots)
     {
         var c = run.Conductor;
@@ -52,7 +52,9 @@ internal static class LogActivities
         run.Observe(lag.IsSnapshot, $"{count} writes caused no visible snapshot");
     }
 
-    /// <summary>All other nodes compact their logs, so that a new leader must send a snapshot too.</summary>
+    /// <summary>
+    /// Installs a large snapshot. All other nodes compact their logs, so that a new leader would have to send a snapshot too.
+    /// </summary>
     public static void InstallLargeSnapshot(EpisodeRun run)
     {
         var c = run.Conductor;
@@ -83,7 +85,9 @@ internal static class LogActivities
         FallBehindAndCatchUp(run, run.CurrentLeader ?? c.Stabilize(), node, count);
     }
 
-    /// <summary>The restart at the end shows whether the snapshot and the rest of the log fit together.</summary>
+    /// <summary>
+    /// Makes a node take a snapshot. The restart at the end shows whether the snapshot and the rest of the log fit together.
+    /// </summary>
     /// <param name="earlier">How many snapshots the node takes before.</param>
     public static void TakeSnapshot(EpisodeRun run, Member node, int earlier)
     {
@@ -184,8 +188,10 @@ internal static class LogActivities
         return lag;
     }
 
-    /// <summary>Links of the chains follow the snapshot, so that it shows if the first entry after it is skipped.</summary>
-    /// <param name="after">How many; null for one of each chain.</param>
+    /// <summary>
+    /// Leaves a follower behind a snapshot. Links of the chains follow the snapshot, which exposes a skipped first entry.
+    /// </summary>
+    /// <param name="after">How many writes follow the snapshot; null for one per chain.</param>
     private static Lag BuildLag(Conductor c, Member leader, Member behind, int count, int snapshots, int? after = null)
     {
         var rest = c.Others(leader, behind);
@@ -214,7 +220,7 @@ internal static class LogActivities
 
         return (() => write is { IsOk: true }, WriteWithIt);
 
-        // An accident may have deposed the leader, which need never lead again.
+        // A fault may have deposed the leader, which need never lead again.
         bool HasApplied() => (leader.Leads || run.IsDisturbed) && behind.Applied >= applied;
 
         void WriteWithIt(Func<bool> until)
@@ -223,7 +229,7 @@ internal static class LogActivities
             Drive([behind, .. c.Others(leader, behind).Take((c.Others().Length / 2) - 1)], until, LongestTimeout);
         }
 
-        // A large snapshot may come in small messages, one for each heartbeat. It goes on while more arrives than heartbeats.
+        // A large snapshot may come in small chunks, one per heartbeat. The wait continues while more than heartbeats arrive.
         void Drive(Member[] peers, Func<bool> until, double peersAfter)
         {
             const int elections = 10, maxRounds = 30;
@@ -244,7 +250,7 @@ internal static class LogActivities
         }
     }
 
-    /// <summary>Tries more and more writes until a node catches up by a snapshot, once for a sweep.</summary>
+    /// <summary>Tries more and more writes until a node catches up from a snapshot, once for a sweep.</summary>
     public static int LearnSnapshotEntries(EpisodeRun run)
     {
         var (c, leader) = (run.Conductor, run.CurrentLeader ?? run.Leader);

@@ -7,7 +7,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>How an episode's start differs from the default of its activity, as in <c>lag=3 tail=90 second=led+restart</c>.</summary>
 internal sealed record StartingState(ImmutableArray<(string Name, string Value)> Settings)
 {
-    /// <summary>The setting that limits the crashes of an episode. Only weakening sets it, and no search draws it.</summary>
+    /// <summary>The setting that limits the crashes of an episode. Only shrinking sets it.</summary>
     public const string Crash = "crash";
 
     /// <summary>The setting for the rounds of a <see cref="ClientLoad"/>.</summary>
@@ -20,7 +20,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The values of <see cref="Crash"/>, in the order of <see cref="CrashLimit"/>.</summary>
     private static readonly string[] CrashLimits = ["none", "kill", "power-cut"];
 
-    /// <summary>The settings that have a <see cref="EarlierEvent"/>, in the order of <see cref="EpisodeRun"/>'s nodes.</summary>
+    /// <summary>The settings that name an <see cref="EarlierEvent"/>, in the order of the nodes of an <see cref="EpisodeRun"/>.</summary>
     private static readonly string[] Roles = ["leader", "second", "third"];
 
     private static readonly Quantity[] Quantities =
@@ -45,7 +45,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The further leaders that a node misses.</summary>
     public int Terms => Number("terms") ?? 0;
 
-    /// <summary>How often it becomes a candidate meanwhile.</summary>
+    /// <summary>How many elections the lagging node starts while it is isolated.</summary>
     public int? Ahead => Number("ahead");
 
     /// <inheritdoc cref="Chains.LastBytes"/>
@@ -71,7 +71,9 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
     /// <summary>The default start with active clients, if the activity can have them.</summary>
     public static StartingState WithClients(Activity activity) => Default.With(Load, "2").For(activity);
 
-    /// <summary>Draws about half of the numbers, each order of magnitude equally often. One start in four gives a node a past.</summary>
+    /// <summary>
+    /// Sets about half of the numbers, to log-uniform random values. One start in four also gives a node an earlier event.
+    /// </summary>
     public static StartingState CreateRandom(
         Activity activity, bool hasTerms, IReadOnlyList<EarlierEvent> possible, ref SeededRandom random)
     {
@@ -88,7 +90,7 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
         return new([.. settings]);
     }
 
-    /// <param name="refusal">Makes the exception for a mistake.</param>
+    /// <param name="refusal">Creates the exception for an invalid setting.</param>
     public static StartingState Parse(Activity activity, string[] words, Func<string, Exception> refusal)
     {
         var quantities = Array.FindAll(Quantities, each => each.Applies(activity));
@@ -113,10 +115,10 @@ internal sealed record StartingState(ImmutableArray<(string Name, string Value)>
         return settings is [] ? Default : new([.. settings]);
     }
 
-    /// <summary>With a space before each setting.</summary>
+    /// <summary>Formats the settings, each with a leading space.</summary>
     public override string ToString() => string.Concat(Settings.Select(each => $" {each.Name}={each.Value}"));
 
-    /// <summary>Without the settings that an activity does not have.</summary>
+    /// <summary>Removes the settings that an activity does not have.</summary>
     public StartingState For(Activity activity) => new(Settings.RemoveAll(each => !NamesFor(activity).Contains(each.Name)));
 
     /// <summary>This start, and those at the boundaries of a snapshot installation, where implementations take another branch.</summary>

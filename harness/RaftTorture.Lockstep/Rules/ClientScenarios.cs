@@ -5,10 +5,12 @@ using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The scenarios of reads and of answers to clients.</summary>
+/// <summary>The scenarios that test reads and the responses to clients.</summary>
 internal static class ClientScenarios
 {
-    /// <summary>A new leader has an acknowledged entry without knowing that it is committed, and a follower that lacks it.</summary>
+    /// <summary>
+    /// A new leader has an acknowledged entry but does not know yet that it is committed. Its only reachable follower lacks the entry.
+    /// </summary>
     public static void FirstRead(RuleTrial trial)
     {
         var (c, old, successor, voter) = trial;
@@ -18,7 +20,7 @@ internal static class ClientScenarios
         c.Elect(successor, voter);
         c.StatusLag.RequireFreshWin(successor);
         if (c.Abilities.OwnsClocks)
-            c.CatchUpClock(old, isPause: true); // A client program may ask it instead.
+            c.CatchUpClock(old, isPause: true); // A client program may send the read to the old leader instead.
         trial.BeginTest();
         if (trial.TakesDecisiveAction)
         {
@@ -54,7 +56,7 @@ internal static class ClientScenarios
         var key = Depose(trial, successor, [voter], hasLateReplies && !hasLease ? null : isPause);
         if (!trial.TakesDecisiveAction)
             return;
-        c.Network.Release(firstReply); // So that the old leader does not step down for lack of replies.
+        c.Network.Release(firstReply); // This keeps the old leader from stepping down for lack of replies.
         var read = c.Clients.Read(old, key);
         var late = c.Network.Unpark();
         AwaitAnswer(trial, read, []);
@@ -64,7 +66,7 @@ internal static class ClientScenarios
                 + "If it uses a lease, that is safe only if no node is paused (thesis, section 6.4.1).");
     }
 
-    /// <summary>A deposed leader of five nodes still has one follower.</summary>
+    /// <summary>In a cluster of five, a deposed leader that still reaches one follower receives a read.</summary>
     public static void ReadQuorum(RuleTrial trial)
     {
         var (c, old, companion, successor) = trial;
@@ -97,7 +99,7 @@ internal static class ClientScenarios
         trial.BeginTest();
         c.Network.Lose([old], c.All);
         if (isQueueLost)
-            c.Network.Lose([successor], [old]); // The first that it hears may then be what has been committed, and not only the new term.
+            c.Network.Lose([successor], [old]); // Its first message may then carry the commit index as well as the term.
         var isReplaced = c.CommitWithRepair(successor, old);
         if (leadsAgain)
         {
@@ -113,7 +115,7 @@ internal static class ClientScenarios
             + $"{string.Join(", ", writes.Select(write => $"{write.Operation.Key} {AnswerOf(write)}"))}.");
         trial.Control(isReplaced, $"other writes are committed in their place in the log of {old}");
 
-        // After true answers, wrong data come from another mistake.
+        // If every response was correct, any wrong data comes from another bug.
         if (writes.All(write => write.Completion is Completion.Unknown || (!write.IsOpen && write.IsOk == (write == kept))))
             trial.CancelTest();
     }
@@ -122,7 +124,7 @@ internal static class ClientScenarios
     public static void DeposedAppend(RuleTrial trial)
     {
         var (c, old, successor, voter) = trial;
-        c.Commit(old, [successor, voter]); // A client program has made its connection then, so that the next bytes are the request.
+        c.Commit(old, [successor, voter]); // This makes a client program connect, so that its next bytes are the request.
         var first = c.Clients.Write(old, UnreadKey, isSlow: true);
         var isSlowOk = first.IsOpen && c.Clients.FinishSlowWrite(first) && c.Drive(old, [successor, voter], () => !first.IsOpen);
         trial.Control(isSlowOk && first.IsOk, "such a write succeeded while it was the leader");
@@ -141,8 +143,8 @@ internal static class ClientScenarios
             $"the last byte of a write reached {old} just after it had learned of the new leader {successor}");
     }
 
-    /// <summary>The control of the rules of reads: the first leader answers while it reaches a majority.</summary>
-    /// <returns>Whether it then answers another read without asking anybody, as it may by a lease.</returns>
+    /// <summary>Runs the control experiment of the read rules: the first leader must answer a read while it reaches a majority.</summary>
+    /// <returns>Whether the leader then answers another read without contacting a follower, which a lease allows.</returns>
     private static bool ReadAsLeader(RuleTrial trial, Member[] followers)
     {
         var (c, leader) = (trial.Conductor, trial.Nodes[0]);
@@ -159,7 +161,9 @@ internal static class ClientScenarios
     }
 
     /// <summary>Others elect a successor that commits a write, while the first leader hears nothing. Then its clock catches up.</summary>
-    /// <param name="isPause">Null if its clock stands, which only a leader without a lease must bear.</param>
+    /// <param name="isPause">
+    /// Whether the old leader's clock jumps or runs. Null freezes it, which is safe only for a leader without a lease.
+    /// </param>
     /// <returns>The key of that write.</returns>
     private static string Depose(RuleTrial trial, Member successor, Member[] voters, bool? isPause)
     {
@@ -175,7 +179,7 @@ internal static class ClientScenarios
         return key;
     }
 
-    /// <param name="companions">Those that the old leader still reaches.</param>
+    /// <param name="companions">The followers that the old leader still reaches.</param>
     private static void AwaitAnswer(RuleTrial trial, Request read, Member[] companions)
     {
         var (c, old, key) = (trial.Conductor, trial.Nodes[0], read.Operation.Key);
@@ -192,6 +196,6 @@ internal static class ClientScenarios
             trial.CancelTest();
     }
 
-    /// <summary>The key was written once.</summary>
+    /// <summary>Whether a read has missed the only write of its key.</summary>
     private static bool IsStale(Request read) => read.Completion is Completion.Ok { Value: Checking.Histories.Value.Nil };
 }

@@ -3,7 +3,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The scenarios of who may be elected, and of terms.</summary>
+/// <summary>The scenarios that test the election restriction, election quorums and terms.</summary>
 internal static class ElectionScenarios
 {
     /// <summary>A candidate lacks a committed entry. Its log is shorter than the voter's, or longer but older.</summary>
@@ -86,7 +86,9 @@ internal static class ElectionScenarios
 
     public static void DurableTerm(RuleTrial trial) => ReturnOfOldLeader(trial, returns: true, restarts: trial.TakesDecisiveAction);
 
-    /// <summary>A deposed leader sends entries to a node that has voted for its successor, and perhaps has entries of that.</summary>
+    /// <summary>
+    /// A deposed leader sends entries to a node that has voted for its successor, and may already have the successor's entries.
+    /// </summary>
     private static void ReturnOfOldLeader(RuleTrial trial, bool returns, bool restarts)
     {
         var (c, old, successor, voter) = trial;

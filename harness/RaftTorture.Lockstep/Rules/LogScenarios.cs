@@ -9,10 +9,12 @@ namespace RaftTorture.Lockstep;
 /// <summary>The scenarios of replication and commitment.</summary>
 internal static class LogScenarios
 {
-    /// <summary>More entries than the requests of most systems hold.</summary>
+    /// <summary>More entries than most systems put into one AppendEntries.</summary>
     private const int ManyEntries = 270;
 
-    /// <summary>The first request of a leader has its previous index within entries that only a deposed leader has.</summary>
+    /// <summary>
+    /// A new leader's first AppendEntries has a prevLogIndex that points into the conflicting entries of a deposed leader.
+    /// </summary>
     public static void PreviousEntry(RuleTrial trial)
     {
         var (c, old, second, third) = trial;
@@ -26,8 +28,13 @@ internal static class LogScenarios
         trial.Control(c.CommitWithRepair(third, old), $"{third}, elected with other entries in their place, commits with {old} alone");
     }
 
-    /// <summary>A request to append arrives after newer ones, whose entries are committed by this follower's copy.</summary>
-    /// <remarks>A follower may close a connection when it gets a newer one. So the second guess delays one that it has not seen.</remarks>
+    /// <summary>
+    /// A delayed AppendEntries arrives after newer ones, whose entries were committed with this follower's acknowledgement.
+    /// </summary>
+    /// <remarks>
+    /// A follower may close an old connection when it accepts a new one. The second variant therefore delays a connection that the follower
+    /// has not seen yet.
+    /// </remarks>
     public static void LateRequest(RuleTrial trial)
     {
         var (c, leader, follower, _) = trial;
@@ -48,7 +55,8 @@ internal static class LogScenarios
     }
 
     /// <summary>
-    /// A deposed leader hears a commit index that lies within its own entries: by a heartbeat, or by a request that ends before them.
+    /// A deposed leader receives a commit index that points into its conflicting entries, in a heartbeat or in an AppendEntries that ends
+    /// before them.
     /// </summary>
     public static void FollowerCommit(RuleTrial trial)
     {
@@ -60,12 +68,12 @@ internal static class LogScenarios
         c.AddToTimeline($"All logs have these {common + 1} entries.");
         WriteConflict(trial, old, 8);
         if (leaders > 1 && c.Abilities.WhyNoRestart is null)
-            c.Processes.Restart(old); // It forgets what is committed, so a leader may go back further than one request reaches.
+            c.Processes.Restart(old); // It forgets its commit index, so a leader may back up by more than one request holds.
         c.Elect(successor, voter);
         c.Commit(successor, [voter], 2);
         if (leaders > 1)
         {
-            // The first request of a further leader does not match, so that it has to go back.
+            // The first AppendEntries of yet another leader does not match, so that leader has to back up.
             c.Network.Lose([successor, old], [successor, old]);
             c.Elect(voter, successor);
             (successor, voter) = (voter, successor);
@@ -93,7 +101,8 @@ internal static class LogScenarios
     }
 
     /// <summary>
-    /// Old entries reach a majority, and are replaced all the same. With a no-op entry that needs more of them than one message holds.
+    /// Entries from an old term reach a majority, and are then overwritten. If leaders append a no-op entry, this needs more old entries
+    /// than fit into one message.
     /// </summary>
     public static void Figure8(RuleTrial trial)
     {
@@ -141,7 +150,8 @@ internal static class LogScenarios
     }
 
     /// <summary>
-    /// A reply for entries that were replaced reaches their leader in a later term. With three nodes none could be replaced.
+    /// An acknowledgement of overwritten entries reaches their leader in a later term. This needs five nodes, because two copies of three
+    /// could not be overwritten.
     /// </summary>
     public static void OldReply(RuleTrial trial)
     {
@@ -161,7 +171,7 @@ internal static class LogScenarios
         }
 
         for (var step = 0; step < 10; step++)
-            c.Tick(late, SystemProfile.MsNs); // A node that writes asynchronously seems to rest before it has answered.
+            c.Tick(late, SystemProfile.MsNs); // A node that writes asynchronously looks idle before it has replied.
         var reply = c.Network.Park(late, leader).LastOrDefault(burst => burst.HasMessage);
         Require(reply is not null && received() >= c.Clients.WireBytes(count, bytes), $"{late} did not acknowledge {count} entries");
         c.AddToTimeline($"{leader} receives {count} writes, which reach only {late}. Its reply is delayed.");
@@ -170,7 +180,7 @@ internal static class LogScenarios
         c.Elect(successor, fourth, fifth);
         c.Commit(successor, [leader, fourth, fifth]);
         var applied = successor.Applied;
-        c.Drive(successor, [leader, fourth, fifth], () => leader.Applied >= applied, elections: 1); // It may have to connect again.
+        c.Drive(successor, [leader, fourth, fifth], () => leader.Applied >= applied, elections: 1); // It may have to reconnect.
         c.Network.Lose([successor], c.All);
         c.Elect(leader, fourth, fifth);
 
@@ -197,8 +207,8 @@ internal static class LogScenarios
     }
 
     /// <summary>
-    /// The flush of one of the two nodes that have an entry hangs or fails. That node loses power as soon as the entry is acknowledged, and
-    /// the other one is lost.
+    /// Two nodes have an entry, and the fsync of one stalls or fails. That node loses power as soon as the entry is acknowledged, and the
+    /// other one is isolated.
     /// </summary>
     public static void DurableEntry(RuleTrial trial)
     {
@@ -222,7 +232,7 @@ internal static class LogScenarios
         RequirePrerequisite(
             c.Processes.CutsPower || !trial.TakesDecisiveAction, $"a power cut, but {WorldCatalog.WithoutAdviceToOmit(whyKilled)}");
 
-        // Data that survive prove nothing by themselves: an asynchronous flush may have ended after the acknowledgement.
+        // Surviving data proves nothing by itself, because an asynchronous fsync may have finished after the acknowledgement.
         var unseen = c.Cluster.Nodes.UsesIoUring ? "it uses io_uring, which is not traced" : "an fsync through io_submit cannot be stalled";
         RequirePrerequisite(
             isSeen || !trial.TakesDecisiveAction, $"an fsync that a write waits for, but none was seen on {victim}; {unseen}");
@@ -239,7 +249,7 @@ internal static class LogScenarios
     }
 
     /// <summary>
-    /// The leader is lost, and its delayed burst arrives. Then the follower leads with the node that lacks the last entries.
+    /// Isolates the leader and delivers its delayed burst. The follower is then elected by the node that lacks the last entries.
     /// </summary>
     internal static void ReleaseLate(RuleTrial trial, Burst late, string what)
     {
@@ -258,7 +268,7 @@ internal static class LogScenarios
         trial.Control(c.TryCommit(follower, [third]).IsOk, $"{follower} leads and commits without {leader}");
     }
 
-    /// <returns>Whether the write was seen to wait for the flush.</returns>
+    /// <returns>Whether the write was seen to wait for the fsync.</returns>
     private static bool WriteWhileFsyncStalls(RuleTrial trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
@@ -283,8 +293,10 @@ internal static class LogScenarios
         bool Hangs() => c.Cluster.Nodes.HeldDiskCall(victim.Name) is not null;
     }
 
-    /// <summary>An acknowledgement is no mistake yet, because the node may have written the entry again.</summary>
-    /// <returns>Whether a flush has failed, or else has hung.</returns>
+    /// <summary>
+    /// Writes while the victim's fsyncs fail. An acknowledgement is not yet a bug, because the node may have written the entry again.
+    /// </summary>
+    /// <returns>Whether an fsync was seen to fail or to stall.</returns>
     private static bool WriteWhileFsyncFails(RuleTrial trial, Member victim)
     {
         var (c, leader, follower, _) = trial;
@@ -313,7 +325,7 @@ internal static class LogScenarios
         c.Drive(leader, [follower], () => !write.IsOpen, elections: 0.2);
         for (var tick = 0; tick < c.Profile.Ticks(0.5) && write.IsOpen && !hasFsyncBegun(); tick++)
         {
-            c.Tick(victim); // It may flush on a timer.
+            c.Tick(victim); // The node may fsync on a timer.
             c.Exchange(leader, [follower]);
         }
 
@@ -323,7 +335,7 @@ internal static class LogScenarios
     }
 
     /// <summary>Lets the follower have the leader's entries piece by piece, and stops as soon as the leader applies any.</summary>
-    /// <returns>The bytes that the follower got before its last reply after which the leader applied nothing, and those after it.</returns>
+    /// <returns>The bytes that the follower received before and after its last reply that made the leader apply nothing.</returns>
     private static (long Earlier, long Last) ReplicateUntilApplied(Conductor c, Member leader, Member follower, int pieceBytes)
     {
         var (applied, received, earlier, idleTicks) = (leader.Applied, follower.CountFrom(leader), 0L, 0);

@@ -5,7 +5,7 @@ using static RaftTorture.Lockstep.RulePrerequisites;
 namespace RaftTorture.Lockstep;
 
 /// <summary>A rule of Raft, with the scenario that tests it.</summary>
-/// <param name="Name">For <c>--rule</c>.</param>
+/// <param name="Name">The name that <c>--rule</c> takes.</param>
 /// <param name="Source">Its section of the extended paper (Ongaro and Ousterhout 2014), or of Ongaro's thesis.</param>
 public sealed record Rule(string Name, string Statement, string Source)
 {
@@ -159,13 +159,13 @@ public sealed record Rule(string Name, string Statement, string Source)
         },
     ];
 
-    /// <summary>The name of a finding that any trial with a restart can have. It has no scenario of its own.</summary>
+    /// <summary>The pseudo-rule under which a failed restart is reported. It has no scenario.</summary>
     public static Rule Restart { get; } = new("restart", "A node can restart from its own data.", "figure 2")
     {
         Violation = "A node failed to restart from its own data.",
     };
 
-    /// <summary>The name of a node's end in any other step of a trial. That is a finding of its own, and breaks no rule.</summary>
+    /// <summary>The pseudo-rule under which any other crash is reported. A crash is a separate finding, and violates no rule.</summary>
     public static Rule Crash { get; } = new("crash", "A node exits only when a fault is injected.", "")
     {
         Violation = "A node exited unexpectedly, or logged a failure.",
@@ -174,19 +174,21 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <summary>False for <see cref="Restart"/> and <see cref="Crash"/>.</summary>
     public bool HasScenario => Find(Name) is not null;
 
-    /// <summary>Whether it is <see cref="Crash"/>, also under a name with a number.</summary>
+    /// <summary>Whether this is <see cref="Crash"/>, or a numbered copy of it.</summary>
     public bool IsCrash => Statement == Crash.Statement;
 
-    /// <summary>How it shows if the rule is broken. Any other failure in its scenario comes from another mistake.</summary>
+    /// <summary>The kinds of failure that a violation causes. Any other failure in the rule's scenario comes from another bug.</summary>
     public ImmutableArray<Harm> Prevents { get; private init; } = [Harm.WrongData];
 
     /// <summary>What has happened if the rule is broken, as a sentence.</summary>
     public string Violation { get; private init; } = "";
 
-    /// <summary>The names of other rules. A node that breaks one of those breaks this one too, without a second mistake.</summary>
+    /// <summary>The rules whose violation also violates this one, without a second bug.</summary>
     public ImmutableArray<string> FollowsFrom { get; private init; } = [];
 
-    /// <summary>What an episode needs to meet the same mistake. The trigger of a rule with restarts is tested instead.</summary>
+    /// <summary>
+    /// The trigger with which an episode would hit the same bug. For a rule with restarts, an experiment finds it instead.
+    /// </summary>
     internal TriggerClass Trigger { get; private init; } = TriggerClass.LeaderChange;
 
     public int NodeCount { get; private init; } = 3;
@@ -200,16 +202,15 @@ public sealed record Rule(string Name, string Statement, string Source)
     public bool NeedsSnapshots => Prerequisites.HasFlag(Snapshots);
 
     /// <summary>
-    /// The case that each variant tests. Cases are different bugs, so each must be built. Variants of one case are guesses at what
-    /// cannot be known in advance, and one that is seen to work is enough.
-    /// A variant without a case can break the rule, but is not needed to hold it.
+    /// The case that each variant tests. Cases stand for different bugs, so each must be set up. Variants of one case are guesses about the
+    /// system, and one that works is enough. A variant with a null case can show a violation, but the rule can pass without it.
     /// </summary>
     internal ImmutableArray<string?> Cases { get; private init; } = [""];
 
-    /// <summary>Builds the situation in a cluster that serves, and states what it sees.</summary>
+    /// <summary>Sets up the situation in a healthy cluster, and records its observations.</summary>
     internal Action<RuleTrial> Scenario { get; init; } = _ => { };
 
-    /// <summary>What the scenario leaves out in a baseline.</summary>
+    /// <summary>The action that a baseline leaves out, to show whether a failure depends on it.</summary>
     internal string DecisiveAction { get; private init; } = "";
 
     internal RulePrerequisites Prerequisites { get; init; }
@@ -217,7 +218,9 @@ public sealed record Rule(string Name, string Statement, string Source)
     /// <returns>Null if there is no such rule.</returns>
     public static Rule? Find(string? name) => All.FirstOrDefault(rule => rule.Name == name);
 
-    /// <summary><see cref="Restart"/> or <see cref="Crash"/>. Further ones of a sweep have a number, as in <c>crash-2</c>.</summary>
+    /// <summary>
+    /// Finds <see cref="Restart"/> or <see cref="Crash"/> by name. If a sweep has several, they are numbered, as in <c>crash-2</c>.
+    /// </summary>
     /// <returns>Null for any other name.</returns>
     public static Rule? FindExit(string name) =>
         Array.Find([Restart, Crash], each => each.Name == name.Split('-')[0]) is { } rule ? rule with { Name = name } : null;
@@ -246,7 +249,7 @@ public sealed record Rule(string Name, string Statement, string Source)
             yield return $"a test of {rule.Name} needs {rule.NodeCount} nodes, not {plan.Nodes.Length}";
     }
 
-    /// <summary>What the rule needs and is known to be missing before a node has started; null for nothing.</summary>
+    /// <summary>Returns a prerequisite that the target file or the machine lacks, or null.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities) =>
         (Prerequisites & (Leader | Terms | Applied)) != 0 && !abilities.ReportsLeader ? "needs 'leader' in the target file"
         : Prerequisites.HasFlag(Terms) && !abilities.ChecksOneLeader
@@ -255,7 +258,7 @@ public sealed record Rule(string Name, string Statement, string Source)
         : NodeCount > abilities.Voters ? $"needs {NodeCount} voters, but 'voters' is {abilities.Voters}"
         : null;
 
-    /// <summary>What earlier trials have found missing; null for nothing.</summary>
+    /// <summary>Returns a prerequisite that earlier trials have found missing, or null.</summary>
     internal string? WhyUntestable(SystemProfile profile) =>
         Prerequisites.HasFlag(Terms) && profile is { IsMeasured: true, HasTerms: false, StatusLagNs: 0 } ? profile.NeedOfTerms
         : Prerequisites.HasFlag(Applied) && profile.LacksApplied ? "needs 'applied' under 'leader' in the target file"

@@ -6,40 +6,40 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Lockstep;
 
 /// <summary>What the verdict of a trial says about its rule.</summary>
-/// <param name="Why">The finding, the evidence that the situation was built, or the move that failed.</param>
+/// <param name="Why">The finding, the evidence that the situation was set up, or the action that failed.</param>
 public sealed record RuleOutcome(RuleState State, string Why)
 {
-    /// <summary>The part of the verdict that says whether the situation was built.</summary>
+    /// <summary>The part of the verdict that says whether the situation was set up.</summary>
     public const string Situation = "situation";
 
-    /// <summary>The part that is present if the nodes' own reports break a rule of elections.</summary>
+    /// <summary>The part of the verdict that reports an illegal election.</summary>
     public const string Elections = "elections";
 
-    /// <summary>The part that is present if the states of nodes differ. It has the same name as in a run.</summary>
+    /// <summary>The part of the verdict that reports diverged replicas. Real-time runs use the same name.</summary>
     public const string Replicas = "replicas";
 
-    /// <summary>The fact of that part of a run which names a key whose values differ.</summary>
+    /// <summary>The fact of a real-time run's <see cref="Replicas"/> part that names a key whose values differ.</summary>
     internal const string DifferingKey = "differing key";
 
-    /// <summary>The part that is present if a node was started again, and runs, but does not become ready.</summary>
+    /// <summary>The part of the verdict that reports a restarted node which runs but never becomes ready.</summary>
     public const string Restart = "restart";
 
-    /// <summary>Facts of the situation.</summary>
+    /// <summary>The names of facts in the <see cref="Situation"/> part.</summary>
     public const string Clocks = "clocks", Times = "times", NotChecked = "skipped", Warning = "warning";
 
-    /// <summary>The fact of a rule that needs something that the system, its description or the machine lacks.</summary>
+    /// <summary>The fact that marks a missing prerequisite of the system, its target file or the machine.</summary>
     public static readonly KeyValuePair<string, string> Untestable = new("untestable", "yes");
 
-    /// <summary>Whether the rule was not tested because a node ended. That is a finding by itself.</summary>
+    /// <summary>Whether a crash kept the rule from being tested. The crash is a separate finding.</summary>
     public bool HasCrashed { get; init; }
 
     /// <inheritdoc cref="TrialOutcome.Inconclusive"/>
     internal bool IsInconclusive { get; init; }
 
-    /// <summary>Of a rule that was not tested: what was seen to be in the way; null for nothing.</summary>
+    /// <summary>What probably kept the rule from being tested; null if no blocker was seen.</summary>
     internal string? Blocker { get; init; }
 
-    /// <summary>Whether its trial has passed without the failed flush that its case is about. That is named as a skipped check.</summary>
+    /// <summary>Whether the trial passed, but could not inject the fsync error of its case. That is reported as a skipped check.</summary>
     internal bool IsCaseSkipped { get; init; }
 
     /// <inheritdoc cref="TrialResult.IsRuledOut"/>
@@ -49,7 +49,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
     /// <param name="rule">Null for a trial of episodes.</param>
     public static RuleOutcome From(Verdict trial, Rule? rule) => From(trial, TrialResult.Read(trial), rule);
 
-    /// <param name="result">Null if the cluster did not start.</param>
+    /// <param name="result">Returns the <see cref="Situation"/> part of a verdict, or null if the cluster did not start.</param>
     internal static RuleOutcome From(Verdict trial, TrialResult? result, Rule? rule)
     {
         var wrong = Symptoms.WrongPart(trial);
@@ -74,13 +74,13 @@ public sealed record RuleOutcome(RuleState State, string Why)
             rule is null || (rule.Prevents.Contains(Symptoms.HarmOf(part)) && Symptoms.Find(part) != Symptoms.Members);
     }
 
-    /// <summary>Whether a trial is invalid because a node has ended at a restart. That is no fault of its rule.</summary>
+    /// <summary>Whether a trial is invalid because a node crashed during a restart. Its rule is not blamed for that.</summary>
     public static bool IsFailedRestart(Verdict trial) =>
         trial.Validity == Validity.Invalid && TrialResult.Read(trial) is { HasFailedRestart: true };
 
-    /// <summary>Why a trial or a run that has disturbed its cluster does not show whether that is right.</summary>
+    /// <summary>Explains why a test that has injected faults does not show whether the cluster is correct.</summary>
     /// <param name="isCutShort">Whether it was interrupted, which leaves some checks unknown by itself.</param>
-    /// <returns>Null if it does show that, or if it has only not reached what it was to test.</returns>
+    /// <returns>Null if the test is conclusive, or was merely not triggered.</returns>
     internal static string? WhyInconclusive(Verdict trial, TrialResult? result, bool isCutShort) =>
         trial.Validity != Validity.Unknown ? null
         : result?.WhyInconclusive
@@ -89,7 +89,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
             Validity: Validity.Unknown, WhyUntested: null, Checker: LivenessVerdict.Name or ProcessesVerdict.Name or "linearizable",
         })?.Summary;
 
-    /// <summary>What may keep tests from being built, or from passing; null if a trial has seen nothing of the kind.</summary>
+    /// <summary>Describes what may keep tests from being set up or from passing; null if the trial saw no blocker.</summary>
     public static string? BlockerOf(Verdict trial) => BlockerOf(trial, TrialResult.Read(trial));
 
     internal static string? BlockerOf(Verdict trial, TrialResult? result)
@@ -100,22 +100,24 @@ public sealed record RuleOutcome(RuleState State, string Why)
         return blockers.Any() ? string.Join("; ", blockers) : null;
     }
 
-    /// <summary>Why something was not tested, and the obstacle unless that says the same.</summary>
+    /// <summary>Appends the blocker to the reason why something was not tested, unless the reason already contains it.</summary>
     public static string WithBlocker(string why, string? blocker) =>
         blocker is null || why.Contains(blocker, StringComparison.Ordinal) ? why : $"{why}. Likely blocker: {blocker}";
 
-    /// <summary>Null if the cluster did not start.</summary>
+    /// <summary>Returns the <see cref="Situation"/> part of a verdict, or null if the cluster did not start.</summary>
     public static Verdict? SituationOf(Verdict trial) => trial.Parts.FirstOrDefault(part => part.Checker == Situation);
 }
 
-/// <summary>From the least that a trial can show to the most.</summary>
+/// <summary>
+/// The result of a rule, ordered from the least informative to the most. Results store these names; <c>Held</c> means passed.
+/// </summary>
 public enum RuleState
 {
     NotTested,
     Untestable,
     Held,
 
-    /// <summary>The system failed before the scenario's decisive move, or also without it. So another mistake is to blame.</summary>
+    /// <summary>The system failed before the scenario's decisive action, or also without it, so the cause is another bug.</summary>
     FailedEarlier,
     Broken,
 }

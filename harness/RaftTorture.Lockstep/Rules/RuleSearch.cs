@@ -11,7 +11,7 @@ namespace RaftTorture.Lockstep;
 internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAgain = false, IReadOnlyList<Replay>? replays = null)
     : TrialSearch
 {
-    /// <summary>For the systems that take it from the plan. A snapshot is then due after a few batches of writes.</summary>
+    /// <summary>Makes a snapshot due after a few batches of writes, in systems that take the threshold from the plan.</summary>
     private const int SnapshotThreshold = 50;
 
     /// <summary>The entries of the ledger, each with its failure if it is one.</summary>
@@ -27,7 +27,9 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
 
     public ImmutableArray<RuleTally> Tallies { get; } = [.. rules.Select(rule => CreateTally(rule, comeAgain, replays ?? []))];
 
-    /// <remarks>A failure gets the name of its rule only here, because the baselines after it decide whether that is to blame.</remarks>
+    /// <remarks>
+    /// A failure is named after its rule only when the ledger is read, because later baselines decide whether the rule is to blame.
+    /// </remarks>
     public override Ledger Ledger => new([
         .. Tallies.Where(tally => tally.Outcome?.State is null or RuleState.Untestable).Select(tally => new LedgerEntry(
             tally.Rule.Name, tally.Outcome is { } prerequisite
@@ -60,7 +62,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             WhyNotTriggered = whyKilled ?? (tally.OutcomeOf(known.Trial) is { State: < RuleState.Held } outcome ? outcome.Why : null),
         };
 
-    /// <summary>The trial that failed, or the last one that was not built; null if there is none.</summary>
+    /// <summary>The trial that failed, or the last one that was not set up; null if there is none.</summary>
     public string? ExplainingTrial(Rule rule) => _explaining.GetValueOrDefault(rule);
 
     /// <summary>Whether a rule was cut short or has attempts left, and nothing else was seen to be in its way.</summary>
@@ -72,7 +74,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
 
     public override SweepTrial? Next(double elapsedShare)
     {
-        // Every rule has a trial before any has a second. Only a sweep that is to stop at a finding first confirms that.
+        // Every rule gets one trial before any gets a second. A sweep that stops at its first finding confirms that finding first.
         var wanted =
             from each in Tallies
             let next = each.Next(replays is null ? elapsedShare : 1)
@@ -112,7 +114,10 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
         return tally;
     }
 
-    /// <summary>If it breaks the rule too, that is the same finding. Any other failure is one of its own.</summary>
+    /// <summary>
+    /// Records a trial with kill -9 instead of the power cut. A violation of the rule is the same finding, and any other failure is a new
+    /// one.
+    /// </summary>
     private string AddKill(RuleTally tally, string name, TrialChoice choice, TrialEnd end)
     {
         var outcome = RuleOutcome.From(end.Verdict, end.Result, tally.Rule);
@@ -155,7 +160,7 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             _entries.Add((own with { Outcome = new TrialOutcome.Failed(failure.Id, failure.Harm) }, found));
         }
 
-        // One guess may find something missing that another does not. So only the tally can say that a rule needs something.
+        // One variant may lack a prerequisite that another does not need, so only the tally can declare a rule untestable.
         TrialOutcome[] others = choice.IsBaseline || end.Verdict.Validity == Validity.Invalid ? []
             : outcome.State == RuleState.Held ? [own.Outcome]
             : [outcome.IsInconclusive ? new TrialOutcome.Inconclusive(outcome.Why) : new TrialOutcome.NotTriggered(outcome.Why)];
@@ -177,11 +182,11 @@ internal sealed class RuleSearch(Plan plan, IEnumerable<Rule> rules, bool comeAg
             : each with { IsBroken = false };
 }
 
-/// <param name="Trial">The name of the trial that has it.</param>
+/// <param name="Trial">The name of the trial that failed.</param>
 /// <param name="IsBroken">Whether the rule is to blame.</param>
 internal sealed record RuleFailure(Rule Rule, string Trial, TrialFailure Failure, bool IsBroken)
 {
-    /// <summary>As for <c>--trial</c>.</summary>
+    /// <summary>The number that <c>--trial</c> takes.</summary>
     public int Number { get; init; }
 
     /// <summary>The kinds of crashes and disk errors that the trial had.</summary>

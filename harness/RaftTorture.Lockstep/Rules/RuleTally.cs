@@ -2,24 +2,24 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>Decides which trials one rule gets, and what they show together.</summary>
 /// <remarks>
-/// A rule is held if each of its cases was built. It is broken if a trial fails, and the same scenario passes without its decisive move.
-/// If the failed trial had a power cut, a further one with a kill in its place shows whether an fsync is missing.
+/// A rule passes if each of its cases was set up. It is violated if a trial fails and its baseline passes: the same scenario without the
+/// decisive action. If the failed trial had a power cut, another one with kill -9 shows whether an fsync is missing.
 /// </remarks>
 internal sealed class RuleTally(Rule rule)
 {
-    /// <summary>Nodes draw their own timeouts, so a failure to build a situation is not final.</summary>
+    /// <summary>How often a variant is attempted. Nodes have random timeouts, so one failed setup is not final.</summary>
     private const int MaxAttempts = 6;
 
-    /// <summary>A case that none of these has built gets further attempts while there is time, up to so many.</summary>
+    /// <summary>How often a case that was never set up is attempted while time remains.</summary>
     private const int MaxAttemptsWithTime = 30;
 
-    /// <summary>Shares of the time limit: for building a situation a second time, and for those further attempts.</summary>
+    /// <summary>The shares of the time limit during which passed cases are repeated, and failed setups get extra attempts.</summary>
     private const double ShareForRepeats = 0.1, ShareForAttempts = 0.6;
 
-    /// <summary>How often a variant must lack something or crash before it is given up, and how often a case is built.</summary>
+    /// <summary>How often a variant must lack a prerequisite or crash before it is given up, and how often a passing case is run.</summary>
     private const int FewAttempts = 2;
 
-    /// <summary>An unrelated failure need not show in every trial. So more than one baseline must pass.</summary>
+    /// <summary>How many baselines must pass. One is not enough, because an unrelated bug may be intermittent.</summary>
     private const int WantedBaselines = 2;
 
     private const int RepeatRank = 100;
@@ -30,7 +30,7 @@ internal sealed class RuleTally(Rule rule)
 
     public Rule Rule => rule;
 
-    /// <summary>Whether a later sweep tries it again if it stays undecided. A case that is not built then gets few attempts.</summary>
+    /// <summary>Whether a later sweep retries the rule if it stays undecided. A failed setup then gets only a few attempts now.</summary>
     public bool ComesAgain { get; init; }
 
     public int Trials { get; private set; }
@@ -51,7 +51,7 @@ internal sealed class RuleTally(Rule rule)
 
     public int PassedVariants => _variants.Count(variant => variant.Passed > 0);
 
-    /// <summary>Whether a case was not built in any of the ways that attempts take in turn. More time would hardly help then.</summary>
+    /// <summary>Whether every approach to setting up some case has failed, so that more time would hardly help.</summary>
     public bool IsStuck => _variants.Where(variant => variant.Case is not null).GroupBy(variant => variant.Case)
         .Any(same => same.All(variant => variant.Passed == 0) && same.Sum(variant => variant.Attempts - variant.Running) >= MaxAttempts);
 
@@ -64,7 +64,7 @@ internal sealed class RuleTally(Rule rule)
     /// <summary>Gives the rule an outcome without further trials.</summary>
     public void Settle(RuleOutcome outcome) => _fixed = outcome;
 
-    /// <summary>Makes it replay a known failure until that has passed often enough.</summary>
+    /// <summary>Asks for replays of a known failure, until enough of them have passed.</summary>
     /// <param name="trial">The number of the trial that had failed; null to share the passes among all cases.</param>
     public void WantPasses(int? trial, int passes)
     {
@@ -73,9 +73,7 @@ internal sealed class RuleTally(Rule rule)
             variant.Wanted = Math.Max(variant.Wanted, (passes + failed.Length - 1) / failed.Length);
     }
 
-    /// <summary>
-    /// How often the variant of a trial has passed. If the trial is not known, all variants count once the rule has held.
-    /// </summary>
+    /// <summary>Counts the passes of a trial's variant. If the trial is not known, all variants count once the rule has passed.</summary>
     public int PassesOf(int? trial) => trial is { } number ? StandInOf(VariantOf(new(number))).Passes
         : Outcome is { State: RuleState.Held } or { IsRuledOut: true } ? _variants.Sum(variant => variant.Passes)
         : 0;
@@ -170,7 +168,9 @@ internal sealed class RuleTally(Rule rule)
 
     private Variant VariantOf(TrialChoice choice) => _variants[choice.Number % rule.Variants];
 
-    /// <summary>A fix can make another guess of a case the one that works.</summary>
+    /// <summary>
+    /// Returns the variant that replays a failure. After a fix, another variant of its case may be the one that can be set up.
+    /// </summary>
     private Variant StandInOf(Variant failed) => failed.Passes == 0 && failed.Attempts - failed.Running >= MaxAttempts
         ? Array.Find(_variants, each => each.Case == failed.Case && each.Passed > 0) ?? failed
         : failed;
@@ -179,14 +179,16 @@ internal sealed class RuleTally(Rule rule)
         _failure is null && variant.Untestable - variant.RuledOut < FewAttempts && variant.Attempts < MaxAttempts * (variant.Passes + 1)
         && variant.Passes + variant.Running < _variants.Where(each => StandInOf(each) == variant).Sum(each => each.Wanted);
 
-    /// <summary>Each case comes first, then further guesses and attempts of those that were not built, and repetitions last.</summary>
+    /// <summary>
+    /// Ranks a variant: first attempts of each case come first, then retries of failed setups, and repeats of passes last.
+    /// </summary>
     private int? RankOf(Variant variant, int maxAttempts)
     {
         var ofCase = _variants.Where(each => each.Case == variant.Case).ToArray();
         if (LacksPasses(variant))
             return variant.Attempts;
 
-        // Guesses take turns, because one is enough. To rule a situation out takes all of them, and to replay it only its own.
+        // Variants of a case take turns, because one pass is enough. Ruling a situation out takes all of them, but a replay only one.
         var ruledOut = Array.FindAll(ofCase, each => each.RuledOut > 0);
         var mustWait = ruledOut is [] ? ofCase.Any(each => each.Running > 0) : variant.Running > 0;
         if (mustWait || ofCase.Any(each => each.HasFailed) || ruledOut.Any(each => each.Wanted > 0))
@@ -204,7 +206,10 @@ internal sealed class RuleTally(Rule rule)
         return ofCase.All(each => each.Attempts == 0) ? 0 : 1 + variant.Attempts;
     }
 
-    /// <summary>A crash may have another cause, so it clears the rule only if no baseline has passed.</summary>
+    /// <summary>
+    /// Returns the outcome of a suspected violation. A crash in a baseline may be unrelated, so it clears the rule only if no baseline has
+    /// passed.
+    /// </summary>
     private RuleOutcome Broken(Suspicion suspicion) => suspicion.Passed > 0 ? suspicion.Outcome
         : suspicion.Crash is { } crash
             ? new(RuleState.FailedEarlier, $"{suspicion.Outcome.Why}; without {rule.DecisiveAction}, {crash.Why}")
@@ -231,8 +236,8 @@ internal sealed class RuleTally(Rule rule)
         return held.Count == 0 ? worst
             : worst with { Why = $"{worst.Why} (case: {name}). These cases passed: {string.Join("; ", held)}" };
 
-        // A guess that was not built may be the right one, although another guess has found something missing.
-        // A design may prevent the situation only at some sizes, so that must be seen in every guess.
+        // A guess that was not set up may be the right one, although another guess has found something missing. A design may prevent the
+        // situation only at some sizes, so that must be seen in every guess.
         static RuleOutcome? BestOf(RuleOutcome?[] guesses) =>
             guesses.FirstOrDefault(each => each?.State == RuleState.Held)
             ?? guesses.FirstOrDefault(each => each?.State == RuleState.NotTested)
@@ -268,14 +273,14 @@ internal sealed class RuleTally(Rule rule)
 
         public bool HasFailed { get; set; }
 
-        /// <summary>Its unresolved trials since the last that held its case.</summary>
+        /// <summary>The number of inconclusive trials since the case last passed.</summary>
         public int Inconclusive { get; set; }
 
-        /// <summary>The best so far, and the latest of equal ones.</summary>
+        /// <summary>The best outcome so far. Among equal ones it is the latest.</summary>
         public RuleOutcome? Outcome { get; set; }
     }
 
-    /// <summary>A trial has failed after its decisive move, and baselines are to show whether it needed that.</summary>
+    /// <summary>A failure after the decisive action, which baselines have yet to attribute to that action.</summary>
     private sealed class Suspicion(int number, RuleOutcome outcome, TriggerClass fault) : Attempted
     {
         public int Number => number;
@@ -300,7 +305,7 @@ internal sealed class RuleTally(Rule rule)
 }
 
 /// <param name="Number">As for <c>--trial</c>.</param>
-/// <param name="IsBaseline">Whether it leaves out the decisive move.</param>
+/// <param name="IsBaseline">Whether it leaves out the decisive action.</param>
 internal sealed record TrialChoice(int Number, bool IsBaseline = false)
 {
     /// <summary>Whether a kill stands in for its power cut.</summary>

@@ -4,7 +4,7 @@ using static RaftTorture.Lockstep.TrialResult;
 namespace RaftTorture.Lockstep;
 
 /// <summary>One run of a rule's scenario on a new cluster. What the scenario states here is its only evidence.</summary>
-/// <param name="isBaseline">Whether the scenario leaves out its decisive move, to show whether a failure needs it.</param>
+/// <param name="isBaseline">Whether the scenario leaves out its decisive action, to show whether a failure needs it.</param>
 internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, SystemProfile known, bool isBaseline = false)
     : SteppedTrial(plan, cluster, known)
 {
@@ -18,7 +18,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     /// <summary>How many trials of its variant come before it.</summary>
     public int Attempt => _number / rule.Variants;
 
-    /// <summary>False in a baseline.</summary>
+    /// <summary>False in a baseline, which leaves out the decisive action.</summary>
     public bool TakesDecisiveAction => !isBaseline;
 
     /// <summary>The conductor, and the first three nodes.</summary>
@@ -28,13 +28,17 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     /// <summary>Chooses by the trial's variant. There is one choice for each of the rule's <see cref="Rule.Cases"/>.</summary>
     public T Variant<T>(params T[] choices) => choices[_number % rule.Variants];
 
-    /// <summary>Marks the moment from which the rule is put to the test. A failure before it is not one of this rule.</summary>
+    /// <summary>Marks the moment from which a failure is blamed on the rule.</summary>
     public void BeginTest() => (HasBegun, Conductor.IsAtDecisiveStep) = (true, true);
 
-    /// <summary>Takes that back, because the situation is not the rule's, or because the rule was seen to hold.</summary>
+    /// <summary>
+    /// Undoes <see cref="BeginTest"/>, because the intended situation did not arise, or the system was seen to obey the rule.
+    /// </summary>
     public void CancelTest() => HasBegun = false;
 
-    /// <summary>States a part of the situation. If it was not seen, the rule is not tested; the scenario goes on all the same.</summary>
+    /// <summary>
+    /// Records a fact that the test depends on. If it was not seen, the rule counts as not tested, but the scenario continues.
+    /// </summary>
     public void Observe(bool isSeen, string sentence)
     {
         _observations.Add(sentence);
@@ -45,7 +49,9 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     /// <param name="prerequisite">What the rule needs, and what the system does instead.</param>
     public void RuleOut(string prerequisite) => _ruledOut = $"needs {prerequisite}";
 
-    /// <summary>States that the system does what the rule allows. Otherwise it may have refused the rest for any other reason.</summary>
+    /// <summary>
+    /// Records a control experiment: the system does what the rule allows. Without one, a refusal could have any other reason.
+    /// </summary>
     public void Control(bool succeeds, string sentence)
     {
         _controls.Add(sentence);
@@ -109,7 +115,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
             if (failed.Message == _missing)
                 return NotSetUp(_missing);
             if (failed.LacksPrerequisite)
-                return Untestable(failed.Message); // A prerequisite is no event, and would mislead in the timeline of a finding.
+                return Untestable(failed.Message); // A missing prerequisite is not an event, so the timeline omits it.
             Conductor.AddToTimeline($"The scenario ends here: {failed.Message}.");
             return NotSetUp(failed.Message + Conductor.Clients.LastError);
         }

@@ -3,13 +3,13 @@ using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The scenarios of snapshots.</summary>
+/// <summary>The scenarios that test InstallSnapshot.</summary>
 internal static class SnapshotScenarios
 {
-    /// <summary>So many keys with large values make a snapshot larger than a request with one entry.</summary>
+    /// <summary>This many keys with large values make a snapshot larger than a request with one entry.</summary>
     private const int LargeKeys = 4;
 
-    /// <summary>A snapshot arrives when the follower has a newer one, and entries after it that are committed by its copy.</summary>
+    /// <summary>A delayed snapshot reaches a follower that has a newer one, and has acknowledged committed entries after it.</summary>
     public static void LateSnapshot(RuleTrial trial)
     {
         var (c, leader, follower, third) = trial;
@@ -26,7 +26,7 @@ internal static class SnapshotScenarios
         c.AddToTimeline($"{leader} begins to bring {follower} up to date. Those messages are delayed.");
         c.Network.ParkAndCut(leader, follower);
 
-        // The leader begins again. If that is a snapshot, and begins with as many bytes, the delayed burst is one too.
+        // The leader retries. If the retry is a snapshot whose first burst has a similar size, the delayed burst is a snapshot too.
         var (lateBytes, nextBytes) = (late!.Bytes, NextLarge()?.Bytes);
         CatchUp(trial, lag, third);
         Require(Math.Abs(lateBytes - nextBytes ?? lateBytes) <= lateBytes / 4,
@@ -81,10 +81,12 @@ internal static class SnapshotScenarios
     }
 }
 
-/// <summary>A node that lacks entries of which its leader may have only a snapshot left.</summary>
+/// <summary>A follower's lag behind a leader that may have compacted the missing entries.</summary>
 internal sealed class Lag
 {
-    /// <summary>Enough for a node that takes snapshots often or on request, and for one that takes them every 1,000 entries.</summary>
+    /// <summary>
+    /// Enough writes for a node that takes snapshots often or on request, and for one that takes them every 1,000 entries.
+    /// </summary>
     public const int FewWrites = 150, ManyWrites = 1200;
 
     public const string Advice = "lower the snapshot threshold and retain fewer entries, or add 'operator.snapshot' to the target file";
@@ -105,12 +107,12 @@ internal sealed class Lag
 
     public Member Behind { get; }
 
-    /// <summary>The writes that it has missed.</summary>
+    /// <summary>The number of writes that the follower has missed.</summary>
     public int Count { get; }
 
     /// <summary>
-    /// Whether it has caught up by a snapshot, once it has. The leader may report that it sends one. Otherwise the bytes show it,
-    /// because the values alone are more, also if they are compressed, unless the leader reports that it has no such snapshot.
+    /// Whether the follower, which must have caught up, did so from a snapshot. The leader may report sending one. Otherwise it is inferred
+    /// from receiving fewer bytes than the compressed values need, unless the leader reports that it has no such snapshot.
     /// </summary>
     public bool IsSnapshot =>
         Leader.HasSentSnapshot || _jump is not null || (_received() < 2 * _entryBytes / 3 && !(Leader.Snapshot <= _appliedBefore));
@@ -119,7 +121,7 @@ internal sealed class Lag
         ? $"{Leader} reported sending one"
         : _jump ?? $"it caught up on {_entryBytes:N0} bytes of values after receiving {_received():N0} bytes";
 
-    /// <summary>The writes that are known to cause a snapshot, or else a guess. Later attempts take more.</summary>
+    /// <summary>Returns how many writes are known or guessed to cause a snapshot. Later attempts use more.</summary>
     public static int CountFor(Conductor c, int attempt)
     {
         RequirePrerequisite(c.Profile.SnapshotEntries != 0, NoSnapshots);
@@ -134,12 +136,12 @@ internal sealed class Lag
     }
 
     /// <summary>Loses all that was sent to a node while the leader went on without it.</summary>
-    /// <param name="count">The writes that it has missed.</param>
+    /// <param name="count">The number of writes that the follower has missed.</param>
     /// <param name="bytes">The size of their values.</param>
     public static Lag Begin(Conductor c, Member leader, Member[] followers, Member absent, int count, int bytes)
     {
         c.Network.Lose([leader, absent], [leader, absent]);
-        c.Drive(leader, followers, () => false, elections: 0.5); // What it had queued for the lost connection comes now.
+        c.Drive(leader, followers, () => false, elections: 0.5); // This flushes what it had queued for the lost connection.
         c.Network.Lose([leader, absent], [leader, absent]);
         return new Lag(leader, absent, count, (long)count * c.Clients.ValueBytes(bytes));
     }
@@ -156,7 +158,7 @@ internal sealed class Lag
         _lastStep = (Behind.Applied, _received());
     }
 
-    /// <summary>Ends the scenario unless the node has caught up by a snapshot, and notes that for later trials.</summary>
+    /// <summary>Ends the scenario unless the node has caught up from a snapshot, and notes that for later trials.</summary>
     public void RequireSnapshot(Conductor c)
     {
         if (c.Profile.SnapshotEntries is null && (IsSnapshot || Count == ManyWrites))

@@ -20,8 +20,10 @@ internal static class VoteScenarios
             AskInSameTerm(trial, second, voter, race, preVotes, first.Term);
     }
 
-    /// <summary>The same, but the voter restarts between their requests. Before that, its flushes may fail.</summary>
-    /// <remarks>The first flush may be that of the term, and only the second that of the vote. So one variant spares the first.</remarks>
+    /// <summary>
+    /// Two candidates of one term ask a voter that restarts between their requests. Before the restart, its fsyncs may fail.
+    /// </summary>
+    /// <remarks>The first fsync may persist the term, and only the second the vote. One variant therefore lets the first succeed.</remarks>
     public static void DurableVote(RuleTrial trial)
     {
         var (c, voter, first, second) = trial;
@@ -75,7 +77,7 @@ internal static class VoteScenarios
             !hasWon, $"a code review: {first} voted for its rival, which is safe only if it persists its own vote before it counts it");
     }
 
-    /// <summary>A vote arrives when its candidate runs for the next term, of which nobody has heard.</summary>
+    /// <summary>A delayed vote reaches its candidate in the next term, which no other node has heard of.</summary>
     public static void OldVote(RuleTrial trial)
     {
         var (c, voter, candidate, third) = trial;
@@ -155,8 +157,10 @@ internal static class VoteScenarios
     }
 
     /// <summary>Makes the first node a candidate, and lets the second one become a candidate of the same term later.</summary>
-    /// <param name="helper">Gives the second one its pre-vote, which nobody would give once the term has begun.</param>
-    /// <returns>The way that was taken, and that pre-vote if it is held.</returns>
+    /// <param name="helper">
+    /// The node that grants the second candidate's pre-vote early, because nobody would once the term has begun.
+    /// </param>
+    /// <returns>The approach that was taken, and the helper's pre-vote if it is delayed.</returns>
     private static (Race Race, Burst[]? PreVotes) BeginRace(
         RuleTrial trial, Member voter, Member first, Member second, Member helper, bool restarts)
     {
@@ -186,7 +190,9 @@ internal static class VoteScenarios
         }
     }
 
-    /// <summary>Which way works depends on how the system treats its connections, so the attempts take them in turn.</summary>
+    /// <summary>
+    /// Chooses an approach. Which one works depends on how the system manages connections, so attempts take them in turn.
+    /// </summary>
     private static Race ChooseRace(RuleTrial trial, bool restarts)
     {
         var profile = trial.Conductor.Profile;
@@ -197,7 +203,10 @@ internal static class VoteScenarios
             : Race.HoldPreVoteAndRedial;
     }
 
-    /// <summary>A node asks for the pre-vote of one two terms ahead. If it runs for its own next term, the answer had none.</summary>
+    /// <summary>
+    /// Tests whether a PreVote reply carries the term. A node asks a voter that is two terms ahead. If the node then campaigns for its own
+    /// next term, the reply had no term.
+    /// </summary>
     private static void LearnPreVoteAnswers(Conductor c, Member voter, Member first, Member second)
     {
         var term = second.Term;
@@ -226,7 +235,9 @@ internal static class VoteScenarios
     }
 
     /// <summary>The second node asks for pre-votes while only its helper has missed the leader. That answer is held.</summary>
-    /// <param name="helperWaits">Whether the helper gets time after its timeout. Some take a young timer for a sign of a leader.</param>
+    /// <param name="helperWaits">
+    /// Whether the helper gets time after its timeout. Some systems treat a recently reset timer as a live leader.
+    /// </param>
     private static Burst[] HoldPreVote(Conductor c, Member voter, Member first, Member second, Member helper, bool helperWaits)
     {
         var (term, refuser) = (voter.Term, helper == first ? voter : first);
@@ -270,7 +281,7 @@ internal static class VoteScenarios
         trial.Observe(candidate.Leads, $"{voter} elected {candidate} for term {term}");
     }
 
-    /// <summary>The voter is asked while its flushes fail. If the candidate wins all the same, the vote must survive a restart.</summary>
+    /// <summary>The voter is asked while its fsyncs fail. If the candidate wins anyway, the vote must survive a restart.</summary>
     private static bool RefusesAfterFailedFsync(RuleTrial trial, Member candidate, Member voter, int spared)
     {
         var (c, term) = (trial.Conductor, candidate.Term);
@@ -288,14 +299,18 @@ internal static class VoteScenarios
         return true;
     }
 
-    /// <summary>A candidate may wait for the answers of all before it counts them. So it gets time, until it wins or tries again.</summary>
+    /// <summary>
+    /// Gives a candidate time until it wins or starts another election, because it may wait for all replies before it counts them.
+    /// </summary>
     private static bool WinsItsTerm(Conductor c, Member candidate, long term)
     {
         c.Drive(candidate, [], () => candidate.Leads || candidate.Term > term);
         return candidate.Leads && candidate.Term == term;
     }
 
-    /// <summary>With an entry of its term on its disk, a node would refuse the rival for its log alone.</summary>
+    /// <summary>
+    /// Lets a candidate win while its fsyncs are stalled. With a durable entry of its term, it would reject the rival for its log alone.
+    /// </summary>
     private static void WinWithoutFsync(RuleTrial trial, Member candidate, Member voter)
     {
         var c = trial.Conductor;
@@ -350,7 +365,7 @@ internal static class VoteScenarios
         if (c.StatusLag.IsAwaited)
             c.Exchange(candidate, [voter], rounds: DrainRounds);
         var isInTime = !c.StatusLag.IsAwaited || (answered() > 0 && candidate.Term == term);
-        c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // It ends before a later request.
+        c.Drive(candidate, [voter], () => candidate.Leads || candidate.Term > term, elections: 0.3); // This ends before a retry.
         var (isAsked, isAnswered) = (asked() > 0 && voter.Term <= term && (isInTime || candidate.Term == term), answered() > 0);
         if (WinsItsTerm(c, candidate, term))
             return true;
@@ -358,7 +373,7 @@ internal static class VoteScenarios
             return false;
         var isWilling = c.TryElect(candidate, [voter], 2 * LongestTimeout, votersGetTime: false);
 
-        // A voter may refuse by silence. It has heard the request then if it grants the very next one.
+        // A voter may reject a request by ignoring it. If it grants the very next one, it must have received the first too.
         var isHeard = isAsked && (isAnswered || (isWilling && candidate.Term == term + 1));
         var refusal = isAnswered ? "answered" : "ignored";
         trial.Observe(isHeard, $"{title}{voter} {refusal} the request of {candidate} for term {term}, and {candidate} did not win");
@@ -376,10 +391,11 @@ internal static class VoteScenarios
             candidate, [], () => c.Network.Waiting([candidate], [voter]).Any(burst => burst.HasMessage), ElectionActions.RedialElections);
     }
 
-    /// <summary>Lets candidate and voter connect again, and gives the voter the time that it is known to need before it votes.</summary>
+    /// <summary>Lets candidate and voter reconnect, and gives the voter the time that it is known to need before it votes.</summary>
     private static void Prepare(Conductor c, Member candidate, Member voter, long term, long sinceNs, bool isCandidate)
     {
-        // With pre-votes the wait is harmless, but they must be lost. Without, it comes last, because the voter must not time out.
+        // With PreVote the wait is harmless, if the voter's requests are dropped. Without it the wait comes last, because the voter must
+        // not time out.
         if (c.Profile.HasPreVotes && Wait())
             c.Network.Lose([voter], [candidate]);
         if (!isCandidate)
@@ -418,16 +434,23 @@ internal static class VoteScenarios
     /// <summary>How the second of two nodes becomes a candidate of a term that has begun. Without pre-votes it only times out.</summary>
     private enum Race
     {
-        /// <summary>One pre-vote for it is held, and its request for the other is lost. A sender that repeats it learns the term.</summary>
+        /// <summary>
+        /// One pre-vote is delayed, and the request for the other is lost. This fails if the node retries, and so learns the term.
+        /// </summary>
         LoseOtherPreVote,
 
-        /// <summary>A voter may give its pre-vote to both, so both run before it hears either. A restart would lose the request.</summary>
+        /// <summary>
+        /// Both nodes get the voter's pre-vote, and campaign before it receives either RequestVote. A restart would lose the request.
+        /// </summary>
         BothFirst,
 
-        /// <summary>One pre-vote for it is held, and the other is refused by a node that still knows its leader.</summary>
+        /// <summary>One pre-vote is delayed, and the other is refused by a node that still has a leader.</summary>
         HoldPreVote,
 
-        /// <summary>The same, with more timeouts after the restart: it may find a connection ended only by using it.</summary>
+        /// <summary>
+        /// Like <see cref="HoldPreVote"/>, with more timeouts after the restart, because a node may detect a closed connection only by
+        /// using it.
+        /// </summary>
         HoldPreVoteAndRedial,
 
         /// <summary>It asks for pre-votes only after the restart. That needs <see cref="SystemProfile.PreVotesKeepTerm"/>.</summary>
