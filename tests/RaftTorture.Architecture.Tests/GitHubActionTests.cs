@@ -160,20 +160,32 @@ public sealed class GitHubActionTests
     public void The_evidence_has_only_names_that_GitHub_takes_and_no_links(string artifact, int jobs, string name)
     {
         var (_, outputs) = Run(
-            "mkdir -p store/run/10.0.0.1:80; echo log > 'store/run/10.0.0.1:80/a?b'; ln -s run store/latest",
+            "install -D /dev/null 'store/run/a:80?b/node.log'; ln -s run store/latest",
             $"ARTIFACT={artifact} JOB_TOTAL={jobs} JOB_INDEX=2 GITHUB_JOB=night step evidence");
 
         Assert.That(outputs, Does.StartWith($"name={name}\npath="));
         var copy = outputs.Split("path=")[1].Trim();
-        Assert.That(Directory.GetFiles(copy, "*", SearchOption.AllDirectories), Is.EqualTo(new[] { $"{copy}/run/10.0.0.1%3A80/a%3Fb" }));
+        Assert.That(Directory.GetFiles(copy, "*", SearchOption.AllDirectories), Is.EqualTo(new[] { $"{copy}/run/a%3A80%3Fb/node.log" }));
     }
 
     [Test]
-    public void Hidden_files_are_part_of_the_evidence()
+    public void Only_known_files_are_uploaded_and_none_whose_name_a_node_has_chosen()
     {
-        var (_, outputs) = Run("mkdir -p store/.raft; echo 1 > store/.raft/.term", "ARTIFACT=mine step evidence");
+        string[] known =
+        [
+            ".raft/1/report.html", "shared/1/plan.yaml", "a/1/history.jsonl.gz", "a/1/reproducers/stale-read.yaml",
+            "a/1/trials/2/nodes/n1/node.log", "a/1/nodes/n1/data/trace.ndjson", "trend/trend.jsonl",
+        ];
+        string[] others =
+        [
+            ".env", "a/1/key.pem", "a/1/shared/config/n1/a.toml", "a/1/shared/plan.yaml", "a/1/nodes/n1/key.pem",
+            "a/1/nodes/n1/data/results.json", "a/1/nodes/n1/disk/data/node.log",
+        ];
 
-        Assert.That(Path.Combine(ValuesOf("path", outputs).Single(), ".raft/.term"), Does.Exist);
+        var (_, outputs) = Run([.. known.Concat(others).Select(file => $"install -D /dev/null store/{file}"), "ARTIFACT=a step evidence"]);
+
+        var copy = ValuesOf("path", outputs).Single();
+        Assert.That(Directory.GetFiles(copy, "*", SearchOption.AllDirectories), Is.EquivalentTo(known.Select(file => $"{copy}/{file}")));
         Assert.That(File.ReadAllText(ActionFile).Split("actions/upload-artifact")[1], Does.Contain("include-hidden-files: true"));
     }
 
