@@ -13,18 +13,33 @@ internal sealed class LoggedLeader(LeaderLines lines)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, NodeStatus> _nodes = [];
 
+    /// <summary>The term that the current process of each node has logged.</summary>
+    private readonly Dictionary<string, long> _processTerms = [];
+
+    /// <summary>
+    /// A follower's line with a lower term than this cannot lower the term of an earlier process, because a node may log its initial
+    /// 0 or 1 before it has read its disk. Term 1 is credible once a node has fallen back to it and won the election.
+    /// </summary>
+    private long _minCredibleTerm = 2;
+
     /// <summary>Null before the node's first start.</summary>
     public NodeStatus? StatusOf(string node)
     {
         lock (_gate)
-            return _nodes.GetValueOrDefault(node);
+        {
+            var (status, term) = (_nodes.GetValueOrDefault(node), _processTerms.GetValueOrDefault(node));
+            return status is not null && term >= _minCredibleTerm ? status with { Term = term } : status;
+        }
     }
 
     /// <summary>A new process is a follower. It keeps the term, so that silence is not taken for a term that was forgotten.</summary>
     public void Starting(string node)
     {
         lock (_gate)
+        {
             _nodes[node] = new NodeStatus(node, StatusOf(node)?.Term ?? 0, IsLeader: false, CommitIndex: 1, AppliedIndex: long.MaxValue);
+            _processTerms[node] = 0;
+        }
     }
 
     /// <param name="monitor">Learns whether the term of a leader can be read.</param>
@@ -39,12 +54,13 @@ internal sealed class LoggedLeader(LeaderLines lines)
                 _nodes[other.Node] = other with { IsLeader = false };
             if (StatusOf(node) is not { } status)
                 return;
-
-            // Only a leader's line may lower the term: a node may log one as it starts, before it has read its own.
             var said = ReportedNumber.Parse(match.Groups["term"].Value);
             var term = Math.Max(0, said ?? 0);
             if (leads.Success && match.Groups.ContainsKey("term"))
                 monitor?.Record("the group 'term' of 'log-line'", node, said is not null, isRequired: true, () => line);
+            if (leads.Success && term == 1 && status.Term > 1)
+                _minCredibleTerm = 1;
+            _processTerms[node] = leads.Success ? term : Math.Max(term, _processTerms[node]);
             _nodes[node] = status with { IsLeader = leads.Success, Term = leads.Success ? term : Math.Max(term, status.Term) };
         }
     }

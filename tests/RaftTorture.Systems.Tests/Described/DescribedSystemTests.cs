@@ -70,6 +70,25 @@ public sealed class DescribedSystemTests
         return string.Join(", ", seen.Select(status => $"{status!.Node} {(status.IsLeader ? "leads" : "follows")} {status.Term}"));
     }
 
+    [TestCase("", "", ExpectedResult = 7)]
+    [TestCase("follows 0", "", ExpectedResult = 7)]
+    [TestCase("follows 1", "leads 8", ExpectedResult = 7)]
+    [TestCase("follows 1", "leads 1", ExpectedResult = 1)]
+    [TestCase("follows 3", "", ExpectedResult = 3)]
+    public long A_logged_term_falls_after_a_restart_unless_it_may_be_an_initial_value(string line, string lineOfPeer)
+    {
+        var log = new LoggedLeader(new(new(@"leads (?<term>\d+)"), new(@"follows (?<term>\d+)")));
+        foreach (var (node, afterRestart) in new[] { ("n1", line), ("n2", lineOfPeer) })
+        {
+            log.Starting(node);
+            log.Logged(node, "follows 7");
+            log.Starting(node);
+            log.Logged(node, afterRestart);
+        }
+
+        return log.StatusOf("n1")!.Term;
+    }
+
     [Test]
     public void Nodes_have_an_index_from_zero_and_lists_their_separator()
     {
