@@ -166,6 +166,9 @@ public interface ISystem
     /// <summary>What the user should know about the system's description so far, one line each.</summary>
     internal IReadOnlyList<string> Notices => [];
 
+    /// <inheritdoc cref="SpaceShortage.Refusal"/>
+    internal string? NoSpaceRefusal => null;
+
     /// <summary>The committed log that the node reports, or the reason why it is unavailable. Null if the system does not expose its log.</summary>
     Task<CommittedLog?> ReadLogAsync(NodeEndpoint endpoint, CancellationToken cancellation) => Task.FromResult<CommittedLog?>(null);
 

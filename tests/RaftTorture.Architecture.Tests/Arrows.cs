@@ -28,7 +28,8 @@ internal static class Arrows
         ["RaftTorture.Lockstep"] = ["RaftTorture.Scenarios"],
         ["RaftTorture.Campaigns"] = ["RaftTorture.Lockstep"],
         ["RaftTorture.Running"] = ["RaftTorture.Lockstep"],
-        ["RaftTorture.Reporting"] = ["RaftTorture.Checking", "RaftTorture.Campaigns"],
+        ["RaftTorture.Protobuf"] = [],
+        ["RaftTorture.Reporting"] = ["RaftTorture.Protobuf", "RaftTorture.Checking", "RaftTorture.Campaigns"],
         ["RaftTorture.NUnit"] = ["RaftTorture.Checking"],
         ["RaftTorture.Linux"] = ["RaftTorture.Running"],
         ["RaftTorture.Worlds"] = ["RaftTorture.Linux", "RaftTorture.Systems"],
@@ -45,7 +46,7 @@ internal static class Arrows
         ["RaftTorture.Mutants"] = ["RaftTorture.Raft", "RaftTorture.Replica"],
         ["RaftTorture.MutantNode"] = ["RaftTorture.Node", "RaftTorture.Mutants"],
         ["RaftTorture.Simulation"] = ["RaftTorture.Checking", "RaftTorture.Scenarios", "RaftTorture.Replica", "RaftTorture.Client"],
-        ["RaftTorture.Systems"] = ["RaftTorture.Running", "RaftTorture.Client", "RaftTorture.Kv"],
+        ["RaftTorture.Systems"] = ["RaftTorture.Running", "RaftTorture.Protobuf", "RaftTorture.Client", "RaftTorture.Kv"],
     };
 
     /// <summary>What is wrong with a project, a sentence each; empty if nothing is.</summary>

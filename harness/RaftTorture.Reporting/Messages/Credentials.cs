@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace RaftTorture.Reporting.Messages;
@@ -7,8 +8,16 @@ internal static partial class Credentials
 {
     public const string Omitted = "(omitted)";
 
-    private const string Words =
-        @"auth|bearer|cookie|token|secret|passw|passphrase|\bpass\b|credential|signature|hmac|jwt|(api|access|private|cluster)[-_]?key";
+    private const string Words = $"auth|bearer|cookie|token|secret|pass(w|phrase|code)|pwd|credential|signature|hmac|jwt|{Short}|{Keys}";
+
+    /// <summary>These count only as whole words of a name: in <c>db_pass</c> and <c>dbPass</c>, but not in <c>bypass</c>.</summary>
+    private const string Short = $"{WordEdge}(pass|pw|psk|creds?|otp){WordEdge}";
+
+    private const string WordEdge = "(?-i:(?<![A-Za-z])|(?![A-Za-z])|(?<=[a-z])(?=[A-Z]))";
+
+    private const string Keys =
+        "(api|app|access|admin|priv(ate)?|cluster|shared|enc|crypt(o|ion)?|cipher|sign(ing)?|master|root|gossip|join|unseal|session"
+        + "|licen[cs]e|aes|rsa|ssh|ssl|tls)[-_. ]?key";
 
     public static bool IsField(string name) => Word().IsMatch(name);
 
@@ -16,8 +25,18 @@ internal static partial class Credentials
     public static bool IsHeader(string name) => HeaderWord().IsMatch(name);
 
     /// <summary>Cuts text after the first name of a credential that a value follows, as in <c>AUTH x</c> or <c>?token=x</c>.</summary>
-    public static string OmitFrom(string text) =>
-        Assignment().Match(text) is { Success: true } name ? text[..(name.Index + name.Length)] + Omitted : text;
+    /// <remarks>It also cuts before Base64 that contains such a name, because Go writes nested messages that way.</remarks>
+    public static string OmitFrom(string text)
+    {
+        if (Base64().Matches(text).FirstOrDefault(run => Assignment().IsMatch(Decode(run.Value))) is { } encoded)
+            text = text[..encoded.Index] + Omitted;
+        return Assignment().Match(text) is { Success: true } name ? text[..(name.Index + name.Length)] + Omitted : text;
+
+        static string Decode(string base64) => Encoding.Latin1.GetString(Convert.FromBase64String(base64));
+    }
+
+    [GeneratedRegex("([A-Za-z0-9+/]{4}){2,}")]
+    private static partial Regex Base64();
 
     [GeneratedRegex(Words, RegexOptions.IgnoreCase)]
     private static partial Regex Word();
@@ -25,6 +44,6 @@ internal static partial class Credentials
     [GeneratedRegex($"{Words}|key|session", RegexOptions.IgnoreCase)]
     private static partial Regex HeaderWord();
 
-    [GeneratedRegex($"""({Words})[\w-]*"?[\s:=\\]|[?&]key=|://(?=[^/@\s]+@)""", RegexOptions.IgnoreCase)]
+    [GeneratedRegex($"""({Words})[\w-]*["']?([\s:=\\<>]|[^ -~…])|[?&]key=|://(?=[^/@\s]+@)""", RegexOptions.IgnoreCase)]
     private static partial Regex Assignment();
 }

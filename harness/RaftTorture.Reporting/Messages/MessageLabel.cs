@@ -31,14 +31,19 @@ internal static partial class MessageLabel
         if (message.Error is { Length: > 0 } error)
             return $"error={Quote(error, MaxErrorChars)}";
         var headers = message.Headers.Where(header => !Credentials.IsHeader(header.Name) && RaftName().IsMatch(header.Name));
-        List<Field> fields = [.. FieldsOf(message.Body), .. headers.Select(header => new Field(header.Name, header.Value))];
+        List<Field> fields = [.. FieldsOf(message.Body), .. headers.Select(header => new Field([header.Name], header.Value))];
         fields.RemoveAll(field => IsText(field.Value) && ($"{field.Value}" == "" || $"{field.Value}" == name));
         if (fields is [] && message.Body is JsonValue body)
-            return $"{body}" == Bytes.NotDecoded ? Bytes.NotDecoded : Quote($"{body}", MaxNameChars);
+            return message.IsUndecoded ? Bytes.NotDecoded : Quote($"{body}", MaxNameChars);
         if (fields.Exists(field => RaftName().IsMatch(field.Name)))
-            fields = [.. fields.Where(IsMain).OrderBy(field => !field.Name.Equals("term", StringComparison.OrdinalIgnoreCase))];
-        var shown = fields.Take(MaxFields).Select(field => $"{VisibleText.Of(field.Name, MaxNameChars)}={Format(field.Value)}");
+            fields = fields.FindAll(IsMain);
+        var kept = fields.OrderByDescending(field => (field.Importance, IsTerm(field.Name))).Take(MaxFields);
+        var shown = fields.Intersect(kept).Select(field => (Name: UniqueName(field, fields), field.Value))
+            .OrderBy(field => !IsTerm(field.Name))
+            .Select(field => $"{VisibleText.Of(field.Name, MaxNameChars)}={Format(field.Value)}");
         return string.Join(' ', fields.Count > MaxFields ? shown.Append("…") : shown);
+
+        static bool IsTerm(string name) => name.Equals("term", StringComparison.OrdinalIgnoreCase);
 
         static bool IsMain(Field field) => RaftName().IsMatch(field.Name) || TypeName().IsMatch(field.Name)
             || field.Value.GetValueKind() is JsonValueKind.True or JsonValueKind.Array;
@@ -60,30 +65,41 @@ internal static partial class MessageLabel
     /// entries, and a refusal from a grant.
     /// </summary>
     public static string ShapeOf(PeerMessage message) =>
-        message.Kind == PeerMessageKind.Undecoded ? "" : VaryingValue().Replace(message.Summary, "");
+        message.Kind == PeerMessageKind.Undecoded ? message.Name : VaryingValue().Replace(message.Summary, "");
 
-    private static List<Field> FieldsOf(JsonNode? body) => [.. Flatten(body, "", depth: 0)];
+    private static List<Field> FieldsOf(JsonNode? body) => [.. Flatten(body, [], depth: 0)];
 
     /// <summary>Takes fields out of their envelopes. Those that have only a number keep their path, such as <c>2.1</c>.</summary>
-    private static IEnumerable<Field> Flatten(JsonNode? value, string name, int depth)
+    private static IEnumerable<Field> Flatten(JsonNode? value, string[] path, int depth)
     {
         return value switch
         {
             JsonObject fields when depth < MaxDepth => fields.Where(field => !Credentials.IsField(field.Key))
                 .SelectMany(field => Flatten(field.Value, Qualify(field.Key), depth + 1)),
-            JsonArray items when depth == 0 || name == "params" => items.SelectMany((item, n) => Flatten(item, Qualify($"{n}"), depth + 1)),
-            JsonArray or JsonValue when depth > 0 => [new(name, value)],
+            JsonArray items when depth == 0 || path is [.., "params"] =>
+                items.SelectMany((item, n) => Flatten(item, Qualify($"{n}"), depth + 1)),
+            JsonArray or JsonValue when depth > 0 => [new(path, value)],
             _ => [],
         };
 
-        string Qualify(string key) => name != "" && key.All(char.IsAsciiDigit) ? $"{name}.{key}" : key;
+        string[] Qualify(string key) =>
+            path is [.. var outer, var name] && key.All(char.IsAsciiDigit) ? [.. outer, $"{name}.{key}"] : [.. path, key];
+    }
+
+    /// <summary>Prefixes a repeated name with the outermost field that tells it apart, as in <c>prev_log_id.index</c>.</summary>
+    private static string UniqueName(Field field, List<Field> all)
+    {
+        var namesakes = all.FindAll(other => other != field && other.Name == field.Name);
+        var forks = namesakes.Select(other => field.Path.AsSpan().CommonPrefixLength(other.Path)).ToHashSet();
+        return string.Join('.', field.Path[..^1].Where((_, level) => forks.Contains(level)).Append(field.Name));
     }
 
     private static string Format(JsonNode value) => value switch
     {
         JsonArray { Count: 0 } => "[]",
         JsonArray items => $"[{items.Count}×]",
-        _ => PlainValue().IsMatch($"{value}") ? VisibleText.Of($"{value}", MaxValueChars) : Quote($"{value}", MaxValueChars),
+        _ when PlainValue().IsMatch($"{value}") => VisibleText.Of(MessageContent.Shorten($"{value}"), MaxValueChars),
+        _ => Quote($"{value}", MaxValueChars),
     };
 
     private static string Quote(string text, int maxChars) =>
@@ -105,5 +121,12 @@ internal static partial class MessageLabel
     [GeneratedRegex("""(?<==)("[^"]*"|[^\s"]*[0-9]\S*)""")]
     private static partial Regex VaryingValue();
 
-    private sealed record Field(string Name, JsonNode Value);
+    /// <param name="Path">The names of its envelopes, and then its own.</param>
+    private sealed record Field(string[] Path, JsonNode Value)
+    {
+        public string Name => Path[^1];
+
+        /// <summary>Zeros are cut first, because one struct for all messages has many unused fields. A false may be a refusal.</summary>
+        public int Importance => !Bytes.IsZero(Value) ? 2 : Value.GetValueKind() == JsonValueKind.False ? 1 : 0;
+    }
 }

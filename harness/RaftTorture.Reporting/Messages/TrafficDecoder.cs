@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using RaftTorture.Protobuf;
 using RaftTorture.Reporting.Messages.Encodings;
 using RaftTorture.Reporting.Messages.Protocols;
 using RaftTorture.Scenarios.Nodes;
@@ -19,7 +20,7 @@ internal sealed class TrafficDecoder(TrafficCapture capture, ImmutableArray<byte
     /// <summary>Limits what is stored of all messages together. Further ones show their size.</summary>
     private const int MaxStoredBytes = 16 << 20, MessageOverheadBytes = 200;
 
-    private readonly ProtobufDecoder _protobuf = new(protoDescriptors.AsSpan());
+    private readonly ProtoSchema? _schema = protoDescriptors.IsEmpty ? null : Malformed.OrNull(new ProtoFiles(protoDescriptors, []).Link);
     private readonly ILookup<int, TrafficChunk> _chunks = capture.Chunks.ToLookup(chunk => chunk.Connection);
     private long _storedBytes;
 
@@ -53,13 +54,13 @@ internal sealed class TrafficDecoder(TrafficCapture capture, ImmutableArray<byte
     /// <returns>What creates the reader of each direction; null if no protocol fits.</returns>
     private Func<CapturedStream, ProtocolReader>? FindProtocol(List<CapturedStream> streams)
     {
-        var paths = new Dictionary<int, string>();
+        var paths = new Dictionary<long, string>();
         if (streams.Exists(Http2Reader.Begins))
-            return stream => new Http2Reader(stream, _protobuf, paths);
+            return stream => new Http2Reader(stream, _schema, paths);
         Func<CapturedStream, ProtocolReader>[] protocols =
         [
             stream => new GoRpcReader(stream),
-            stream => new Http1Reader(stream),
+            stream => new Http1Reader(stream, paths),
             stream => new HashicorpReader(stream),
             stream => new FramedReader(stream, isJson: true),
             stream => new FramedReader(stream, isJson: false),
@@ -83,7 +84,8 @@ internal sealed class TrafficDecoder(TrafficCapture capture, ImmutableArray<byte
             if (!(wire.End > from && wire.Start < to))
                 continue;
             var (fields, content) = (MessageLabel.MainFields(wire, name), MessageContent.Create(wire));
-            messages.Add(new(wire.Kind, wire.Start, wire.End - wire.Start, name, fields) { Call = wire.Call, Content = content });
+            var kind = wire.IsUndecoded ? PeerMessageKind.Undecoded : wire.Kind;
+            messages.Add(new(kind, wire.Start, wire.End - wire.Start, name, fields) { Call = wire.Call, Content = content });
             _storedBytes += MessageOverheadBytes + (content is { } json ? JsonMarshal.GetRawUtf8Value(json).Length : 0);
         }
 

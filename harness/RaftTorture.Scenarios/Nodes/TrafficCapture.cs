@@ -18,14 +18,19 @@ internal sealed class TrafficCapture
     public IEnumerable<TrafficChunk> Chunks => _heads.Concat(_tails);
 
     /// <param name="chunk">Its data is not copied, and must not change afterwards.</param>
-    public void Add(TrafficChunk chunk)
+    /// <param name="frames">For HTTP/2. All but its bulk data counts as a head, because each header block may define names.</param>
+    public void Add(TrafficChunk chunk, Http2Chunk? frames = null)
     {
-        var head = Math.Clamp(HeadBytes - chunk.OffsetInBurst, 0, chunk.Data.Length);
-        var kept = Math.Clamp(MaxBurstBytes - chunk.OffsetInBurst, 0, chunk.Data.Length);
-        if (head > 0)
-            _heads.Add(chunk.Slice(0, head));
-        if (kept > head)
-            _tails.Add(chunk.Slice(head, kept));
+        var (headStart, length) = (0, chunk.Data.Length);
+        foreach (var (start, end) in frames?.Bulk ?? [(0, length)])
+        {
+            var tailStart = Math.Clamp(HeadBytes - chunk.OffsetInBurst, start, end);
+            _heads.Add(chunk.Slice(headStart, tailStart));
+            _tails.Add(chunk.Slice(tailStart, Math.Clamp(MaxBurstBytes - chunk.OffsetInBurst, tailStart, end)));
+            headStart = end;
+        }
+
+        _heads.Add(chunk.Slice(headStart, length));
     }
 
     private sealed class BoundedQueue : Queue<TrafficChunk>
@@ -34,6 +39,8 @@ internal sealed class TrafficCapture
 
         public void Add(TrafficChunk chunk)
         {
+            if (chunk.Data.Length == 0)
+                return;
             Enqueue(chunk);
             _bytes += chunk.Data.Length + ChunkOverheadBytes;
             while (_bytes > MaxBytes / 2)

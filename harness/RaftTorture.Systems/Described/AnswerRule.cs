@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Protobuf;
 using RaftTorture.Running.Files;
 using RaftTorture.Scenarios.Workloads;
 using RaftTorture.Systems.Http;
@@ -41,6 +42,9 @@ internal sealed record AnswerRule(Condition When, Meaning Then, Extraction? Valu
 {
     /// <summary>Where the answer has what the next request must quote: the revision of a key, or the tag of a message.</summary>
     public Extraction? Reference { get; init; }
+
+    /// <summary>Whether a redirect names its node by the index from 0.</summary>
+    public bool NamesIndex { get; init; }
 }
 
 /// <summary>Matches answers. Null properties are ignored.</summary>
@@ -94,16 +98,23 @@ internal sealed record Condition(ImmutableArray<int> Statuses, JsonPointer? Json
 
     private bool FitsStatus(HttpOutcome.Answered answer) => Statuses.IsEmpty || Statuses.Contains(answer.Status);
 
-    private bool FitsJson(JsonPointer place, HttpOutcome.Answered answer) => place.In(answer.Body) switch
+    private bool FitsJson(JsonPointer place, HttpOutcome.Answered answer)
     {
-        null => ExpectsAbsent && (JsonPointer.Root.In(answer.Body) is not null || JsonPointer.Root.IsNullIn(answer.Body)),
-        var found when Is is not null => IsExpected(found),
-        _ when answer.IsGrpc => !place.IsDefaultIn(answer.Body),
-        var found => found is not "false",
-    };
+        var field = answer.Type is { } type ? ProtoField.Find(type, place.Steps.AsSpan()) : null;
+        return place.In(answer.Body) switch
+        {
+            null when ExpectsAbsent => JsonPointer.Root.In(answer.Body) is not null || JsonPointer.Root.IsNullIn(answer.Body),
+            null => Is is not null && field is { HasDefault: true } && place.Parent().In(answer.Body) is not null
+                && IsExpected($"{ProtoDecoder.DefaultOf(field.Descriptor)}", field),
+            var found when Is is not null => IsExpected(found, field),
+            var found when answer.IsGrpc => !place.IsDefaultIn(answer.Body) && field?.IsUnset(found) != true,
+            var found => found is not "false",
+        };
+    }
 
     /// <summary>JSON has one spelling of true and of false, and YAML has three. A whole number may come as a float.</summary>
-    private bool IsExpected(string found) => found == Is
+    private bool IsExpected(string found, ProtoField? field) => found == Is
+        || field?.IsSameEnumValue(found, Is!) == true
         || (found is "true" or "false" && ScalarTexts.ParseBoolean(Is!) == (found == "true"))
         || (found.Contains('.') && ReportedNumber.Parse(found) is { } number && $"{number}" == Is);
 }

@@ -33,6 +33,8 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     /// <summary>The nodes that an answer may name as its source.</summary>
     public IReadOnlyList<NodeEndpoint> Nodes { get; set; } = [];
 
+    public SpaceShortage? Space { get; init; }
+
     public string? AnsweredBy { get; private set; }
 
     public string Command => string.Join(' ', command);
@@ -64,9 +66,11 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
         var syntax = Syntaxes.GetValueOrDefault(operation.F);
         var request = syntax is null ? ClientProgramProtocol.Request(operation) : ClientProgramProtocol.Request(operation, syntax);
         var (answer, why, isSent) = await AskAsync(request, deadline);
-        return answer is not null ? ClientProgramProtocol.Completion(operation, answer, syntax)
+        var completion = answer is not null ? ClientProgramProtocol.Completion(operation, answer, syntax)
             : isSent ? OperationSyntax.Unclear(operation, why)
             : new Completion.Fail(why);
+        Space?.Record(operation, completion);
+        return completion;
     }
 
     /// <summary>Sends a line and waits for the answer. A leading <c>@node</c> goes to <see cref="AnsweredBy"/>.</summary>

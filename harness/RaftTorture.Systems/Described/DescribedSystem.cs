@@ -33,6 +33,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     private readonly ConcurrentDictionary<string, RoleQuery> _roles = new();
     private readonly ClientErrorOutput _clientErrorOutput = new();
     private readonly DescriptionMonitor _monitor = new();
+    private readonly SpaceShortage _space = new();
     private readonly MemberListReader _memberLists = new();
     private readonly LoggedLeader? _loggedLeader = target.LeaderLines is { } lines ? new(lines) : null;
 
@@ -170,6 +171,8 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     public IReadOnlyList<string> IgnoredAnswers => _monitor.IgnoredAnswers;
 
     public IReadOnlyList<string> Notices => _monitor.RedirectNotice is { } notice ? [notice, .. IgnoredAnswers] : IgnoredAnswers;
+
+    public string? NoSpaceRefusal => _space.Refusal;
 
     public NodeLaunch LaunchOf(NodeEndpoint endpoint, IReadOnlyList<NodeEndpoint> all, bool joins = false)
     {
@@ -348,7 +351,7 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
     {
         var home = all.Single(endpoint => endpoint.Node == node);
         return Hooks?.OpenClient is { } open ? open(home, all)
-            : target.Client.IsEmpty ? new HttpFormClient(target, home, all) { Process = process, Monitor = _monitor }
+            : target.Client.IsEmpty ? new HttpFormClient(target, home, all) { Process = process, Monitor = _monitor, Space = _space }
             : new ClientProgram([.. NodeWords.Fill(target.Client, target, home, all, ("process", $"{process}"))], _clientErrorOutput)
             {
                 Syntaxes = target.WorkloadOperations.Select(each => each.Syntax)
@@ -357,12 +360,13 @@ internal sealed class DescribedSystem(TargetFile target, ImmutableArray<string> 
                 Nodes = all,
                 StartTimeout = ReadyPatience,
                 CasKeys = target.CasKeys,
+                Space = _space,
             };
     }
 
     public IClient OpenDirectClient(ProcessId process, string node, IReadOnlyList<NodeEndpoint> all) =>
         Hooks?.OpenClient is null && target.Client.IsEmpty
-            ? new HttpFormClient(target, all.Single(endpoint => endpoint.Node == node), all) { Process = process, MaxRedirects = 0 }
+            ? new HttpFormClient(target, all.Single(each => each.Node == node), all) { Process = process, MaxRedirects = 0, Space = _space }
             : OpenClient(process, node, all);
 
     public void Dispose()

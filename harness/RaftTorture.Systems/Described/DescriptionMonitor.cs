@@ -16,7 +16,7 @@ internal sealed class DescriptionMonitor
     private readonly HashSet<string> _readWhereRequired = [], _readElsewhere = [];
     private readonly Dictionary<(string Field, string Node), (int Count, string Why)> _misses = [];
     private bool _hasServed, _hasFollowedRedirect, _hasAskedForSnapshot, _hasReadSnapshot;
-    private string? _lostRedirect, _ignoredAnswer, _missingSnapshot;
+    private string? _lostRedirect, _selfRedirect, _ignoredAnswer, _missingSnapshot;
 
     /// <summary>A sentence for each field that cannot be read, with an answer that should have it.</summary>
     public IReadOnlyList<string> UnreadableFields
@@ -46,17 +46,23 @@ internal sealed class DescriptionMonitor
         }
     }
 
-    /// <summary>Says that no redirect could be followed; null if one could, or if there was none.</summary>
+    /// <summary>Says that a node redirected to itself, or that no redirect could be followed; otherwise null.</summary>
     public string? RedirectNotice
     {
         get
         {
             lock (_gate)
             {
+                if (_selfRedirect is not null)
+                {
+                    return $"some outcomes are unknown, because {_selfRedirect}. If this response is a success, put the rule for 'ok' "
+                        + "first. If it counts nodes from 0, add 'decode: index'";
+                }
+
                 return _hasFollowedRedirect || _lostRedirect is null
                     ? null
                     : $"no redirect could be followed, so they count as refusals: {_lostRedirect}. The 'value' of the rule, or else the "
-                        + "Location header, must have the URL, address, name or number of a node";
+                        + "Location header, must have the URL, address, name or number of a node, or with 'decode: index' its index";
             }
         }
     }
@@ -139,6 +145,12 @@ internal sealed class DescriptionMonitor
             _hasFollowedRedirect |= whyLost is null;
             _lostRedirect ??= _hasServed ? whyLost : null;
         }
+    }
+
+    public void RecordSelfRedirect(string why)
+    {
+        lock (_gate)
+            _selfRedirect ??= why;
     }
 
     public static string Describe(string field, string node, string answer) =>

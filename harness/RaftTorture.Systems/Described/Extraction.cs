@@ -40,10 +40,13 @@ internal sealed record Extraction(JsonPointer? Pointer, Regex? Match, bool IsBas
         : Match.GetGroupNames().Contains(Group) ? (found.Groups[Group] is { Success: true } group ? group.Value : null)
         : found.Value;
 
+    /// <remarks>gRPC sends binary metadata without padding.</remarks>
     private static string? Decoded(string text)
     {
         var bytes = new byte[text.Length];
-        return Convert.TryFromBase64String(text, bytes, out var length) ? Encoding.UTF8.GetString(bytes, 0, length) : null;
+        var digits = text.Count(each => !char.IsWhiteSpace(each));
+        var padded = text + new string('=', (4 - (digits % 4)) % 4);
+        return Convert.TryFromBase64String(padded, bytes, out var length) ? Encoding.UTF8.GetString(bytes, 0, length) : null;
     }
 }
 
@@ -52,6 +55,9 @@ internal sealed record JsonPointer(ImmutableArray<string> Steps)
 {
     /// <summary>The empty pointer: the whole document.</summary>
     public static readonly JsonPointer Root = new([]);
+
+    /// <summary>The object or list that contains this place. The root has none.</summary>
+    public JsonPointer Parent() => new(Steps[..^1]);
 
     /// <returns>Null if the text is not a JSON pointer.</returns>
     public static JsonPointer? Parse(string text) => text switch

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Google.Protobuf.Reflection;
+using RaftTorture.Protobuf;
 using RaftTorture.Systems.Http;
-using RaftTorture.Systems.Protobuf;
 
 namespace RaftTorture.Systems.Described;
 
@@ -23,14 +23,19 @@ internal sealed class GrpcCall(string service, string method)
     /// <summary>The places in a response that the file refers to.</summary>
     public required ImmutableArray<JsonPointer> Pointers { get; init; }
 
-    /// <summary>Looks the method up, and checks the body and the pointers against its types.</summary>
+    /// <summary>Each <c>is</c> without placeholders. If its field cannot have that value, a later rule would decide instead.</summary>
+    public required ImmutableArray<(JsonPointer Pointer, string Value)> Comparisons { get; init; }
+
+    /// <summary>Looks the method up, and checks the body, the pointers and the compared values against its types.</summary>
     /// <exception cref="FormatException">They do not fit. The message names the method or the field.</exception>
     public MethodDescriptor Bind(ProtoSchema schema)
     {
         var found = schema.FindUnaryMethod(service, method);
         ProtoEncoder.Encode(found.InputType, Body.Fill(ExampleWords));
         foreach (var pointer in Pointers)
-            ProtoDecoder.ValidatePointer(found.OutputType, pointer.Steps.AsSpan());
+            ProtoField.Find(found.OutputType, pointer.Steps.AsSpan());
+        foreach (var (pointer, value) in Comparisons)
+            ProtoField.Find(found.OutputType, pointer.Steps.AsSpan())?.Validate(value);
         return _descriptor = found;
     }
 
@@ -61,7 +66,7 @@ internal sealed class GrpcCall(string service, string method)
             return outcome;
         try
         {
-            return (HttpOutcome.Answered)outcome with { Body = ProtoDecoder.Decode(bound.OutputType, response) };
+            return (HttpOutcome.Answered)outcome with { Body = ProtoDecoder.Decode(bound.OutputType, response), Type = bound.OutputType };
         }
         catch (FormatException invalid)
         {

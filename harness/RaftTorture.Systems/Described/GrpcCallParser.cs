@@ -1,5 +1,5 @@
+using RaftTorture.Protobuf;
 using RaftTorture.Scenarios.Plans;
-using RaftTorture.Systems.Protobuf;
 using YamlDotNet.RepresentationModel;
 
 namespace RaftTorture.Systems.Described;
@@ -13,7 +13,7 @@ internal static class GrpcCallParser
 
     /// <param name="here">The directory of the target file.</param>
     /// <returns>Null if the file names no schemas.</returns>
-    /// <exception cref="PlanException">A file or an import is missing or invalid.</exception>
+    /// <exception cref="PlanException">A file or a type is missing or invalid.</exception>
     public static ProtoFiles? ParseProto(YamlFieldReader fields, string here)
     {
         var (files, importPaths) = (Paths("proto"), Paths("proto-path"));
@@ -54,6 +54,7 @@ internal static class GrpcCallParser
             ExampleWords = ExampleWords(target, own),
             Body = body ?? "{}",
             Pointers = [.. FindPointers(fields)],
+            Comparisons = [.. FindComparisons(fields)],
         };
         try
         {
@@ -85,11 +86,19 @@ internal static class GrpcCallParser
         return words;
     }
 
-    private static IEnumerable<JsonPointer> FindPointers(YamlFieldReader request)
+    private static IEnumerable<JsonPointer> FindPointers(YamlFieldReader request) => RulesOf(request).Append(request)
+        .SelectMany(fields => Locations.Select(fields.Text).OfType<string>())
+        .Select(JsonPointer.Parse).OfType<JsonPointer>();
+
+    private static IEnumerable<(JsonPointer, string)> FindComparisons(YamlFieldReader request)
     {
-        var rules = request.List("answers").Concat(request.List("when")).OfType<YamlMappingNode>();
-        return rules.Select(rule => request.FieldsOf(rule, "an answer")).Append(request)
-            .SelectMany(fields => Locations.Select(fields.Text).OfType<string>())
-            .Select(JsonPointer.Parse).OfType<JsonPointer>();
+        foreach (var rule in RulesOf(request))
+        {
+            if (rule.Text("is") is { } value && !value.Contains('{') && JsonPointer.Parse(rule.Text("json") ?? "") is { } pointer)
+                yield return (pointer, value);
+        }
     }
+
+    private static IEnumerable<YamlFieldReader> RulesOf(YamlFieldReader request) =>
+        request.List("answers").Concat(request.List("when")).OfType<YamlMappingNode>().Select(rule => request.FieldsOf(rule, "an answer"));
 }

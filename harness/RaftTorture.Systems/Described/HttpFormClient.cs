@@ -19,6 +19,8 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
 
     public DescriptionMonitor? Monitor { get; init; }
 
+    public SpaceShortage? Space { get; init; }
+
     public string? AnsweredBy { get; private set; }
 
     public RawAnswer? LastAnswer { get; private set; }
@@ -70,9 +72,8 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
             var source = outcome is HttpOutcome.Answered answer ? RedirectResolver.NodeOf(form.AnsweredBy?.From(answer), all) : null;
             AnsweredBy = (source ?? node).Node;
             _reference = meant.Reference;
-            LastAnswer = outcome is HttpOutcome.Answered raw
-                ? new RawAnswer(raw.Status, raw.Body, meant.Rule is { } rule ? form.Answers[rule - 1].Line : null)
-                : null;
+            var rule = meant.Rule is { } number ? form.Answers[number - 1] : null;
+            LastAnswer = outcome is HttpOutcome.Answered raw ? new RawAnswer(raw.Status, raw.Body, rule?.Line) : null;
             if (meant.Completion is Completion.Ok && outcome is HttpOutcome.Answered success)
             {
                 Monitor?.RecordSuccess();
@@ -81,16 +82,30 @@ internal sealed class HttpFormClient(TargetFile target, NodeEndpoint home, IRead
             }
 
             if (meant.Completion is { } completion)
+            {
+                Space?.Record(operation, completion);
                 return completion;
+            }
+
+            var next = rule!.NamesIndex ? RedirectResolver.NodeAt(meant.ElsewhereAt, all) : RedirectResolver.NodeOf(meant.ElsewhereAt, all);
+            if (next?.Node == node.Node)
+                return RedirectedToItself(operation, node, rule, outcome);
             if (redirects == MaxRedirects)
                 return new Completion.Fail(redirects == 0 ? "redirected" : $"redirected {redirects} times");
-            var next = RedirectResolver.NodeOf(meant.ElsewhereAt, all);
             var whyLost = $"redirected to {meant.ElsewhereAt ?? "nobody"}, which is not the address of a node";
             Monitor?.RecordRedirect(next is null ? $"{node.Node} {whyLost}" : null);
             if (next is null)
                 return new Completion.Fail(whyLost);
             node = next;
         }
+    }
+
+    /// <summary>Leaves the outcome unknown. Many stores name the leader on success too, so resending could apply a write twice.</summary>
+    private Completion RedirectedToItself(Operation operation, NodeEndpoint node, AnswerRule rule, HttpOutcome outcome)
+    {
+        var why = $"by the rule in line {rule.Line}, {node.Node} redirects to itself: {outcome.Describe()}";
+        Monitor?.RecordSelfRedirect(why);
+        return OperationSyntax.Unclear(operation, why);
     }
 
     private IReadOnlyDictionary<string, string> WordsOf(Operation operation, OperationSyntax? syntax)
@@ -135,6 +150,10 @@ internal static class RedirectResolver
         bool IsMeant(NodeEndpoint endpoint, string number) =>
             number == named || $"{endpoint.Address}" == place || endpoint.Node.Equals(place, StringComparison.OrdinalIgnoreCase);
     }
+
+    /// <returns>The node with this index from 0; null if there is none.</returns>
+    public static NodeEndpoint? NodeAt(string? index, IReadOnlyList<NodeEndpoint> all) =>
+        int.TryParse(index, out var number) ? all.ElementAtOrDefault(number) : null;
 
     /// <summary>The host name of a URL is in lower case.</summary>
     private static string HostOf(string named) =>

@@ -281,9 +281,13 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
                 throw fields.Refusal(name, "is compared with a text without its quotes: write {expected}");
         }
 
-        return new AnswerRule(When(fields, isGrpc), Meanings[then], Where(fields, "value"), fields.Line)
+        var decode = fields.Choice("decode", "base64", "index");
+        if (decode == "index" && Meanings[then] != Meaning.Redirect)
+            throw fields.Refusal("decode", "is index, which is only valid for a redirect");
+        return new AnswerRule(When(fields, isGrpc), Meanings[then], Where(fields, "value", decode), fields.Line)
         {
-            Reference = reference is [var field] && fields.Has(field) ? Where(fields, field)! with { IsBase64 = false } : null,
+            NamesIndex = decode == "index",
+            Reference = reference is [var field] && fields.Has(field) ? Where(fields, field, decode: null) : null,
         };
     }
 
@@ -309,12 +313,14 @@ internal sealed class OperationFormParser(TemplateParser words, TargetFile targe
     /// Parses a JSON pointer, <c>body</c> for the whole body, <c>header NAME</c>, or a regular expression. With only <c>decode</c> given,
     /// the whole body is decoded.
     /// </summary>
-    private static Extraction? Where(YamlFieldReader fields, string name)
+    private static Extraction? Where(YamlFieldReader fields, string name) => Where(fields, name, fields.Choice("decode", "base64"));
+
+    private static Extraction? Where(YamlFieldReader fields, string name, string? decode)
     {
-        var isBase64 = fields.Choice("decode", "base64") is not null;
+        var isBase64 = decode == "base64";
         return fields.Text(name) switch
         {
-            null when !isBase64 => null,
+            null when decode is null => null,
             null or Extraction.Body => new Extraction(null, null, isBase64),
             var text when text.Split(' ') is ["header", var header] => new Extraction(null, null, isBase64) { Header = header },
             "" or ['/', ..] => new Extraction(Pointer(fields, name), null, isBase64),

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using RaftTorture.Protobuf;
 using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Systems.Http;
-using RaftTorture.Systems.Protobuf;
 
 namespace RaftTorture.Systems.Described;
 

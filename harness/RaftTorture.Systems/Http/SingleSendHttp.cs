@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
+using Google.Protobuf.Reflection;
 using RaftTorture.Running.Clusters;
 
 namespace RaftTorture.Systems.Http;
@@ -113,6 +114,9 @@ internal abstract record HttpOutcome
         private const int MaxQuoted = 200;
 
         public bool IsGrpc => GrpcStatus.IsDefined(Status);
+
+        /// <summary>The type of the gRPC response from which the body was decoded; null for any other body.</summary>
+        public MessageDescriptor? Type { get; init; }
 
         /// <summary>Null if they are not known.</summary>
         public HttpResponseHeaders? Headers { get; init; }

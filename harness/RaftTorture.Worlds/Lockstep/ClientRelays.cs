@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Worlds.Lockstep;
 

@@ -153,9 +153,10 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         if (isEnd || last?.Step != _step)
             _held.Add(last = new HeldBurst(connection.Id, from.Name, to.Name, _step, Deliver) { IsEnd = isEnd, Offset = offset });
         connection.SentBytes[from.Name] = offset + data.Length;
-        Capture?.Add(new(connection.Id, from.Name, IsFromCaller: to.Address.Equals(connection.Address.Address), offset, last.Bytes, data));
+        var isFromCaller = to.Address.Equals(connection.Address.Address);
+        var chunk = connection.Http2.Read(data, isFromCaller);
+        Capture?.Add(new(connection.Id, from.Name, isFromCaller, offset, last.Bytes, data), chunk);
         last.Append(data);
-        var chunk = connection.Http2.Read(data, isFromClient: to.Address.Equals(connection.Address.Address));
         last.IsControl = chunk is { HasMessage: false } && (last.IsControl || last.Bytes == data.Length);
         var heldBytes = _held.Sum(burst => burst.Connection == connection.Id && burst.From == from.Name ? (long)burst.Bytes : 0);
         last.FillsBuffer = heldBytes >= _bufferBytes;

@@ -46,12 +46,39 @@ public class DecodingLimitTests
     [Test]
     public void Headers_in_a_gap_give_no_later_gRPC_call_a_wrong_name()
     {
-        byte[] large = [.. Frame(Data, 0, 1, new byte[TrafficCapture.MaxBurstBytes]), .. Call(3, RequestHeaders[1], "0803")];
+        byte[] large = [.. Frame(Data, 0, 9, new byte[TrafficCapture.MaxBurstBytes]), .. Call(3, RequestHeaders[1], "0803")];
         byte[] thirdNewestEntry = [0x80 + 64]; // Before the gap this was the path of RequestVote.
 
-        var connection = new ScriptedConnection().Send(Preface, Call(1, RequestHeaders[0], ""), large, Call(5, thirdNewestEntry, "0804"));
+        var connection = new ScriptedConnection { Http2 = null }
+            .Send(Preface, Call(1, RequestHeaders[0], ""), large, Call(5, thirdNewestEntry, "0804"));
 
-        Assert.That(connection.Labels.Skip(1), Is.EqualTo(["RequestVote", "1=4"]));
+        Assert.That(connection.Labels.Skip(1), Is.EqualTo(["RequestVote", "HTTP/2 DATA", "1=4"]));
+    }
+
+    [TestCase(1, 3 << 20)]
+    [TestCase(160, 60_000)]
+    public void A_gRPC_vote_keeps_its_names_after_large_messages(int count, int bytes)
+    {
+        var frames = Convert.FromHexString($"{bytes:x10}").Concat(new byte[bytes]).Chunk(16_384).Select(part => Frame(Data, 0, 3, part));
+        byte[] large = [.. frames.SelectMany(frame => frame)];
+
+        var connection = new ScriptedConnection { Schema = Schema }
+            .Send(Preface, Call(1, RequestHeaders[0], "0802"), Frame(Headers, EndHeaders, 3, RequestHeaders[1]))
+            .Send([.. Enumerable.Repeat(large, count - 1), [.. large, .. Call(5, RequestHeaders[2], "08031807")]]);
+
+        Assert.That(connection.Labels.TakeLast(2), Is.EqualTo(["AppendEntries (not decoded)", "RequestVote term=3 last_log_index=7"]));
+    }
+
+    [Test]
+    public void A_gRPC_stream_resumes_after_a_gap_that_hides_the_start_of_a_message()
+    {
+        byte[] large = [.. Convert.FromHexString($"{3 << 20:x10}"), .. new byte[3 << 20]];
+
+        var connection = new ScriptedConnection().Send(
+            Preface, Call(1, RequestHeaders[0], ""), Frame(Data, 0, 1, [.. large, 0, 0, 0, 0, 6]), Frame(Data, 0, 1, [8, 1, 8, 1, 8, 1]),
+            Frame(Data, 0, 1, [0, 0, 0, 0, 2, 8, 4]));
+
+        Assert.That(connection.Labels.Skip(2), Is.EqualTo(["RequestVote (not decoded)", "HTTP/2 DATA", "RequestVote 1=4"]));
     }
 
     [Test]
@@ -86,7 +113,8 @@ public class DecodingLimitTests
         var random = new Random((int)TestSize.Seed(95));
         ScriptedConnection[] samples =
         [
-            GoRpc(), Grpc([]), Grpc(Schema), Http(), Hashicorp(),
+            GoRpc(), Grpc([]), Grpc(Schema), Http(), Hashicorp(), Post(Gzip(Pack(Json))),
+            Etcd("msgapp", $"02{Sized("0803200928093003")}", $"01{1:x16}{Sized("1009")}{3:x16}"),
             new ScriptedConnection().Send(Json, Json), new ScriptedConnection().Send(Pack(Json), Pack(Json)),
         ];
         var kinds = new HashSet<PeerMessageKind>();

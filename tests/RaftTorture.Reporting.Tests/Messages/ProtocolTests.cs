@@ -138,6 +138,62 @@ public class ProtocolTests
         Is.EqualTo([(PeerMessageKind.Undecoded, label)]));
 
     [Test]
+    public void An_HTTP_body_may_be_protobuf_gob_or_gzip()
+    {
+        const int rpcHeaderBytes = 70;
+        byte[][] bodies = [[8, 3, 24, 7], GobRequests[0][rpcHeaderBytes..], Gzip([.. """{"term":3}"""u8])];
+
+        Assert.That(
+            bodies.SelectMany(body => Post(body).Labels),
+            Is.EqualTo(["/raft 1=3 3=7", "/raft Term=3 LastLogIndex=700 LastLogTerm=0", "/raft term=3"]));
+    }
+
+    [Test]
+    public void Any_other_binary_body_is_marked_as_undecoded([Values] bool isGzipBomb) => Assert.That(
+        Post(isGzipBomb ? Gzip(Pack($"[\"{new string('x', 9 << 20)}\"]")) : [0, 0, 47]).Messages.Select(each => (each.Kind, each.Summary)),
+        Is.EqualTo([(PeerMessageKind.Undecoded, "/raft (not decoded)")]));
+
+    [Test]
+    public void Repeated_names_are_qualified()
+    {
+        const string append = """
+            {"vote":{"leader_id":{"term":3},"committed":true},"prev_log_id":{"leader_id":{"term":2},"index":7},"leader_commit":{"index":5}}
+            """;
+
+        Assert.That(
+            new ScriptedConnection().Send(append).Labels,
+            Is.EqualTo(["vote.term=3 committed=true prev_log_id.term=2 prev_log_id.index=7 leader_commit.index=5"]));
+    }
+
+    [Test]
+    public void Zero_fields_are_cut_first([Values("true", "false")] string granted) => Assert.That(
+        new ScriptedConnection()
+            .Send($$"""{"Term":3,"Last":0,"Prev":0,"Next":0,"Match":0,"Commit":0,"Entries":[],"VoteGranted":{{granted}}}""").Labels,
+        Is.EqualTo([$"Term=3 Last=0 Prev=0 Next=0 Match=0 Commit=0 VoteGranted={granted} …"]));
+
+    [Test]
+    public void A_plainly_named_credential_is_omitted(
+        [Values("shared_key", "pwd", "psk", "db_pass", "dbPass", "DB_PASS", "encryptionKey", "signing-key")] string name) =>
+        Assert.That(Stored(name, "x"), Is.EqualTo(("", "(omitted)")));
+
+    [Test]
+    public void A_similar_name_is_kept([Values("key", "bypass", "passive", "PASSED", "start_key")] string name) =>
+        Assert.That(Stored(name, "x"), Is.EqualTo(($"{name}=x", "x")));
+
+    [TestCase("{'token': 'x'}", "{'token':(omitted)")]
+    [TestCase("<name>pwd</name><value>x</value>", "<name>pwd<(omitted)")]
+    [TestCase("<password>x</password>", "<password>(omitted)")]
+    [TestCase("eyJwYXNzd29yZCI6IngifQ==", "(omitted)")]
+    [TestCase("eyJwYXNzd29yZCI6Inh5eiJ9", "(omitted)")]
+    [TestCase("eyJrZXkiOiJ4In0=", "eyJrZXkiOiJ4In0=")]
+    public void A_credential_within_text_or_Base64_is_omitted(string text, string shown)
+    {
+        var (label, content) = Stored("data", text);
+
+        Assert.That((label.Replace("\"", ""), content), Is.EqualTo(($"data={shown}", shown)));
+    }
+
+    [Test]
     public void Credentials_are_omitted()
     {
         ScriptedConnection[] connections =
@@ -151,5 +207,11 @@ public class ProtocolTests
 
         Assert.That(stored, Has.None.Contains("hunter2").And.All.Contains("(omitted)"));
         Assert.That(new HpackDecoder().Decode(RequestHeaders[0]), Does.Contain(("authorization", "Basic hunter2")));
+    }
+
+    private static (string Label, string Content) Stored(string name, string value)
+    {
+        var message = new ScriptedConnection().Send($$"""{"{{name}}":"{{value}}"}""").Messages.Single();
+        return (message.Summary, $"{message.Content?.GetProperty(name)}");
     }
 }

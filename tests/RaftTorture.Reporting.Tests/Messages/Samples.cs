@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.IO.Compression;
+using System.Text;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using MessagePack;
@@ -56,7 +58,7 @@ internal static class Samples
         {"file": [{"package": "raft",
           "service": [{"name": "Raft", "method": [
             {"name": "RequestVote", "inputType": ".raft.Vote", "outputType": ".raft.Reply"},
-            {"name": "AppendEntries", "inputType": ".raft.Append"}]}],
+            {"name": "AppendEntries", "inputType": ".raft.Append", "outputType": ".raft.Reply"}]}],
           "enumType": [{"name": "Kind", "value": [{"name": "NOOP", "number": 0}, {"name": "PUT", "number": 1}]}],
           "messageType": [
             {"name": "Vote", "field": [
@@ -89,6 +91,29 @@ internal static class Samples
         .Send([[1, .. Pack("""{"LastLogIndex":7,"ProtocolVersion":3,"Term":3}""")]])
         .Reply([[.. Pack("\"disk full\""), .. Pack("""{"ProtocolVersion":3}""")]])
         .Reply([[.. Pack("\"\""), .. Pack("""{"Granted":false,"ProtocolVersion":3,"Term":3}""")]]);
+
+    /// <summary>A stream of etcd, which is the endless response to a GET. Each chunk is a burst.</summary>
+    public static ScriptedConnection Etcd(string stream, params string[] hexChunks) => new ScriptedConnection()
+        .Send($"GET /raft/stream/{stream}/a1 HTTP/1.1\r\nX-Etcd-Cluster-Id: c\r\n\r\n")
+        .Reply("HTTP/1.1 200 OK\r\nX-Etcd-Cluster-Id: c\r\nTransfer-Encoding: chunked\r\n\r\n")
+        .Reply(hexChunks.Select(Chunk));
+
+    public static byte[] Chunk(string hex) =>
+        [.. Encoding.ASCII.GetBytes($"{hex.Length / 2:x}\r\n"), .. Convert.FromHexString(hex), .. "\r\n"u8];
+
+    /// <summary>Puts the 8-byte length of etcd's streams before a message.</summary>
+    public static string Sized(string hex) => $"{hex.Length / 2:x16}{hex}";
+
+    public static ScriptedConnection Post(byte[] body, string headers = "") => new ScriptedConnection()
+        .Send($"POST /raft HTTP/1.1\r\n{headers}Content-Length: {body.Length}\r\n\r\n{Encoding.Latin1.GetString(body)}");
+
+    public static byte[] Gzip(byte[] plain)
+    {
+        using var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, CompressionLevel.Fastest))
+            gzip.Write(plain);
+        return packed.ToArray();
+    }
 
     public static byte[] Pack(string json) => MessagePackSerializer.ConvertFromJson(json);
 

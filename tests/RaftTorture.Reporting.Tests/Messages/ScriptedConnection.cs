@@ -9,6 +9,9 @@ namespace RaftTorture.Reporting.Tests.Messages;
 /// <summary>A captured connection that n1 has opened to n2. One move delivers each burst.</summary>
 internal sealed class ScriptedConnection
 {
+    /// <summary>Null to capture HTTP/2 like any other protocol, so that headers can fall into a gap.</summary>
+    public Http2Connection? Http2 { get; init; } = new();
+
     public TrafficCapture Capture { get; } = new();
 
     public List<LockstepMove> Moves { get; } = [];
@@ -39,7 +42,7 @@ internal sealed class ScriptedConnection
         foreach (var burst in bursts)
         {
             var offset = Moves.FindLast(move => move.Node == from) is { } last ? last.Offset + last.Amount!.Value : 0;
-            Capture.Add(new(Connection: 1, from, IsFromCaller: from == "n1", offset, OffsetInBurst: 0, burst));
+            Capture.Add(new(Connection: 1, from, IsFromCaller: from == "n1", offset, OffsetInBurst: 0, burst), Http2?.Read(burst, from == "n1"));
             Moves.Add(new(MoveKind.Release, from) { To = to, Connection = 1, Offset = offset, Amount = burst.Length });
         }
 

@@ -162,6 +162,51 @@ public sealed class GrpcTargetTests
     }
 
     [Test]
+    public async Task A_write_that_a_node_redirects_to_itself_is_sent_once_and_is_unknown([Values] bool isDirect)
+    {
+        Use(Yaml.Replace("/leader, then: fail", "/leader, then: redirect, value: /leader"));
+        _server.Answer = call => ReplyAsync(call, [0x08, 1, 0x1A, 2, .. "n1"u8]);
+        await using var client = isDirect ? _system.OpenDirectClient(default, "n1", Nodes) : _system.OpenClient(default, "n1", Nodes);
+
+        Assert.That(await client.InvokeAsync(Write, _deadline.Token), Is.EqualTo(new Completion.Unknown(
+            """by the rule in line 12, n1 redirects to itself: OK {"done":true,"value":"","leader":"n1"}""")));
+        Assert.That(_server.Calls, Has.Count.EqualTo(1));
+    }
+
+    [TestCase("n1", '1', ExpectedResult = "n2")]
+    [TestCase("n2", '0', ExpectedResult = "n1")]
+    public async Task<string?> A_leader_hint_may_count_from_zero(string home, char hint)
+    {
+        Use(Yaml.Replace("/leader, then: fail", "/leader, then: redirect, value: /leader, decode: index"));
+        _server.Answer = call => ReplyAsync(call, _server.Calls.Count == 1 ? [0x1A, 1, (byte)hint] : []);
+        await using var client = _system.OpenClient(default, home, Nodes);
+
+        Assert.That(await client.InvokeAsync(Write, _deadline.Token), Is.InstanceOf<Completion.Ok>());
+        return client.AnsweredBy;
+    }
+
+    [Test]
+    public async Task Reflection_may_send_files_that_do_not_list_their_imports()
+    {
+        await SetUpByReflectionAsync(Yaml, "v1", listsImports: false);
+
+        Assert.That(await InvokeAsync(Write), Is.InstanceOf<Completion.Ok>());
+    }
+
+    [Test]
+    public async Task An_import_that_only_declares_options_may_be_missing_or_empty([Values] bool isEmpty)
+    {
+        Save(isEmpty ? "gogo.proto" : "other.proto", "");
+        Save("api/types.proto", Types.Replace("package kv;", """package kv; import "gogo.proto"; option (gogo.all) = { a: { b: 1 } };""")
+            .Replace("key = 1", "key = 1 [(gogo.nullable) = false]"));
+        Use(Yaml);
+
+        await InvokeAsync(Write);
+
+        Assert.That(Calls(), Is.EqualTo(["/kv.KV/Put 0A016B120176"]));
+    }
+
+    [Test]
     public async Task The_status_and_the_digest_are_read()
     {
         _server.Answer = call => ReplyAsync(call, [0x10, 3, 0x22, 1, (byte)'h']);
@@ -206,6 +251,8 @@ public sealed class GrpcTargetTests
     [TestCase("\"value\":", "\"vaule\":", 8, "'vaule'")]
     [TestCase("json: /leader", "json: /hint", 8, "'hint'")]
     [TestCase("term: /term", "term: /term/current", 20, "'current'")]
+    [TestCase("/follows, is: false", "/follows, is: never", 20, "true or false")]
+    [TestCase("OK, then: ok", "OK, then: ok, decode: index", 13, "redirect")]
     [TestCase("status: OK", "status: 200", 13, "200")]
     [TestCase("matches: ., ", "", 15, "UNAVAILABLE")]
     [TestCase("status: OK, ", "", 13, "UNAVAILABLE")]
@@ -214,7 +261,8 @@ public sealed class GrpcTargetTests
     public void A_mistake_in_the_target_file_is_refused_with_its_line_and_name(string right, string wrong, int line, string named) =>
         Assert.That(Refusal(Yaml.Replace(right, wrong)), Does.Contain($"kv.yaml, line {line}:").And.Contain(named));
 
-    [TestCase("api/types.proto", "api/gone.proto", "api/gone.proto")]
+    [TestCase("api/types.proto", "api/gone.proto", "(api/gone.proto): add its directory to 'proto-path'")]
+    [TestCase("Get(Pair)", "Get(pair)", "'pair'")]
     [TestCase("api/types.proto", "../api/types.proto", "../api/types.proto")]
     [TestCase("package kv;", "package kv; import \"kv.proto\";", "cycle")]
     [TestCase("Get(Pair)", "Get(Piar)", "Piar")]
@@ -249,6 +297,12 @@ public sealed class GrpcTargetTests
     private TargetFile Parse(string yaml) =>
         TargetYaml.Parse($"{yaml}\nports: {{client: {_server.Port}}}", Path.Combine(_directory.Path, "kv.yaml"));
 
+    private void Use(string yaml)
+    {
+        _system.Dispose();
+        _system = new(Parse(yaml), []);
+    }
+
     private string Refusal(string yaml) => Assert.Throws<PlanException>(() => Parse(yaml))!.Message;
 
     private string[] Calls() => [.. _server.Calls.Select(call => $"{call.Path} {Convert.ToHexString(call.Message)}")];
@@ -270,20 +324,26 @@ public sealed class GrpcTargetTests
     }
 
     /// <summary>The server offers one version of reflection, and sends each import only on request.</summary>
-    private Task SetUpByReflectionAsync(string yaml, string version)
+    /// <param name="listsImports">False to send all files at once and without their imports, as Node does.</param>
+    private Task SetUpByReflectionAsync(string yaml, string version, bool listsImports = true)
     {
         var files = FileDescriptorSet.Parser.ParseFrom(Parse(Yaml).Proto!.DescriptorSet.AsSpan()).File;
         _server.Answer = call => call.Request.Path == $"/grpc.reflection.{version}.ServerReflection/ServerReflectionInfo"
             ? ReplyAsync(call, Reflect(ServerReflectionRequest.Parser.ParseFrom(_server.Calls.Last().Message)).ToByteArray())
             : call.Request.Path == "/kv.KV/Put" ? ReplyAsync(call, []) : RefuseAsync(call, GrpcStatus.Unimplemented);
-        _system.Dispose();
-        _system = new(Parse(yaml.Replace("proto: api/kv.proto", "")), []);
+        Use(yaml.Replace("proto: api/kv.proto", ""));
         return _system.SetUpAsync(null, Nodes, _deadline.Token);
 
         ServerReflectionResponse Reflect(ServerReflectionRequest request)
         {
             if (request.HasListServices)
                 return new() { ListServicesResponse = new() { Service = { new ServiceResponse { Name = "kv.KV" } } } };
+            if (!listsImports)
+            {
+                files.ToList().ForEach(each => each.Dependency.Clear());
+                return new() { FileDescriptorResponse = new() { FileDescriptorProto = { files.Select(each => each.ToByteString()) } } };
+            }
+
             var file = files.Single(each => each.Name == (request.FileContainingSymbol == "kv.KV" ? "kv.proto" : request.FileByFilename));
             return new() { FileDescriptorResponse = new() { FileDescriptorProto = { file.ToByteString() } } };
         }

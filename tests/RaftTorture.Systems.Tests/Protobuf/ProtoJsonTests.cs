@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf.Reflection;
-using RaftTorture.Systems.Protobuf;
+using RaftTorture.Protobuf;
 using RaftTorture.WorldKit;
 
 namespace RaftTorture.Systems.Tests.Protobuf;

@@ -4,13 +4,22 @@ using System.Text.Unicode;
 
 namespace RaftTorture.Reporting.Messages.Encodings;
 
-/// <summary>Represents the values that JSON has no form for.</summary>
+/// <summary>Splits bytes, and represents the values that JSON has no form for.</summary>
 internal static class Bytes
 {
     /// <summary>Stands for the body of a message of which only the name is known.</summary>
     public const string NotDecoded = "(not decoded)";
 
     private const int MaxTextBytes = 512, MaxEscapedBytes = 128;
+
+    /// <summary>Removes so many bytes from the start, and returns them.</summary>
+    /// <exception cref="EndOfStreamException">There are fewer.</exception>
+    public static ReadOnlyMemory<byte> Take(ref ReadOnlyMemory<byte> rest, long count)
+    {
+        var taken = count >= 0 && count <= rest.Length ? rest[..(int)count] : throw new EndOfStreamException();
+        rest = rest[taken.Length..];
+        return taken;
+    }
 
     public static bool IsText(ReadOnlySpan<byte> bytes) => Utf8.IsValid(bytes) && !bytes.ContainsAnyInRange<byte>(0, 8)
         && !bytes.ContainsAnyInRange<byte>(0x0e, 0x1f);
@@ -26,6 +35,10 @@ internal static class Bytes
 
     /// <summary>JSON has no infinity and no NaN, so these become text.</summary>
     public static JsonNode ToNumber(double value) => double.IsFinite(value) ? JsonValue.Create(value) : JsonValue.Create($"{value}");
+
+    /// <summary>Whether a value is what an unused field of a struct has.</summary>
+    public static bool IsZero(JsonNode value) =>
+        value is JsonArray { Count: 0 } || (value is JsonValue && $"{value}" is "0" or "false" or "");
 
     private static string Escape(ReadOnlySpan<byte> bytes) =>
         string.Concat(bytes.ToArray().Select(each => each is >= 0x20 and < 0x7f ? $"{(char)each}" : $"\\x{each:x2}"));

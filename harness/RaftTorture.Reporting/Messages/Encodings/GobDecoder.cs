@@ -168,12 +168,7 @@ internal sealed class GobDecoder(Func<long, ReadOnlyMemory<byte>> read)
         _ => throw new InvalidDataException("The integer is too large."),
     };
 
-    private ReadOnlyMemory<byte> Take(long count)
-    {
-        var taken = count >= 0 && count <= _block.Length ? _block[..(int)count] : throw new InvalidDataException("The block is too short.");
-        _block = _block[taken.Length..];
-        return taken;
-    }
+    private ReadOnlyMemory<byte> Take(long count) => Bytes.Take(ref _block, count);
 
     private abstract record GobType;
 

@@ -1,5 +1,8 @@
+using System.Buffers;
+using System.IO.Compression;
 using System.Text.Json.Nodes;
 using RaftTorture.Reporting.Messages.Encodings;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Messages.Protocols;
@@ -19,7 +22,11 @@ internal static class HttpMessage
         headers.FirstOrDefault(header => header.Name == name).Value;
 
     /// <summary>Decodes a body by its bytes, because many programs state no content type, or a wrong one.</summary>
-    public static JsonNode? DecodeBody(ReadOnlyMemory<byte> body)
+    public static JsonNode? DecodeBody(ReadOnlyMemory<byte> body) => body.Span is not [0x1f, 0x8b, ..] ? DecodePlain(body)
+        : Malformed.OrNull(() => Gunzip(body)) is { } plain ? DecodePlain(plain)
+        : Bytes.NotDecoded;
+
+    private static JsonNode? DecodePlain(ReadOnlyMemory<byte> body)
     {
         if (body.IsEmpty)
             return null;
@@ -32,6 +39,28 @@ internal static class HttpMessage
 
         if (rest.IsEmpty)
             return values is [var single] ? single : new JsonArray([.. values]);
-        return MessagePackPayload.TryRead(body) is { } packed && packed.Length == body.Length ? packed.Value : Bytes.ToText(body.Span);
+        if (MessagePackPayload.TryRead(body) is { } packed && packed.Length == body.Length)
+            return packed.Value;
+        return Bytes.IsText(body.Span)
+            ? Bytes.ToText(body.Span)
+            : Malformed.OrNull(() => ReadGob(body)) ?? ProtobufPayload.TryRead(body, type: null) ?? (JsonNode)Bytes.NotDecoded;
+    }
+
+    /// <returns>Null unless the body is exactly one value.</returns>
+    private static JsonNode? ReadGob(ReadOnlyMemory<byte> body)
+    {
+        var (_, value) = new GobDecoder(Take).Read();
+        return body.IsEmpty ? value : null;
+
+        ReadOnlyMemory<byte> Take(long count) => Bytes.Take(ref body, count);
+    }
+
+    /// <returns>Null if the result is larger than a captured burst may be.</returns>
+    private static byte[]? Gunzip(ReadOnlyMemory<byte> body)
+    {
+        using var gzip = new GZipStream(new MemoryStream(body.ToArray()), CompressionMode.Decompress);
+        using var buffer = MemoryPool<byte>.Shared.Rent(TrafficCapture.MaxBurstBytes);
+        var length = gzip.ReadAtLeast(buffer.Memory.Span, TrafficCapture.MaxBurstBytes, throwOnEndOfStream: false);
+        return length < TrafficCapture.MaxBurstBytes ? buffer.Memory[..length].ToArray() : null;
     }
 }

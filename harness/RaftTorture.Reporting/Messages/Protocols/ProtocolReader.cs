@@ -57,4 +57,7 @@ internal sealed record WireMessage(PeerMessageKind Kind, long Start, long End, s
 
     /// <summary>The error or status of a reply that reports a failure.</summary>
     public string? Error { get; init; }
+
+    /// <summary>Whether nothing is known of it but its name.</summary>
+    public bool IsUndecoded => string.IsNullOrEmpty(Error) && Body is JsonValue && $"{Body}" == Bytes.NotDecoded;
 }

@@ -1,4 +1,4 @@
-namespace RaftTorture.Worlds.Lockstep;
+namespace RaftTorture.Scenarios.Nodes;
 
 /// <summary>Follows the frames in one direction of an HTTP/2 connection (RFC 9113), to tell calls from other traffic.</summary>
 /// <remarks>Settings, pings and window updates travel both ways at any time, so mere bytes do not show whose turn it is.</remarks>
@@ -6,6 +6,9 @@ namespace RaftTorture.Worlds.Lockstep;
 internal sealed class Http2Frames(bool isClient)
 {
     private const byte Data = 0, Headers = 1, ResetStream = 3, Continuation = 9, EndStreamFlag = 1;
+
+    /// <summary>A vote or a heartbeat fits into a small frame. The prefix of a larger one has the length of its gRPC message.</summary>
+    private const int MaxSmallDataBytes = 256, DataPrefixBytes = 8;
 
     private readonly byte[] _header = new byte[9];
     private int _prefaceLeft = isClient ? Preface.Length : 0;
@@ -16,17 +19,22 @@ internal sealed class Http2Frames(bool isClient)
     /// <summary>Takes the next bytes of the connection.</summary>
     public Http2Chunk Read(ReadOnlySpan<byte> bytes)
     {
-        var (hasMessage, endsStream, lastDataByte) = (false, false, (int?)null);
+        var (messageBytes, endsStream, lastDataByte, bulk) = (0, false, (int?)null, new List<(int, int)>());
         var at = Math.Min(_prefaceLeft, bytes.Length);
         _prefaceLeft -= at;
         while (at < bytes.Length)
         {
+            var start = at;
             while (_headerRead < _header.Length && at < bytes.Length)
                 _header[_headerRead++] = bytes[at++];
             var (length, type, flags) = ((_header[0] << 16) | (_header[1] << 8) | _header[2], _header[3], _header[4]);
             var count = Math.Min(length - _payloadRead, bytes.Length - at);
+            var prefix = Math.Max(0, DataPrefixBytes - _payloadRead);
+            if (type == Data && length > MaxSmallDataBytes && count > prefix)
+                bulk.Add((at + prefix, at + count));
             (at, _payloadRead) = (at + count, _payloadRead + count);
-            hasMessage |= _headerRead == _header.Length && type is Data or Headers or Continuation;
+            if (_headerRead == _header.Length && type is Data or Headers or Continuation)
+                messageBytes += at - start;
             if (_headerRead < _header.Length || _payloadRead < length)
                 break;
 
@@ -36,7 +44,7 @@ internal sealed class Http2Frames(bool isClient)
             (_headerRead, _payloadRead) = (0, 0);
         }
 
-        return new(hasMessage, endsStream, lastDataByte);
+        return new(messageBytes, endsStream, lastDataByte, bulk);
     }
 }
 
@@ -61,7 +69,11 @@ internal sealed class Http2Connection
 }
 
 /// <summary>What some bytes of an HTTP/2 connection contain.</summary>
-/// <param name="HasMessage">Whether they have a part of a request or a response.</param>
+/// <param name="MessageBytes">How many of them belong to a request or a response.</param>
 /// <param name="EndsStream">Whether they complete one.</param>
 /// <param name="LastDataByte">The index of the last byte of the first DATA payload that ends in them; null if none does.</param>
-internal readonly record struct Http2Chunk(bool HasMessage, bool EndsStream, int? LastDataByte);
+/// <param name="Bulk">The ranges with the payload of large DATA frames. Later calls can be decoded without them.</param>
+internal readonly record struct Http2Chunk(int MessageBytes, bool EndsStream, int? LastDataByte, IReadOnlyList<(int Start, int End)> Bulk)
+{
+    public bool HasMessage => MessageBytes > 0;
+}

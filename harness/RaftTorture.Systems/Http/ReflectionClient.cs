@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Reflection.V1;
+using RaftTorture.Protobuf;
 using RaftTorture.Running.Clusters;
-using RaftTorture.Systems.Http;
 
-namespace RaftTorture.Systems.Protobuf;
+namespace RaftTorture.Systems.Http;
 
 /// <summary>Loads the schema of a service from a running node, by gRPC server reflection.</summary>
 internal sealed class ReflectionClient(SingleSendGrpc node)
@@ -32,7 +32,23 @@ internal sealed class ReflectionClient(SingleSendGrpc node)
             files.AddRange(ParseFiles(await AskAsync(new() { FileByFilename = import }, cancellationToken)));
         }
 
-        return new ProtoSchema(files);
+        return Link(files);
+    }
+
+    /// <summary>Links the files, and first works out the imports of those that list none, because Node's server omits them.</summary>
+    private static ProtoSchema Link(List<FileDescriptorProto> files)
+    {
+        var types = new TypeIndex(files);
+        foreach (var file in files.Where(file => file.Dependency.Count == 0))
+            file.Dependency.AddRange(types.ImportsOf(file));
+        try
+        {
+            return new ProtoSchema(files);
+        }
+        catch (FormatException invalid)
+        {
+            throw new FormatException($"name the .proto files in 'proto', because with server reflection {invalid.Message}", invalid);
+        }
     }
 
     private static IEnumerable<string> MissingImports(List<FileDescriptorProto> files) =>

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
-namespace RaftTorture.Systems.Protobuf;
+namespace RaftTorture.Protobuf;
 
 /// <summary>The services of some .proto files, with the types of their messages resolved.</summary>
 internal sealed class ProtoSchema
@@ -49,6 +49,11 @@ internal sealed class ProtoSchema
             ? throw new FormatException($"{fullName}/{name} is a streaming method: use a unary one, or write a client program")
             : method;
     }
+
+    /// <param name="path">Such as <c>/raft.Raft/RequestVote</c>.</param>
+    /// <returns>Null if there is no such method.</returns>
+    public MethodDescriptor? FindMethodAt(string? path) =>
+        path?.Split('/') is ["", var service, var name] ? _services.Find(each => each.FullName == service)?.FindMethodByName(name) : null;
 
     private static List<FileDescriptorProto> ImportsFirst(IEnumerable<FileDescriptorProto> files)
     {

@@ -5,7 +5,7 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using static Google.Protobuf.WireFormat;
 
-namespace RaftTorture.Systems.Protobuf;
+namespace RaftTorture.Protobuf;
 
 /// <summary>Converts JSON to a protobuf message. Google's <see cref="JsonParser"/> can do that only for generated classes.</summary>
 internal static class ProtoEncoder
@@ -23,6 +23,11 @@ internal static class ProtoEncoder
             throw new FormatException($"the body is not valid JSON: {invalid.Message}", invalid);
         }
     }
+
+    /// <summary>Encodes one value of a field that is not a message, without its tag.</summary>
+    /// <exception cref="FormatException">The field cannot have this value. The message says what it can have.</exception>
+    public static byte[] EncodeScalar(FieldDescriptor field, string text) =>
+        Serialize(output => WriteValue(output, field, JsonSerializer.SerializeToElement(text)));
 
     public static FormatException UnknownField(MessageDescriptor type, string name) =>
         new($"{type.FullName} has no field '{name}' ({ProtoSchema.Choices(type.Fields.InDeclarationOrder().Select(each => each.Name))})");
@@ -113,7 +118,7 @@ internal static class ProtoEncoder
 
         bool Flag() => bool.TryParse($"{json}", out var flag) ? flag : throw Mismatch(field, "true or false", json);
 
-        int EnumNumber() => json.ValueKind == JsonValueKind.Number ? Number<int>()
+        int EnumNumber() => $"{json}" is ['-' or (>= '0' and <= '9'), ..] ? Number<int>()
             : field.EnumType.FindValueByName($"{json}")?.Number
                 ?? throw Mismatch(field, $"one of {string.Join(", ", field.EnumType.Values.Select(value => value.Name))}", json);
 

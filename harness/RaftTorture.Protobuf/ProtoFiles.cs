@@ -1,16 +1,20 @@
 extern alias ProtoParser;
 
 using System.Collections.Immutable;
+using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using ParsedFiles = ProtoParser::Google.Protobuf.Reflection.FileDescriptorSet;
 
-namespace RaftTorture.Systems.Protobuf;
+namespace RaftTorture.Protobuf;
 
 /// <summary>The user's .proto files and everything that they import, parsed without <c>protoc</c>.</summary>
 /// <param name="DescriptorSet">A serialized <see cref="FileDescriptorSet"/>, as <c>protoc --include_imports</c> writes it.</param>
 /// <param name="Paths">The files that were read. Google's well-known imports are built in, and have no path.</param>
 internal sealed record ProtoFiles(ImmutableArray<byte> DescriptorSet, ImmutableArray<string> Paths)
 {
+    /// <summary>Error numbers of the parser, which does not publish their names.</summary>
+    private const int TypeNotFound = 2, MissingCustomOption = 7;
+
     private ProtoSchema? _schema;
 
     /// <summary>Resolves the types, once.</summary>
@@ -19,11 +23,12 @@ internal sealed record ProtoFiles(ImmutableArray<byte> DescriptorSet, ImmutableA
 
     /// <param name="files">Full paths.</param>
     /// <param name="importPaths">Are searched for imports first, before the files' own directories and their parents.</param>
-    /// <exception cref="FormatException">A file or an import is missing or invalid. The message has its name and line.</exception>
+    /// <exception cref="FormatException">A file or a type is missing or invalid. The message has its name and line.</exception>
     public static ProtoFiles Parse(IReadOnlyList<string> files, IReadOnlyList<string> importPaths)
     {
         List<string> roots = [.. importPaths.Concat(files.SelectMany(Ancestors)).Distinct()];
-        var parsed = new ParsedFiles { ImportValidator = name => !Path.IsPathRooted(name) && !name.Contains("..") }; // As in protoc.
+        var (parsed, missing) = (new ParsedFiles(), new List<string>());
+        parsed.ImportValidator = name => AddImport(parsed, name, missing);
         roots.ForEach(parsed.AddImportPath);
         try
         {
@@ -36,13 +41,53 @@ internal sealed record ProtoFiles(ImmutableArray<byte> DescriptorSet, ImmutableA
             throw new FormatException(failure.Message, failure);
         }
 
-        if (Array.Find(parsed.GetErrors(), error => error.IsError) is { } first)
-            throw new FormatException($"{Locate(first.File, roots) ?? first.File}, line {first.LineNumber}: {first.Message}");
+        RejectErrors(parsed, roots, missing);
         RejectImportCycles(parsed);
         parsed.ApplyFileDependencyOrder();
+        var set = ToDescriptors(parsed);
+        CorrectCase(set, roots);
+        return new([.. set.ToByteArray()], [.. set.File.Select(file => Locate(file.Name, roots)).OfType<string>().Distinct()]);
+    }
+
+    /// <summary>Reads an import, or an empty file if it is missing. Checkouts often lack the imports that only declare options.</summary>
+    /// <returns>False for a name that <c>protoc</c> refuses too.</returns>
+    private static bool AddImport(ParsedFiles parsed, string name, List<string> missing)
+    {
+        if (Path.IsPathRooted(name) || name.Contains(".."))
+            return false;
+        if (parsed.Add(name, includeInOutput: false))
+            return true;
+        missing.Add(name);
+        return parsed.Add(name, includeInOutput: false, TextReader.Null);
+    }
+
+    /// <summary>Throws the first error, except for unknown custom options, which do not affect the wire format.</summary>
+    private static void RejectErrors(ParsedFiles parsed, List<string> roots, List<string> missing)
+    {
+        if (Array.Find(parsed.GetErrors(), error => error.IsError && error.ErrorNumber != MissingCustomOption) is not { } first)
+            return;
+        var advice = first.ErrorNumber == TypeNotFound && missing.Count > 0
+            ? $". It may be in an import that was not found ({string.Join(", ", missing)}): add its directory to 'proto-path'"
+            : "";
+        throw new FormatException($"{Locate(first.File, roots) ?? first.File}, line {first.LineNumber}: {first.Message}{advice}");
+    }
+
+    /// <summary>Reads the files again for the type names as written, because the parser ignores case when it resolves them.</summary>
+    private static void CorrectCase(FileDescriptorSet set, List<string> roots)
+    {
+        var (written, types) = (new ParsedFiles(), new TypeIndex(set.File));
+        roots.ForEach(written.AddImportPath);
+        foreach (var file in set.File.Where(file => Locate(file.Name, roots) is not null))
+            written.Add(file.Name);
+        foreach (var file in ToDescriptors(written).File)
+            types.CorrectCase(set.File.First(each => each.Name == file.Name), file);
+    }
+
+    private static FileDescriptorSet ToDescriptors(ParsedFiles parsed)
+    {
         using var bytes = new MemoryStream();
         parsed.Serialize(ParsedFiles.Serializer, bytes, includeImports: true);
-        return new([.. bytes.ToArray()], [.. parsed.Files.Select(file => Locate(file.Name, roots)).OfType<string>().Distinct()]);
+        return FileDescriptorSet.Parser.ParseFrom(bytes.ToArray());
     }
 
     /// <summary>The parser accepts files that import each other, and then overflows its stack when it sorts them.</summary>

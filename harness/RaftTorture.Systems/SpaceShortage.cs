@@ -1,0 +1,36 @@
+using System.Text.RegularExpressions;
+using RaftTorture.Checking.Histories;
+using RaftTorture.Scenarios.Workloads;
+
+namespace RaftTorture.Systems;
+
+/// <summary>Notices that a system refuses all writes for lack of space. Some stores want more free space than our disks have.</summary>
+internal sealed partial class SpaceShortage
+{
+    private volatile bool _hasWritten;
+    private volatile string? _refusal;
+
+    /// <summary>The first error of a write that reports a lack of space; null if there is none, or if any write has succeeded.</summary>
+    public string? Refusal => _hasWritten ? null : _refusal;
+
+    /// <summary>Whether a log line or a response has ENOSPC, by its name or by its text.</summary>
+    public static bool HasEnospc(string text) => Enospc().IsMatch(text);
+
+    public void Record(Operation operation, Completion completion)
+    {
+        if (_hasWritten || operation.F == Functions.Read)
+            return;
+        var error = (completion as Completion.Fail)?.Error ?? (completion as Completion.Unknown)?.Error;
+        if (error is null)
+            _hasWritten = true;
+        else if (HasEnospc(error) || Status().IsMatch(error))
+            _refusal ??= error;
+    }
+
+    [GeneratedRegex("ENOSPC|no space left on device", RegexOptions.IgnoreCase)]
+    private static partial Regex Enospc();
+
+    /// <summary>Matches 507 only as a status, because a body may have it as an index.</summary>
+    [GeneratedRegex(@"(^|answer |HTTP )507\b|Insufficient Storage|RESOURCE_?EXHAUSTED", RegexOptions.IgnoreCase)]
+    private static partial Regex Status();
+}
