@@ -29,7 +29,7 @@ public sealed class Ledger
 
     public IEnumerable<TrialOutcome.Failed> Failures => Entries.Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>();
 
-    /// <summary>The unresolved trials that have not passed or failed since.</summary>
+    /// <summary>The inconclusive trials that have not passed or failed since.</summary>
     public IEnumerable<LedgerEntry> Inconclusive => _bySubject.SelectMany(same => InconclusiveOf(same.Key));
 
     /// <summary>Whether any subject is decided.</summary>
@@ -38,7 +38,7 @@ public sealed class Ledger
     /// <summary>Whether there are subjects, and each needs something that is missing.</summary>
     public bool AllLackPrerequisites => _bySubject.Count > 0 && _bySubject.All(same => LacksPrerequisite(same.Key));
 
-    /// <summary>The subjects with an unresolved trial, and the rules and activities that are not decided.</summary>
+    /// <summary>The subjects with an inconclusive trial, and the rules and activities that are not decided.</summary>
     /// <param name="requiresPrerequisites">Whether that includes those that need something that is missing.</param>
     public IEnumerable<string> OpenSubjects(bool requiresPrerequisites = false) => _bySubject.Select(same => same.Key).Where(subject =>
         InconclusiveOf(subject).Any()
@@ -69,7 +69,10 @@ public sealed class Ledger
         return (HasDecidedSubject || !policy.NeedsResult) && gaps.All(policy.IsExpectedGap) ? Validity.Valid : Validity.Unknown;
     }
 
-    public bool HasCompleted(string check) => Entries.Any(entry => entry.Outcome is TrialOutcome.Checked done && done.Check == check);
+    /// <summary>Whether a check has run to its end, and no permanent waiver has abandoned it.</summary>
+    public bool HasCompleted(string check) => Entries.Any(entry => entry.Outcome is TrialOutcome.Checked done && done.Check == check)
+        && !Entries.Any(entry => entry.Outcome is TrialOutcome.Skipped skipped && skipped.AbandonedCheck == check
+            && Waivers.All.Any(waiver => waiver.IsPermanent && waiver.Id == skipped.Waiver));
 
     /// <summary>Whether a subject has passed, a rule in each of its cases, or has a failure that answers its question.</summary>
     public bool IsDecided(string subject)
@@ -80,7 +83,7 @@ public sealed class Ledger
             || (passed.Count > 0 && (Rule.Find(subject)?.Cases.OfType<string>() ?? []).All(passed.Contains));
     }
 
-    /// <summary>The ids of the failures that have ended the trials of a subject; empty if it is decided all the same.</summary>
+    /// <summary>The ids of the failures that have ended the trials of a subject; empty if it is decided anyway.</summary>
     public IEnumerable<string> Blockers(string subject) => IsDecided(subject) || LacksPrerequisite(subject)
         ? []
         : _bySubject[subject].Select(entry => entry.Outcome).OfType<TrialOutcome.Failed>().Select(failure => failure.Id).Distinct();
@@ -119,7 +122,7 @@ internal sealed record VerdictPolicy
 /// <param name="Subject">The rule, the activity, or <see cref="Ledger.WholeMethod"/>.</param>
 public sealed record LedgerEntry(string Subject, TrialOutcome Outcome)
 {
-    /// <summary>Equal for a trial and its repeats: the case of a rule, the seed of a run, or an episode that was unresolved.</summary>
+    /// <summary>Equal for a trial and its repeats: the case of a rule, the seed of a run, or an episode that was inconclusive.</summary>
     public string Trial { get; init; } = "";
 
     public int Count { get; init; } = 1;
@@ -138,7 +141,7 @@ public abstract record TrialOutcome
     /// <summary>Adds to a warning the command that reproduces it.</summary>
     internal TrialOutcome WithCommand(string command) => this is Warned warning ? warning with { Command = command } : this;
 
-    /// <param name="CountsForSubject">False for an episode without an accident, and for the replay of a known finding.</param>
+    /// <param name="CountsForSubject">False for an episode without a fault, and for the replay of a known finding.</param>
     public sealed record Passed(bool CountsForSubject = true) : TrialOutcome;
 
     /// <summary>A check that did not run in a trial, or that the audit gave up. It stands beside the entry of that trial.</summary>
@@ -168,10 +171,10 @@ public abstract record TrialOutcome
             + $"To fail on this, add '{Check}' to 'fail-on' in the target file.";
     }
 
-    /// <summary>The situation was not built, or the step never came. Nothing was learned.</summary>
+    /// <summary>The situation was not set up, or the step never came. Nothing was learned.</summary>
     public sealed record NotTriggered(string Why) : TrialOutcome;
 
-    /// <summary>The system, its description or the machine lacks something, so another attempt is useless.</summary>
+    /// <summary>The system, its target file or the machine lacks something, so another attempt is useless.</summary>
     public sealed record MissingPrerequisite(string Why) : TrialOutcome;
 
     /// <summary>The cluster was disturbed, and nobody knows whether it is right.</summary>

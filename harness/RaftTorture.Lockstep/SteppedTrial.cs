@@ -30,18 +30,19 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
 
     public IEnumerable<TrialOutcome.Skipped> SkippedChecks => CheckOutcomes.OfType<TrialOutcome.Skipped>();
 
-    /// <summary>Whether the situation was built, with the evidence or the reason; null until that is known.</summary>
+    /// <summary>Whether the situation was set up, with the evidence or the reason; null until that is known.</summary>
     protected TrialResult? Situation { get; set; }
 
     /// <summary>Whether the situation is so far built that a failure is charged to it.</summary>
-    protected bool HasBegun { get; set; }
+    /// <remarks>It keeps the value that it had when a check failed, even if that finding is thrown later.</remarks>
+    protected bool HasBegun { get; set => field = Conductor.Checks.HasDeferredFinding ? field : value; }
 
-    /// <summary>Starts the last node while the cluster is founded; null if that starts like the others.</summary>
+    /// <summary>Starts the last node while the cluster is bootstrapped; null if that starts like the others.</summary>
     protected virtual Action? StartLast => null;
 
     /// <summary>
     /// Whether a stall is a failure. A cluster that has never served is probably described wrongly, and in one that is not whole a majority
-    /// may lack the votes. Stopped processes disturb the timers of a sound one.
+    /// may lack the votes. Stopped processes disturb the timers of a correct one.
     /// </summary>
     private bool CanBlame => (Conductor is { IsCalibrated: true, QuorumProblem: null } || (_isFirstStartDisturbed && _hadOthersExactQuorum))
         && cluster.Abilities.OwnsClocks;
@@ -58,7 +59,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     /// <summary>Ends the trial without starting a node, because it needs something that is missing.</summary>
     public Verdict Skip(string prerequisite) => (Result = TrialResult.Untestable(prerequisite)).ToVerdict();
 
-    /// <summary>Sets the <see cref="Result"/> from what is known so far, also if <see cref="Run"/> was ended by an exception.</summary>
+    /// <summary>Sets the <see cref="Result"/> from what is known so far, even if <see cref="Run"/> was ended by an exception.</summary>
     /// <param name="blockers">A sentence for each answer or field that could not be read, and for other problems of the nodes.</param>
     /// <returns>The parts of the run's verdict that only the trial knows.</returns>
     public IEnumerable<Verdict> Finish(string clockMethod, params string[] blockers)
@@ -91,25 +92,13 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     {
         try
         {
-            StartAll();
-            if (_mustMeasure && ClockDriftControl.Measure(Conductor) is { } drift)
-            {
-                Situation = NotSetUp(drift);
-                return;
-            }
-
-            Calibration.Finish(Conductor, hasMeasured: _mustMeasure);
-            if (_isFirstStartDisturbed && Conductor.QuorumProblem is not null && (_mustMeasure || _hadOthersExactQuorum))
-                Conductor.WhyInconclusive = "after the fault at the first start, the cluster did not commit with exactly a majority";
-            measured?.Invoke(Conductor.Profile);
-            RunScenario();
-            _finding = new Verdict(LivenessVerdict.Name, Validity.Valid,
-                "the cluster accepted requests again once all traffic was delivered");
+            CalibrateAndRun(measured);
+            Conductor.Checks.ThrowDeferredFinding();
         }
         catch (FindingException finding)
         {
             Conductor.Checks.Suspend();
-            Conductor.Watcher = null;
+            (Conductor.Watcher, _finding) = (null, null);
             if (finding.FindDoubt?.Invoke() is { } doubt)
             {
                 Situation = NotSetUp(doubt);
@@ -126,7 +115,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
             if (failed.Hanging is { } node)
             {
                 if (!CanBlame || Conductor.All.Any(each => each.IsLeaving))
-                    return; // It is unresolved, and its repeat must cut the power again.
+                    return; // It is inconclusive, and its repeat must cut the power again.
                 NodeFailure[] hang = [new(node.Name, cluster.ElapsedNs, IsAtStart: true)];
                 _finding = new Verdict(RuleOutcome.Restart, Validity.Invalid, failed.Message) { NodeFailures = hang };
             }
@@ -136,12 +125,37 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         }
     }
 
-    /// <summary>Builds the situation in a cluster that serves, audits it, and sets <see cref="Situation"/>.</summary>
+    /// <summary>Builds the situation in a healthy cluster, audits it, and sets <see cref="Situation"/>.</summary>
     protected abstract void RunScenario();
 
-    /// <summary>Scenarios lose messages by ending connections, so a system that does not connect again fails whatever the rule.</summary>
+    /// <summary>Scenarios lose messages by ending connections, so a system that does not reconnect fails whatever the rule.</summary>
     protected string WithConnections(string failure) =>
         Conductor.Network.NeverReconnected ? $"no node reconnected after a connection was closed: {failure}" : failure;
+
+    private void CalibrateAndRun(Action<SystemProfile>? measured)
+    {
+        try
+        {
+            StartAll();
+            if (_mustMeasure && ClockDriftControl.Measure(Conductor) is { } drift)
+            {
+                Situation = NotSetUp(drift);
+                return;
+            }
+
+            Calibration.Finish(Conductor, hasMeasured: _mustMeasure);
+            if (_isFirstStartDisturbed && Conductor.QuorumProblem is not null && (_mustMeasure || _hadOthersExactQuorum))
+                Conductor.WhyInconclusive = "after the fault at the first start, the cluster did not commit with exactly a majority";
+            measured?.Invoke(Conductor.Profile);
+            RunScenario();
+            _finding = new Verdict(LivenessVerdict.Name, Validity.Valid,
+                "the cluster accepted requests again once all traffic was delivered");
+        }
+        catch (Exception) when (Conductor.Checks.HasDeferredFinding)
+        {
+            // The deferred finding came first, so the caller reports that instead.
+        }
+    }
 
     private void StartAll()
     {
@@ -173,21 +187,17 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
 
     private void Note(FindingException finding)
     {
-        KeyValuePair<string, string>[] facts = finding.Symptom is { } symptom ? [new(Symptoms.Fact, symptom)] : [];
-        if (finding.Check != LivenessVerdict.Name)
+        _finding = finding.ToVerdict();
+        if (finding.Symptom.Part != LivenessVerdict.Name)
         {
             Situation = HasBegun ? new(IsSetUp: true, "built") : NotSetUp("the test ended early with a finding");
-            _finding = new Verdict(finding.Check, Validity.Invalid, finding.Message) { Facts = facts };
             return;
         }
 
-        // A check with a title of its own says what is wrong, so no rule is to blame.
-        var hasTitle = ClusterChecks.Find(finding.Symptom) is not null;
-        var serves = hasTitle || finding.Symptom is Symptoms.StuckCommand or Symptoms.FalseTransfer;
-        var why = serves ? finding.Message : WithConnections(finding.Message);
-        HasBegun &= !hasTitle && (serves || !Conductor.Network.NeverReconnected);
-        Situation = NotSetUp(why);
-        _finding = new Verdict(LivenessVerdict.Name, CanBlame ? Validity.Invalid : Validity.Unknown, why) { Facts = facts };
+        var neverReconnected = finding.Symptom.MayFollowLostConnection && Conductor.Network.NeverReconnected;
+        HasBegun &= !finding.Symptom.NamesCause && !neverReconnected;
+        Situation = NotSetUp(neverReconnected ? WithConnections(finding.Message) : finding.Message);
+        _finding = _finding with { Validity = CanBlame ? Validity.Invalid : Validity.Unknown, Summary = Situation.Summary };
     }
 }
 
@@ -200,13 +210,15 @@ internal sealed class RestartFailedException(string message) : Exception(message
     public bool IsAfterPowerCut { get; init; }
 }
 
-/// <summary>A move did not have the effect that the scenario needs. That is no fault of the system.</summary>
+/// <summary>An action did not have the effect that the scenario needs. That is no fault of the system.</summary>
 internal sealed class SetupFailedException(string message) : Exception(message)
 {
-    /// <summary>Whether the system, its description or the machine lacks something, so that the rule cannot be tested.</summary>
+    /// <summary>Whether the system, its target file or the machine lacks something, so that the rule cannot be tested.</summary>
     public bool LacksPrerequisite { get; init; }
 
-    /// <summary>Whether a habit of sound systems explains it, so that the trial is not unresolved. The check is named as skipped.</summary>
+    /// <summary>
+    /// Whether a habit of correct systems explains it, so that the trial is not inconclusive. The check is named as skipped.
+    /// </summary>
     public bool IsWaived { get; init; }
 
     /// <exception cref="SetupFailedException">The condition is false.</exception>

@@ -66,7 +66,7 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
     {
         (StatusVerdict.Name, _) => "nodes-reported-terms-that-contradict-each-other",
         (LivenessVerdict.Name, _) => "the-cluster-did-not-recover",
-        (ResourcesVerdict.Name, _) => "a-node-used-more-than-its-bounds",
+        (ResourcesVerdict.Name, _) => ResourceCheck.OverBound.Id,
         (_, ViolationClass.Unexplained) => LoggedError.Slug(checker),
         ("linearizable", var kind) => InKebabCase(kind),
         (_, var kind) => $"{InKebabCase(kind)}-in-{LoggedError.Slug(checker)}",
@@ -83,34 +83,23 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
 
     private static TrialFailure Create(Verdict part, Episode? episode)
     {
-        var (id, harm) = (IdOf(part, episode), Symptoms.HarmOf(part));
-        var symptom = part.Checker == RuleOutcome.Elections ? TwoLeaders
-            : Symptoms.Find(part) == Symptoms.State && id != "failed-write-applied" ? WrongData
+        var (symptom, violation, harm) = (Symptoms.Find(part), part.Violations().FirstOrDefault(), Symptoms.HarmOf(part));
+        var id = violation is not null && ShowsSecondApply(violation) ? "applied-twice"
+            : violation?.Class == ViolationClass.AbortedRead ? "failed-write-applied"
+            : symptom?.Id ?? IdOf(part.Checker, violation);
+        if (episode is null)
+            return new(id, harm, part);
+
+        // Episodes use broader ids, because one bug shows in several ways and the trigger tells bugs apart.
+        var isWrongData = (part.Checker == "linearizable" || symptom == DigestCheck.Divergence) && id != "failed-write-applied";
+        var formerId = isWrongData && id != "applied-twice" ? FormerIdOfWrongData(episode)
+            : symptom == OneLeaderCheck.TwoLeaders && episode.HasRestart ? "forgotten-vote"
             : id;
-        return episode is null ? new(id, harm, part) : new(symptom, harm, part) { FormerIds = [id] };
+        var broadId = part.Checker == RuleOutcome.Elections ? TwoLeaders : isWrongData ? WrongData : id;
+        return new(broadId, harm, part) { FormerIds = [formerId] };
     }
 
-    /// <summary>The id of a failure in a rule's scenario. With an episode, it is the id from before findings had triggers.</summary>
-    private static string IdOf(Verdict part, Episode? episode) => (Symptoms.Find(part), part.Violations().FirstOrDefault()) switch
-    {
-        (Symptoms.Behind, _) => "stuck-replication",
-        (Symptoms.NoLeader, _) => "no-election",
-        (Symptoms.NoService, _) => "stuck-leader",
-        (Symptoms.Members, _) => "lost-members",
-        (Symptoms.StuckCommand, _) => "stuck-command",
-        (Symptoms.AppliedFalls, _) => "applied-falls",
-        (Symptoms.MinorityCommit, _) => "minority-commit",
-        (Symptoms.MinorityLeader, _) => "minority-leader",
-        (Symptoms.FalseTransfer, _) => "false-transfer",
-        var (symptom, _) when ClusterChecks.Find(symptom) is { Title: not null } => symptom,
-        (RuleOutcome.Elections, _) => episode is { HasRestart: true } ? "forgotten-vote" : "second-vote",
-        (_, { } violation) when ShowsSecondApply(violation) => "applied-twice",
-        (_, { Class: ViolationClass.AbortedRead }) => "failed-write-applied",
-        (Symptoms.State, _) when episode is not null => IdAfter(episode),
-        (_, var violation) => IdOf(part.Checker, violation),
-    };
-
-    private static string IdAfter(Episode episode) => episode switch
+    private static string FormerIdOfWrongData(Episode episode) => episode switch
     {
         { Activity.Name: "failover" } => "deposed-request",
         { Activity.HasConflict: true } => "kept-conflict",

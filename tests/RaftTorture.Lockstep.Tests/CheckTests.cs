@@ -129,6 +129,41 @@ internal sealed class CheckTests
             Is.EqualTo(validity));
     }
 
+    [TestCase("digests", "digests-differ")]
+    [TestCase("member-lists", "member-lists-differ")]
+    [TestCase("exits", "clock-drift")]
+    public void A_suspicious_calibration_leaves_the_verdict_unknown_although_another_cluster_passes(string check, string waiver)
+    {
+        TrialOutcome[] outcomes =
+        [
+            new TrialOutcome.Skipped("", "") { AbandonedCheck = check, Waiver = waiver },
+            new TrialOutcome.Passed(), new TrialOutcome.Checked(check),
+        ];
+
+        var ledger = new Ledger(outcomes.Select(each => new LedgerEntry("a", each)));
+
+        Assert.That(ledger.Decide(requiresPrerequisites: true), Is.EqualTo(Validity.Unknown));
+    }
+
+    [Test]
+    public void Reading_a_status_does_not_throw_and_the_next_action_reports_the_violation()
+    {
+        var c = new Conductor(new MemoryCluster(Plain with { FallsBackAsCandidate = true }, 3, seed: 2), Three, Plain.Measure());
+
+        var term = ReadStatusWithViolation(c);
+
+        Assert.That(term, Is.EqualTo(c.All.Max(node => node.LastStatus.Term)));
+        Assert.That(() => c.Tick(c.All[0]), Throws.TypeOf<FindingException>().With.Message.Contains("went back"));
+    }
+
+    [Test]
+    public void A_violation_in_the_last_status_of_a_trial_is_reported()
+    {
+        var cluster = new MemoryCluster(Plain with { FallsBackAsCandidate = true }, 3, seed: 2);
+
+        Assert.That(Ids(cluster.Run(new TrialThatEndsWithStatus(cluster))), Is.EqualTo(["applied-falls"]));
+    }
+
     [Test]
     public void An_idle_group_is_woken_by_a_request_before_it_is_blamed()
     {
@@ -166,8 +201,27 @@ internal sealed class CheckTests
         Assert.That(verdict.Validity, Is.EqualTo(saysSo ? Validity.Valid : Validity.Unknown), verdict.Summary);
     }
 
+    /// <summary>Lets a follower become a candidate, which makes its applied index go back, and returns its term.</summary>
+    private static long ReadStatusWithViolation(Conductor c)
+    {
+        c.RunsEpisodes = true;
+        var leader = c.Stabilize();
+        c.Commit(leader, c.Others(leader), count: 5);
+        var follower = c.Others(c.Stabilize())[0];
+        for (var tick = 0; tick < c.Profile.Ticks(SystemProfile.LongestTimeout); tick++)
+            c.Tick(follower);
+        return follower.Term;
+    }
+
     private static IEnumerable<string> Ids(Verdict verdict) => TrialFailure.AllIn(verdict, null).Select(failure => failure.Id);
 
     private static IEnumerable<string> Warnings(SteppedTrial trial) =>
         trial.CheckOutcomes.OfType<TrialOutcome.Warned>().Select(e => e.Check);
+
+    private sealed class TrialThatEndsWithStatus(MemoryCluster cluster) : SteppedTrial(Three, cluster, Plain.Measure())
+    {
+        public override string? WhyUntestable() => null;
+
+        protected override void RunScenario() => ReadStatusWithViolation(Conductor);
+    }
 }

@@ -187,7 +187,7 @@ internal sealed class EpisodeTableTests
     {
         var (verdict, _, _) = RunEpisodes(Operated with { RefusesAfterPowerCut = command }, episode, Operated);
 
-        Assert.That((verdict.Validity, Symptoms.Find(verdict)), Is.EqualTo((Validity.Invalid, Symptoms.StuckCommand)), verdict.Summary);
+        Assert.That((verdict.Validity, Symptoms.Find(verdict)), Is.EqualTo((Validity.Invalid, CommandCheck.StuckCommand)), verdict.Summary);
         Assert.That(verdict.Summary, Does.Contain("(refused)").And.Contain("before the faults"));
     }
 
@@ -198,7 +198,7 @@ internal sealed class EpisodeTableTests
         var (verdict, _, _) =
             RunEpisodes(Operated with { SkipsElectionsAfterPowerCut = true }, "catch-up/behind: power-cut at end", Operated);
 
-        Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.NoLeader));
+        Assert.That(Symptoms.Find(verdict), Is.EqualTo(AvailabilityCheck.NoLeader));
         Assert.That(verdict.Summary, Does.Contain("which are a majority of the voters"));
     }
 
@@ -242,7 +242,7 @@ internal sealed class EpisodeTableTests
     {
         var (verdict, _, _) = RunEpisodes(Operated with { UndoesRemovals = true }, "members/remove-fourth", Operated);
 
-        Assert.That(Symptoms.Find(verdict), Is.EqualTo(Symptoms.Members), verdict.Summary);
+        Assert.That(Symptoms.Find(verdict), Is.EqualTo(MemberListCheck.Disagreement), verdict.Summary);
     }
 
     [Test]
@@ -252,7 +252,7 @@ internal sealed class EpisodeTableTests
         var lengths = Plain with { ReportsLogLength = true, HasDigests = false };
 
         var trial = RunEpisodes(system, "catch-up/behind: timeouts at message 1", Plain);
-        Assert.That(Symptoms.Find(trial.Verdict), Is.EqualTo(Symptoms.AppliedFalls));
+        Assert.That(Symptoms.Find(trial.Verdict), Is.EqualTo(AppliedIndexCheck.Decrease));
         Assert.That(lengths.Measure().AppliedOnlyRises, Is.False);
         Assert.That(RunEpisodes(lengths, "catch-up/deposed").Verdict.Validity, Is.EqualTo(Validity.Valid));
     }

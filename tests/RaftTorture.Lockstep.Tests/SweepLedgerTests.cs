@@ -51,7 +51,7 @@ internal sealed class SweepLedgerTests
         var search = Rules("up-to-date");
         SweepTrial[] trials = [search.Next(elapsedShare: 1)!, search.Next(elapsedShare: 1)!];
 
-        trials[0].Add(Failing(new("liveness", Validity.Invalid, "no leader") { Facts = [new(Symptoms.Fact, Symptoms.NoLeader)] }));
+        trials[0].Add(Failing(new("liveness", Validity.Invalid, "no leader") { Facts = [new(Symptoms.Fact, "no leader")] }));
         trials[1].Add(Failing(new("linearizable", Validity.Invalid, "a write is lost")));
 
         Assert.That(search.Ledger.Failures.Select(failure => failure.Id), Is.EqualTo(["up-to-date-stall", "up-to-date"]));

@@ -104,8 +104,7 @@ internal sealed class WaiverTests
         var outcomes = RunEpisodes(Operated, Operated.Measure(), [Episode.Parse(Undisturbed), Episode.Parse("transfer/equal"),
             Episode.Parse("members/remove: lost at message 1")], seed: 2).Trial.CheckOutcomes.ToList();
 
-        string[] onlyForTheSystem = [DigestCheck.Definition.Id, MemberListCheck.Definition.Id, Waivers.Exits.Id];
-        var abandonable = Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id).Except(onlyForTheSystem);
+        var abandonable = Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id).Distinct();
         Assert.That(outcomes.OfType<TrialOutcome.Skipped>(), Is.Empty);
         Assert.That(outcomes.OfType<TrialOutcome.Checked>().Select(each => each.Check), Is.EquivalentTo(abandonable));
     }

@@ -20,7 +20,7 @@ internal static class ClockDriftControl
             return null;
         }
         catch (Exception thrown) when (thrown is ExitDuringDriftException
-            || (isSuspect && thrown is FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService } && IsApart(c)))
+            || (isSuspect && thrown is FindingException { IsUnavailability: true } && IsApart(c)))
         {
             failure = thrown;
         }

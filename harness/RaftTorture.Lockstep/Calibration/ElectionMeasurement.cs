@@ -98,7 +98,7 @@ internal sealed record ElectionMeasurement(long Ns, string? WrongTerms, bool IsT
             return WrongTermsOf(MeasureSome(c, c.Profile.ElectionNs / 2));
         }
         catch (Exception stall)
-            when (stall is SetupFailedException or FindingException { Symptom: Symptoms.NoLeader or Symptoms.NoService })
+            when (stall is SetupFailedException or FindingException { IsUnavailability: true })
         {
             return wrongAtOnce ?? "the status lags: no node showed a new term before time had passed";
         }

@@ -3,8 +3,11 @@ namespace RaftTorture.Lockstep;
 /// <summary>Finds an applied index that goes back while its process runs.</summary>
 internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
 {
+    public static readonly Symptom Decrease =
+        new("applied-falls", "Applied index goes backwards", RuleOutcome.Replicas, "an applied index goes back");
+
     public static readonly CheckDefinition Definition =
-        new("rising-applied", "whether an applied index goes back") { Create = c => new AppliedIndexCheck(c) };
+        new("rising-applied", "whether an applied index goes back", Decrease) { Create = c => new AppliedIndexCheck(c) };
 
     /// <summary>For each node, the highest index that it has reported, and the server process that reported it.</summary>
     private readonly Dictionary<Member, (long Index, long ServerId)> _highest = [];
@@ -19,7 +22,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
                 _highest.Remove(node);
                 break;
 
-            // A node may report 0, or anything else, while it replaces its state by a snapshot or leaves the cluster.
+            // A node may report 0, or anything else, while it replaces its state from a snapshot or leaves the cluster.
             case ClusterEvent.StatusRead({ IsLeaving: false } node, { Applied: > 0 and var applied }, _) when IsOn:
                 Check(node, applied);
                 break;
@@ -46,11 +49,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
         else if (c.Cluster.Nodes.HeldDiskCall(node.Name) is null) // Otherwise it is compared again when the call has returned.
         {
             var message = $"the applied index of {node} went back from {highest.Index} to {applied} while it ran";
-            throw new FindingException(RuleOutcome.Replicas, message)
-            {
-                Symptom = Symptoms.AppliedFalls,
-                FindDoubt = () => FindDoubt(node, highest.Index),
-            };
+            throw new FindingException(Decrease, message) { FindDoubt = () => FindDoubt(node, highest.Index) };
         }
     }
 

@@ -1,10 +1,93 @@
+using RaftTorture.Scenarios.Workloads;
+using static RaftTorture.Lockstep.Member;
+using static RaftTorture.Lockstep.SystemProfile;
+
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a connected majority of the voters that does not accept writes.</summary>
-/// <remarks>Every <see cref="ClusterActions.TryAwaitWrite"/> asks that of one majority. These methods choose the majorities.</remarks>
 internal static class AvailabilityCheck
 {
-    public static readonly CheckDefinition Definition = new("availability", "whether each majority accepts writes");
+    public static readonly Symptom NoLeader =
+        new("no-election", "No leader is elected", LivenessVerdict.Name, "no leader") { MayFollowLostConnection = true };
+
+    public static readonly Symptom StuckLeader =
+        new("stuck-leader", "Leader stops accepting writes", LivenessVerdict.Name, "a leader does not serve")
+        {
+            MayFollowLostConnection = true,
+        };
+
+    public static readonly CheckDefinition Definition = new("availability", "whether each majority accepts writes", NoLeader, StuckLeader);
+
+    /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
+    /// <returns>The node that acknowledged it.</returns>
+    /// <exception cref="FindingException">None does.</exception>
+    /// <exception cref="SetupFailedException">They are no majority of the voters that the system lists.</exception>
+    public static Member AwaitWrite(this Conductor c, params Member[] majority) => c.TryAwaitWrite(majority)
+        ?? throw new SetupFailedException($"{Names(majority)} are not a majority, because the system has made one of them a non-voter")
+        {
+            IsWaived = true,
+        };
+
+    /// <summary>Like <see cref="AwaitWrite"/>, but null if they are no majority of the voters that the system lists.</summary>
+    /// <param name="voters">Those of which they are taken to be a majority, for the finding; null for all nodes.</param>
+    /// <param name="change">Null unless other voters may be on their way.</param>
+    /// <param name="isRepeat">Whether they have stalled on their clocks, and no change of voters has explained that.</param>
+    public static Member? TryAwaitWrite(
+        this Conductor c, Member[] majority, Member[]? voters = null, OpenChange? change = null, bool isRepeat = false)
+    {
+        c.Awaited = $"{Names(majority)} to accept requests";
+
+        // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
+        var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Profile.DropsVoters && MayHideChange()));
+        var deadline = new Deadline(c) { WaitsInRealTime = !expectsExcuse };
+        var write = new ProbeWrite(c, deadline);
+        var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
+        try
+        {
+            while (!write.IsOkAt(majority))
+            {
+                if (change?.IsListed() is true || (deadline.HasPassedElection && HasLostMajority()))
+                    return GiveUp();
+                deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority{ofVoters}");
+            }
+
+            if (c is { IsCalibrated: true, QuorumProblem: null })
+                c.Checks.Complete(Definition);
+            return write.Node;
+        }
+        catch (FindingException stall) when (stall.IsUnavailability)
+        {
+            // A change counts once it is in a node's log, and may be listed only when it is committed.
+            var wasLinkHeld = c.Links.AreKept;
+            c.Links.AreKept = false;
+            c.Links.Heal();
+            if (change?.Completes() is true)
+                return GiveUp();
+            if (wasLinkHeld ? c.Elapse(c.All, 4 * LongestTimeout, () => Voters.Among(c, c.All).Length < c.All.Length)
+                : MayHideChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
+            {
+                c.Profiler.NoteDropsVoters();
+                return GiveUp();
+            }
+
+            if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom.Id))
+                throw;
+            var leader = c.TryAwaitWrite(majority, voters, change, isRepeat: true);
+            c.WhyInconclusive ??= leader is null ? null : $"{stall.Message}; they accepted writes once all nodes were reconnected";
+            return leader;
+        }
+
+        Member? GiveUp()
+        {
+            c.Checks.Waive(Waivers.VotersChanging);
+            return null;
+        }
+
+        bool HasLostMajority() => Voters.HasLostMajority(c, majority, voters ?? c.All);
+
+        bool MayHideChange() => majority.Any(node => node.MayBeDropped) && c.Others().Except(majority).Any()
+            && majority.Any(node => c.Cluster.AskMembers(node.Name) is not null);
+    }
 
     /// <summary>Each follower in turn is one of the few with which the leader must commit, while the rest hears nothing.</summary>
     /// <param name="voters">Those that the system has demoted or removed by itself are left out.</param>
@@ -30,14 +113,14 @@ internal static class AvailabilityCheck
             Require(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, change);
         else if (before > 2)
             c.Checks.Waive(Waivers.VotersChanging);
-        c.Elapse(voters, SystemProfile.LongestTimeout, () =>
+        c.Elapse(voters, LongestTimeout, () =>
             voters.Count(node => node.Leads) == 1 && ClusterActions.LeaderAmong(voters) is not null);
         return ClusterActions.LeaderAmong(voters) ?? leader;
     }
 
     /// <summary>
     /// The cluster must accept a write while the link between two nodes stays blocked. Only pre-votes and a leader that steps down keep one
-    /// end from deposing the other for ever (thesis, sections 6.2 and 9.6). In any other system that end is left out.
+    /// end from deposing the other forever (thesis, sections 6.2 and 9.6). In any other system that end is left out.
     /// </summary>
     public static void RequireBesideBlockedLink(Conductor c, Member[] ends)
     {
@@ -48,10 +131,10 @@ internal static class AvailabilityCheck
             return;
         c.Links.AreKept = true;
         if (c.HealAll())
-            c.AddToTimeline($"All faults are healed, except on the link between {Member.Names(ends)}.");
+            c.AddToTimeline($"All faults are healed, except on the link between {Names(ends)}.");
         var nodes = needsAll ? c.All : c.Others(ends.MinBy(node => (node.Leads, node.Term))!);
         if (c.TryAwaitWrite(nodes) is { } leader)
-            c.AddToTimeline($"Time passes for {Member.Names(nodes)}, and {leader} acknowledges a write.");
+            c.AddToTimeline($"Time passes for {Names(nodes)}, and {leader} acknowledges a write.");
         c.Links.AreKept = false;
     }
 
@@ -61,3 +144,8 @@ internal static class AvailabilityCheck
             c.TryAwaitWrite(majority, voters, change);
     }
 }
+
+/// <summary>A change of voters that was asked for, and may take effect at any time.</summary>
+/// <param name="IsListed">Whether the nodes show it.</param>
+/// <param name="Completes">Lets all members serve, and says whether they show it then.</param>
+internal sealed record OpenChange(Func<bool> IsListed, Func<bool> Completes);

@@ -1,9 +1,14 @@
+using RaftTorture.Scenarios.Workloads;
+
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a follower that stays behind although all traffic is delivered.</summary>
 internal static class CatchUpCheck
 {
-    public static readonly CheckDefinition Definition = new("applied-entries", "whether each node applies all entries");
+    public static readonly Symptom StuckFollower = new(
+        "stuck-replication", "Follower never catches up", LivenessVerdict.Name, "a node stays behind") { MayFollowLostConnection = true };
+
+    public static readonly CheckDefinition Definition = new("applied-entries", "whether each node applies all entries", StuckFollower);
 
     /// <exception cref="FindingException">A follower does not catch up.</exception>
     public static void Require(Conductor c, Member leader)

@@ -12,6 +12,7 @@ internal sealed class ClusterChecks
     private readonly IClusterCheck[] _observers;
     private readonly List<TrialOutcome> _outcomes = [];
     private bool _isSuspended;
+    private FindingException? _deferred;
 
     public ClusterChecks(Conductor conductor) =>
         (_conductor, _observers) = (conductor, [.. All.Select(check => check.Create?.Invoke(conductor)).OfType<IClusterCheck>()]);
@@ -33,6 +34,7 @@ internal sealed class ClusterChecks
         DeadConnectionCheck.Definition,
         UnansweredRequestCheck.Definition,
         ResourceCheck.Definition,
+        ExitCheck.Definition,
     ];
 
     /// <summary>What the checks have completed, waived or warned of since the last <see cref="Reset"/>.</summary>
@@ -40,14 +42,34 @@ internal sealed class ClusterChecks
         Waivers.All.Where(waiver => _conductor.IsCalibrated && waiver.AppliesTo(_conductor)).Select(waiver => waiver.ToOutcome(_conductor))
             .Union(_outcomes);
 
-    /// <returns>Null if no check has this id.</returns>
-    public static CheckDefinition? Find(string? id) => All.FirstOrDefault(check => check.Id == id);
+    public bool HasDeferredFinding => _deferred is not null;
 
     /// <exception cref="FindingException">A check has failed.</exception>
     public void Publish(ClusterEvent clusterEvent)
     {
+        ThrowDeferredFinding();
         for (var index = 0; index < _observers.Length && !_isSuspended; index++)
             _observers[index].Observe(clusterEvent);
+    }
+
+    /// <summary>Publishes an event from within a property such as <see cref="Member.Term"/>. The next action throws any finding.</summary>
+    public void PublishDeferred(ClusterEvent clusterEvent)
+    {
+        try
+        {
+            Publish(clusterEvent);
+        }
+        catch (FindingException finding)
+        {
+            _deferred = finding;
+        }
+    }
+
+    public void ThrowDeferredFinding()
+    {
+        (var finding, _deferred) = (_deferred, null);
+        if (finding is not null)
+            throw finding;
     }
 
     /// <summary>Ends all observation, so that a check can move the cluster to confirm what it saw.</summary>
@@ -69,7 +91,7 @@ internal sealed class ClusterChecks
     public void Report(CheckDefinition check, string message)
     {
         if (IsFatal(check))
-            throw new FindingException(LivenessVerdict.Name, message) { Symptom = check.Id };
+            throw new FindingException(check.Symptoms.Single(), message);
         Add(new TrialOutcome.Warned(check.Id, message));
         _conductor.Profiler.NoteWarning(check.Id);
         _conductor.AddToTimeline($"Warning: {message}.");
@@ -79,6 +101,7 @@ internal sealed class ClusterChecks
 
     private void Add(TrialOutcome outcome)
     {
+        ThrowDeferredFinding();
         if (!_outcomes.Contains(outcome))
             _outcomes.Add(outcome);
     }
@@ -93,13 +116,16 @@ internal interface IClusterCheck
 
 /// <param name="Id">Its name under <c>gaps</c> and <c>fail-on</c> in a target file.</param>
 /// <param name="Question">What it checks, worded to follow "Not checked".</param>
-internal sealed record CheckDefinition(string Id, string Question)
+internal sealed record CheckDefinition(string Id, string Question, params Symptom[] Symptoms)
 {
+    /// <summary>Defines a check for one specific kind of stall, whose symptom has the id of the check.</summary>
+    public CheckDefinition(string id, string question, string stallTitle)
+        : this(id, question, new Symptom(id, stallTitle, LivenessVerdict.Name, StoredText: id) { NamesCause = true })
+    {
+    }
+
     /// <summary>Creates its observer; null for a check that the final checks call in their own order.</summary>
     public Func<Conductor, IClusterCheck>? Create { get; init; }
-
-    /// <summary>The title of what it passes to <see cref="ClusterChecks.Report"/>; null if its findings have other ids.</summary>
-    public string? Title { get; init; }
 
     /// <summary>Whether it only warns, unless the target file lists it under <c>fail-on</c>.</summary>
     public bool IsWarning { get; init; }

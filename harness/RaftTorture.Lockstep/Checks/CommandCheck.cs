@@ -1,3 +1,4 @@
+using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.CommandActions;
 
 namespace RaftTorture.Lockstep;
@@ -6,7 +7,11 @@ namespace RaftTorture.Lockstep;
 /// <remarks><see cref="Fuzz.MembershipChanges"/> asks the same of membership changes, while it restores the members.</remarks>
 internal static class CommandCheck
 {
-    public static readonly CheckDefinition Definition = new("operator-commands", "whether an operator command works again after a fault");
+    public static readonly Symptom StuckCommand =
+        new("stuck-command", "Operator command stops working", LivenessVerdict.Name, "a command no longer works");
+
+    public static readonly CheckDefinition Definition =
+        new("operator-commands", "whether an operator command works again after a fault", StuckCommand);
 
     /// <summary>Repeats a command that has worked undisturbed until it works again. Nothing is demanded of any other.</summary>
     /// <param name="node">The node that is to take a snapshot; or the successor that is tried first, and then every second time.</param>
@@ -23,7 +28,7 @@ internal static class CommandCheck
         }
 
         var limitNs = (long)(c.Profile.ElectionsFor(command) * c.Profile.ElectionNs);
-        var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = Math.Max(2 * MaxDelayNs, 6 * limitNs) };
+        var deadline = new Deadline(c) { Symptom = StuckCommand, MinLimitNs = Math.Max(2 * MaxDelayNs, 6 * limitNs) };
         for (var attempt = 0; ; attempt++)
         {
             var leader = c.AwaitWrite(c.All);

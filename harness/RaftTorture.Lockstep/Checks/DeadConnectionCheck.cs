@@ -4,10 +4,11 @@ namespace RaftTorture.Lockstep;
 /// <remarks>A NAT or a firewall that forgets a connection causes this. Only a timeout ends it, and Raft does not require one.</remarks>
 internal sealed class DeadConnectionCheck(Conductor c) : IClusterCheck
 {
-    public static readonly CheckDefinition Definition = new("dead-connection", "whether nodes replace a connection that has gone silent")
+    public static readonly CheckDefinition Definition = new(
+        "dead-connection", "whether nodes replace a connection that has gone silent",
+        stallTitle: "A follower stayed behind until its silent connection was closed")
     {
         Create = c => new DeadConnectionCheck(c),
-        Title = "A follower stayed behind until its silent connection was closed.",
         IsWarning = true,
     };
 

@@ -5,7 +5,9 @@ internal static class DigestCheck
 {
     public const string DiffersWithoutFault = "it differs at one position although nothing has disturbed the cluster";
 
-    public static readonly CheckDefinition Definition = new("digests", "whether the digests of the nodes agree");
+    public static readonly Symptom Divergence = new("replicas", "Replicas have different data", RuleOutcome.Replicas, StoredText: null);
+
+    public static readonly CheckDefinition Definition = new("digests", "whether the digests of the nodes agree", Divergence);
 
     /// <returns>Whether all nodes that hold state have reported a digest of the same position.</returns>
     /// <exception cref="FindingException">Two digests of one position differ.</exception>
@@ -17,9 +19,14 @@ internal static class DigestCheck
         var witnesses = c.Profile.Witnesses;
         var byPosition = c.Cluster.ReadDigests().Where(digest => !witnesses.Contains(digest.Node)).GroupBy(each => each.Position).ToList();
         if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is not { } differing)
+        {
+            if (byPosition.Exists(same => same.Count() > 1))
+                c.Checks.Complete(Definition);
             return byPosition is [var only] && only.Count() == c.All.Length - witnesses.Count;
+        }
+
         var values = string.Join(", ", differing.Select(digest => $"{digest.Node} has {digest.Value}"));
-        throw new FindingException(RuleOutcome.Replicas, $"the digests of the nodes differ at position {differing.Key}: {values}")
+        throw new FindingException(Divergence, $"the digests of the nodes differ at position {differing.Key}: {values}")
         {
             Investigate = c.IsSearching ? null : () => ReadEachNode(c),
         };

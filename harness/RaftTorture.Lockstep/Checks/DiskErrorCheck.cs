@@ -6,10 +6,11 @@ namespace RaftTorture.Lockstep;
 /// <remarks>The node itself may exit or refuse all work. The check comes before its restart, which would cure the cluster.</remarks>
 internal sealed class DiskErrorCheck(Conductor c) : IClusterCheck
 {
-    public static readonly CheckDefinition Definition = new("stall-after-disk-error", "whether a disk error on one node stalls the others")
+    public static readonly CheckDefinition Definition = new(
+        "stall-after-disk-error", "whether a disk error on one node stalls the others",
+        stallTitle: "A disk error on one node kept the healthy majority from accepting writes")
     {
         Create = c => new DiskErrorCheck(c),
-        Title = "A disk error on one node kept the healthy majority from accepting writes.",
     };
 
     public void Observe(ClusterEvent clusterEvent)
@@ -25,7 +26,7 @@ internal sealed class DiskErrorCheck(Conductor c) : IClusterCheck
             if (c.TryAwaitWrite(connected) is { } leader)
                 c.AddToTimeline($"Time passes for {Member.Names(connected)}, and {leader} acknowledges a write.");
         }
-        catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
+        catch (FindingException stall) when (stall.IsUnavailability)
         {
             var role = c.Processes.HasExited(failed) ? "exited" : failed.ClaimsToLead ? "kept leading" : "kept running";
             c.Checks.Report(Definition, $"{failed} {role} after its disk error, and {stall.Message}");

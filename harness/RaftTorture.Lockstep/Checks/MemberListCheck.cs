@@ -3,13 +3,19 @@ namespace RaftTorture.Lockstep;
 /// <summary>Finds nodes that have applied the same entries, but list different members.</summary>
 internal static class MemberListCheck
 {
-    public static readonly CheckDefinition Definition = new("member-lists", "whether the nodes list the same members");
+    public static readonly Symptom Disagreement =
+        new("lost-members", "Nodes disagree about the membership", RuleOutcome.Replicas, "lists of members differ");
+
+    public static readonly CheckDefinition Definition = new("member-lists", "whether the nodes list the same members", Disagreement);
 
     /// <exception cref="FindingException">The lists differ.</exception>
     public static void Compare(Conductor c, Member[] nodes)
     {
-        if (c.Profile.AreMembersComparable && FindDifference(c, nodes) is { } difference)
-            throw new FindingException(RuleOutcome.Replicas, difference) { Symptom = Symptoms.Members };
+        if (!c.Profile.AreMembersComparable)
+            return;
+        if (FindDifference(c, nodes) is { } difference)
+            throw new FindingException(Disagreement, difference);
+        c.Checks.Complete(Definition);
     }
 
     /// <summary>Compares the lists, and gives a status that lags some time.</summary>

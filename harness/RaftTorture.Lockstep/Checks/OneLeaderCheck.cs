@@ -3,8 +3,10 @@ namespace RaftTorture.Lockstep;
 /// <summary>Finds two nodes that lead the same term.</summary>
 internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
 {
+    public static readonly Symptom TwoLeaders = new("second-vote", "Two leaders in one term", RuleOutcome.Elections, StoredText: null);
+
     public static readonly CheckDefinition Definition =
-        new("one-leader", "whether a term has two leaders") { Create = c => new OneLeaderCheck(c) };
+        new("one-leader", "whether a term has two leaders", TwoLeaders) { Create = c => new OneLeaderCheck(c) };
 
     public void Observe(ClusterEvent clusterEvent)
     {
@@ -13,10 +15,8 @@ internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
         if (clusterEvent is ClusterEvent.StatusRead(var node, { Leads: true, Term: var term }, _)
             && c.HasTerms && !node.IsClaimDoubtful && c.Status.LeaderOf(term) is { } earlier && earlier != node)
         {
-            throw new FindingException(RuleOutcome.Elections, $"{earlier} and {node} both lead term {term}")
-            {
-                FindDoubt = () => FindDoubt(node, term),
-            };
+            var message = $"{earlier} and {node} both lead term {term}";
+            throw new FindingException(TwoLeaders, message) { FindDoubt = () => FindDoubt(node, term) };
         }
     }
 

@@ -4,8 +4,17 @@ namespace RaftTorture.Lockstep;
 /// <remarks>Any byte counts as a vote or an acknowledgement. So this misses some mistakes, and needs to know no protocol.</remarks>
 internal sealed class QuorumCheck(Conductor c) : IClusterCheck
 {
+    public static readonly Symptom MinorityCommit =
+        new("minority-commit", "Write acknowledged before a majority had received it", RuleOutcome.Replicas, "a write without a majority");
+
+    public static readonly Symptom MinorityLeader =
+        new("minority-leader", "Leader elected before a majority had heard from it", RuleOutcome.Elections, "a leader without a majority");
+
     public static readonly CheckDefinition Definition =
-        new("quorum", "whether each new leader and each write has bytes from a majority") { Create = c => new QuorumCheck(c) };
+        new("quorum", "whether each new leader and each write has bytes from a majority", MinorityCommit, MinorityLeader)
+        {
+            Create = c => new QuorumCheck(c),
+        };
 
     /// <summary>The last delivery on each link: its number, and the receiver's clock.</summary>
     private readonly Dictionary<(string From, string To), (long Number, long ClockNs)> _heard = [];
@@ -65,17 +74,19 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
             + $"it has received bytes from {Describe(HeardBy(c.Named(request.Node)))}";
         if (c.QuorumProblem is { IsTooSmall: true })
             message += ". That also happened without faults. If some nodes have no vote by design, set 'voters' in the target file";
-        throw new FindingException(RuleOutcome.Replicas, message) { Symptom = Symptoms.MinorityCommit };
+        throw new FindingException(MinorityCommit, message);
 
         Member[] HeardBy(Member node) => Senders(node, heard => heard.Number > sentAt);
     }
 
-    /// <summary>The votes of a term come after the node has reported a lower one. That report may lag by half an election time.</summary>
+    /// <summary>
+    /// The votes of a term come after the node has reported a lower one. That report may lag by half an election timeout.
+    /// </summary>
     /// <param name="isNewLeader">Whether no node was seen to lead this term before.</param>
     /// <exception cref="FindingException">It leads, and has not heard a majority since then.</exception>
     private void CheckRole(Member node, RoleReport report, bool isNewLeader)
     {
-        // A node may report no term while it starts, and its last durable one while a flush hangs.
+        // A node may report no term while it starts, and its last durable one while an fsync hangs.
         var isKnown = _terms.TryGetValue(node, out var known);
         if (report.Term < Math.Max(1, known.Term) || (!isNewLeader && c.Cluster.Nodes.HeldDiskCall(node.Name) is not null))
             return;
@@ -88,7 +99,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
             return;
         var message = $"{node} leads term {report.Term} without a majority: since it reported a lower term, "
             + $"it has received bytes from {Describe(voters)}";
-        throw new FindingException(RuleOutcome.Elections, message) { Symptom = Symptoms.MinorityLeader };
+        throw new FindingException(MinorityLeader, message);
     }
 
     private string Describe(Member[] senders) =>
@@ -97,7 +108,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
     private Member[] Senders(Member node, Predicate<(long Number, long ClockNs)> counts) =>
         Array.FindAll(c.All, peer => _heard.TryGetValue((peer.Name, node.Name), out var heard) && counts(heard));
 
-    /// <summary>Whether so many nodes are a majority of the fewest voters that a sound node can count on.</summary>
+    /// <summary>Whether this many nodes are a majority of the fewest voters that a correct node can count on.</summary>
     private bool MayBeMajority(Member node, int count)
     {
         // A node that has joined may be listed as a voter long before it is one.

@@ -4,13 +4,19 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a transfer that reports success, although its successor does not become the leader.</summary>
 /// <remarks>
-/// A sound leader may answer when it steps down, and a fault may still cost the successor its election. So only the first transfer of an
+/// A correct leader may answer when it steps down, and a fault may still cost the successor its election. So only the first transfer of an
 /// episode is judged, and only if nothing but clients and short delays has come in its way.
 /// </remarks>
 internal sealed class TransferCheck(Conductor c) : IClusterCheck
 {
+    public static readonly Symptom FalseSuccess = new(
+        "false-transfer", "Failed leadership transfer reported as a success", LivenessVerdict.Name, "a failed transfer reports success");
+
     public static readonly CheckDefinition Definition =
-        new("named-successor", "whether a transfer that reports success has its successor lead") { Create = c => new TransferCheck(c) };
+        new("named-successor", "whether a transfer that reports success has its successor lead", FalseSuccess)
+        {
+            Create = c => new TransferCheck(c),
+        };
 
     private Transfer? _open, _lost;
     private bool _isFaultFree;
@@ -102,7 +108,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
 
         var message = $"{lost.Leader} reported that its leadership transfer to {lost.Successor} had succeeded, but {lost.Outcome}. "
             + "Until then no message was lost, and no node had restarted";
-        throw new FindingException(LivenessVerdict.Name, message) { Symptom = Symptoms.FalseTransfer };
+        throw new FindingException(FalseSuccess, message);
     }
 
     /// <summary>Null if the voters may be the reason why the successor does not lead.</summary>
@@ -118,7 +124,9 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         /// <summary>Those sent after the answer, while the successor campaigns. It cannot win if one is committed.</summary>
         public List<Request> LateWrites { get; } = [];
 
-        /// <summary>Whether the successor was the first in a later term. Sound voters may still refuse it, as after their start.</summary>
+        /// <summary>
+        /// Whether the successor was the first in a later term. Correct voters may still refuse it, as after their start.
+        /// </summary>
         public bool HasCampaigned { get; set; }
 
         public string Outcome { get; init; } = $"{Successor} did not become the leader";

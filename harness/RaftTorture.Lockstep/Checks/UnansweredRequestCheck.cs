@@ -6,10 +6,11 @@ namespace RaftTorture.Lockstep;
 /// </remarks>
 internal sealed class UnansweredRequestCheck(Conductor c) : IClusterCheck
 {
-    public static readonly CheckDefinition Definition = new("unanswered-request", "whether every request gets an answer")
+    public static readonly CheckDefinition Definition = new(
+        "unanswered-request", "whether every request gets an answer",
+        stallTitle: "A node never answered a request, although it had caught up")
     {
         Create = c => new UnansweredRequestCheck(c),
-        Title = "A node never answered a request, although it had caught up.",
         IsWarning = true,
     };
 

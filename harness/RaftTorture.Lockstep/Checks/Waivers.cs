@@ -86,7 +86,7 @@ internal static class Waivers
         DigestsDiffer = Add(new("digests-differ", DigestCheck.Definition, DigestCheck.DiffersWithoutFault)
         {
             Applies = c => c.Profile.DigestProblem is DigestCheck.DiffersWithoutFault,
-            Abandons = true,
+            IsPermanent = true,
         }),
         WitnessDigest = Add(new("witness-digest", DigestCheck.Definition, "it never leads and its digest never changes")
         {
@@ -101,7 +101,7 @@ internal static class Waivers
         MemberListsDiffer = Add(new("member-lists-differ", MemberListCheck.Definition, "the lists differ without any fault")
         {
             Applies = c => c.Profile.DoMembersDiffer,
-            Abandons = true,
+            IsPermanent = true,
         }),
         ChangeMayBeUndone = Add(new("change-may-be-undone", MemberListCheck.Definition, "a correct system may have undone it")
         {
@@ -117,9 +117,9 @@ internal static class Waivers
         CommandUnreliable = Add(new("command-unreliable", CommandCheck.Definition, "it was not seen to work repeatedly without faults")),
         CommandBlocked = Add(new("command-blocked", CommandCheck.Definition, "the cluster had lost a member") { Abandons = true }),
 
-        ExitAfterDiskFault = Add(new("exit-after-disk-fault", Exits, "its disk had failed or was stalled")),
-        ExitAfterRemoval = Add(new("exit-after-removal", Exits, "it was being removed from the cluster")),
-        ClockDrift = Add(new("clock-drift", Exits, "the drift of the wall clocks may explain it") { Abandons = true }),
+        ExitAfterDiskFault = Add(new("exit-after-disk-fault", ExitCheck.Definition, "its disk had failed or was stalled")),
+        ExitAfterRemoval = Add(new("exit-after-removal", ExitCheck.Definition, "it was being removed from the cluster")),
+        ClockDrift = Add(new("clock-drift", ExitCheck.Definition, "the drift of the wall clocks may explain it") { IsPermanent = true }),
 
         IoUring = Add(new("io-uring", DiskFaults, "the nodes use it, and the tracer cannot see into it")
         {
@@ -129,9 +129,6 @@ internal static class Waivers
         DiskFaultMissed = Add(new("disk-fault-missed", DiskFaults, "it could not be set up"));
 
     public static ImmutableArray<Waiver> All { get; } = [.. Table];
-
-    /// <summary>The runner of a test reports crashes, so this check has no observer.</summary>
-    public static CheckDefinition Exits => new("exits", "why a node exited");
 
     /// <summary>Disk faults are checked through the history. Their waivers say what could not be injected.</summary>
     private static CheckDefinition DiskFaults => new("disk-faults", "whether a node survives a disk fault");
@@ -151,7 +148,10 @@ internal sealed record Waiver(string Id, CheckDefinition Check, string Reason)
     public Func<Conductor, bool>? Applies { get; init; }
 
     /// <summary>Whether the check is applicable and was given up. Otherwise it does not apply to this system or to this test.</summary>
-    public bool Abandons { get; init; }
+    public bool Abandons { get => field || IsPermanent; init; }
+
+    /// <summary>Whether the check stays abandoned even if another cluster completes it, because this may be an intermittent bug.</summary>
+    public bool IsPermanent { get; init; }
 
     /// <summary>The part of the check that is left out; null for all of it.</summary>
     public string? Question { get; init; }

@@ -1,15 +1,14 @@
 using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.Member;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The moves in which time passes for several nodes and all their traffic is delivered. They must serve then.</summary>
+/// <summary>The actions in which time passes for several nodes and all their traffic is delivered. They must accept writes then.</summary>
 internal static class ClusterActions
 {
     /// <summary>The node that leads the latest term of those that are present; null if there is none.</summary>
-    /// <remarks>A removed node may campaign in later terms for ever, while the members ignore it (thesis, section 4.2.3).</remarks>
+    /// <remarks>A removed node may campaign in later terms forever, while the members ignore it (thesis, section 4.2.3).</remarks>
     public static Member? LeaderAmong(Member[] nodes) => nodes.FirstOrDefault(node => node.IsPresent && node.Leads
         && nodes.All(other => !other.IsPresent || other.Term <= node.Term
             || other is { IsLeaving: true, Leads: false } or { Membership: Membership.Removed, Leads: false }));
@@ -36,77 +35,6 @@ internal static class ClusterActions
         }
 
         return c.Deliver(nodes, until);
-    }
-
-    /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
-    /// <returns>The node that acknowledged it.</returns>
-    /// <exception cref="FindingException">None does.</exception>
-    /// <exception cref="SetupFailedException">They are no majority of the voters that the system lists.</exception>
-    public static Member AwaitWrite(this Conductor c, params Member[] majority) => c.TryAwaitWrite(majority)
-        ?? throw new SetupFailedException($"{Names(majority)} are not a majority, because the system has made one of them a non-voter")
-        {
-            IsWaived = true,
-        };
-
-    /// <summary>Like <see cref="AwaitWrite"/>, but null if they are no majority of the voters that the system lists.</summary>
-    /// <param name="voters">Those of which they are taken to be a majority, for the finding; null for all nodes.</param>
-    /// <param name="change">Null unless other voters may be on their way.</param>
-    /// <param name="isRepeat">Whether they have stalled on their clocks, and no change of voters has explained that.</param>
-    public static Member? TryAwaitWrite(
-        this Conductor c, Member[] majority, Member[]? voters = null, OpenChange? change = null, bool isRepeat = false)
-    {
-        c.Awaited = $"{Names(majority)} to accept requests";
-
-        // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
-        var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Profile.DropsVoters && MayHideChange()));
-        var deadline = new Deadline(c) { WaitsInRealTime = !expectsExcuse };
-        var write = new ProbeWrite(c, deadline);
-        var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
-        try
-        {
-            while (!write.IsOkAt(majority))
-            {
-                if (change?.IsListed() is true || (deadline.HasPassedElection && HasLostMajority()))
-                    return GiveUp();
-                deadline.Tick(majority, () => $"no write succeeded at {Names(majority)}, which are a majority{ofVoters}");
-            }
-
-            if (c is { IsCalibrated: true, QuorumProblem: null })
-                c.Checks.Complete(AvailabilityCheck.Definition);
-            return write.Node;
-        }
-        catch (FindingException stall) when (stall.Symptom is Symptoms.NoService or Symptoms.NoLeader)
-        {
-            // A change counts once it is in a node's log, and may be listed only when it is committed.
-            var wasLinkHeld = c.Links.AreKept;
-            c.Links.AreKept = false;
-            c.Links.Heal();
-            if (change?.Completes() is true)
-                return GiveUp();
-            if (wasLinkHeld ? c.Elapse(c.All, 4 * LongestTimeout, () => Voters.Among(c, c.All).Length < c.All.Length)
-                : MayHideChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
-            {
-                c.Profiler.NoteDropsVoters();
-                return GiveUp();
-            }
-
-            if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom))
-                throw;
-            var leader = c.TryAwaitWrite(majority, voters, change, isRepeat: true);
-            c.WhyInconclusive ??= leader is null ? null : $"{stall.Message}; they accepted writes once all nodes were reconnected";
-            return leader;
-        }
-
-        Member? GiveUp()
-        {
-            c.Checks.Waive(Waivers.VotersChanging);
-            return null;
-        }
-
-        bool HasLostMajority() => Voters.HasLostMajority(c, majority, voters ?? c.All);
-
-        bool MayHideChange() => majority.Any(node => node.MayBeDropped) && c.Others().Except(majority).Any()
-            && majority.Any(node => c.Cluster.AskMembers(node.Name) is not null);
     }
 
     /// <summary>Everything is delivered and time passes for all, until a write has succeeded and the followers have heard of it.</summary>
@@ -154,7 +82,7 @@ internal static class ClusterActions
     /// <exception cref="FindingException">That limit is reached.</exception>
     public static bool AwaitApplied(this Conductor c, long? index, double? elections = null)
     {
-        var deadline = new Deadline(c) { Symptom = Symptoms.Behind };
+        var deadline = new Deadline(c) { Symptom = CatchUpCheck.StuckFollower };
         for (var tick = 1; Listed(c).FirstOrDefault(node => node.Applied < index) is { } behind; tick++)
         {
             if (tick > elections * c.Profile.Ticks(1))
@@ -216,8 +144,3 @@ internal static class ClusterActions
         return c.All.MaxBy(node => counts[node])!;
     }
 }
-
-/// <summary>A change of voters that was asked for, and may take effect at any time.</summary>
-/// <param name="IsListed">Whether the nodes show it.</param>
-/// <param name="Completes">Lets all members serve, and says whether they show it then.</param>
-internal sealed record OpenChange(Func<bool> IsListed, Func<bool> Completes);

@@ -52,7 +52,7 @@ internal sealed class Conductor
     /// <summary>Whether the terms that nodes report now are current.</summary>
     public bool HasTerms => Profile.HasTerms || (StatusLag.IsAwaited && Profile.StatusLagNs > 0);
 
-    /// <summary>Whether the next sentence of the story tells the fault, or the test of the rule.</summary>
+    /// <summary>Whether the next sentence of the timeline tells the fault, or the test of the rule.</summary>
     public bool IsAtDecisiveStep { get; set; }
 
     /// <summary>Null unless the steps of an activity are counted.</summary>
@@ -65,12 +65,12 @@ internal sealed class Conductor
     public int EarlierWrites { get; private set; }
 
     /// <summary>
-    /// Whether it runs episodes. They leave things unfinished, so a long wait for service ends with <see cref="HealAll"/>. And they are many,
-    /// so bursts that nobody watches are delivered together.
+    /// Whether it runs episodes. They leave things unfinished, so a long wait for service ends with <see cref="HealAll"/>. And they are
+    /// many, so bursts that nobody watches are delivered together.
     /// </summary>
     public bool RunsEpisodes { get; set; }
 
-    /// <summary>Whether an unresolved episode will be run again by itself, so that this trial can leave a doubt to that one.</summary>
+    /// <summary>Whether an inconclusive episode will be run again by itself, so that this trial can leave a doubt to that one.</summary>
     public bool IsSearching { get; set; }
 
     public bool IsCalibrated => Profiler.IsCalibrated;
@@ -78,7 +78,7 @@ internal sealed class Conductor
     /// <summary>Null if this cluster was seen to need exactly a majority for a write.</summary>
     public QuorumProblem? QuorumProblem { get; set; }
 
-    /// <summary>Whether an accident has happened to this cluster.</summary>
+    /// <summary>Whether a fault has happened to this cluster.</summary>
     public bool WasDisturbed { get; set; }
 
     /// <summary>Whether the cluster is still being set up, so that nobody may ask its nodes anything.</summary>
@@ -108,11 +108,18 @@ internal sealed class Conductor
 
     public Member Named(string name) => All.First(node => node.Name == name);
 
-    /// <summary>Adds a sentence about the moves since the last one to the story.</summary>
+    /// <summary>Adds a sentence about the actions since the last one to the timeline.</summary>
     public void AddToTimeline(string sentence)
     {
-        Cluster.Record(new LockstepMove(MoveKind.Sentence) { Text = sentence, IsDecisive = IsAtDecisiveStep });
+        Record(new(MoveKind.Sentence) { Text = sentence, IsDecisive = IsAtDecisiveStep });
         IsAtDecisiveStep = false;
+    }
+
+    /// <summary>Records an action that is about to be taken, unless a check has already failed.</summary>
+    public void Record(LockstepMove action)
+    {
+        Checks.ThrowDeferredFinding();
+        Cluster.Record(action);
     }
 
     /// <summary>Marks the start of a scenario. The nodes' clocks count from here.</summary>
@@ -125,7 +132,7 @@ internal sealed class Conductor
         Checks.Publish(new ClusterEvent.ScenarioStarted());
         foreach (var burst in Network.Held)
             burst.SentAtNs = 0;
-        Cluster.Record(new LockstepMove(MoveKind.Scenario));
+        Record(new(MoveKind.Scenario));
     }
 
     /// <param name="ns">Null for one tick.</param>
@@ -172,6 +179,7 @@ internal sealed class Conductor
     /// <returns>The new bursts.</returns>
     public Burst[] Step(Action step)
     {
+        Checks.ThrowDeferredFinding();
         step();
         Supervisor.NoteExits();
         Watcher?.AfterStep();
@@ -184,7 +192,7 @@ internal sealed class Conductor
     /// <summary>Accounts for time that is about to pass for a node. The caller then advances its clock.</summary>
     public void PassTime(Member node, long ns, MoveKind kind)
     {
-        Cluster.Record(new LockstepMove(kind, node.Name) { Amount = ns });
+        Record(new(kind, node.Name) { Amount = ns });
         node.TickedNs += ns;
         node.CausalNs += ns;
         node.ClockNs += ns;
@@ -192,7 +200,7 @@ internal sealed class Conductor
         Checks.Publish(new ClusterEvent.TimePassed(node));
     }
 
-    /// <summary>A peer is silent if the moves have kept it from being heard, and time has passed for the node since then.</summary>
+    /// <summary>A peer is silent if the actions have kept it from being heard, and time has passed for the node since then.</summary>
     private void NoteSilence(Member node, long ns)
     {
         foreach (var burst in Network.Held.Where(burst => burst.From == node.Name || burst.To == node.Name))
@@ -210,7 +218,7 @@ internal sealed class Conductor
     }
 }
 
-/// <summary>Sees the single steps within the larger moves of a <see cref="Conductor"/>, and may make moves between them.</summary>
+/// <summary>Sees the single steps within the larger actions of a <see cref="Conductor"/>, and may make moves between them.</summary>
 internal interface IStepWatcher
 {
     /// <summary>The burst is not delivered if it is lost or parked afterwards.</summary>

@@ -1,6 +1,4 @@
-using RaftTorture.Scenarios.Workloads;
 using static RaftTorture.Lockstep.Clients;
-using static RaftTorture.Lockstep.Member;
 using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
@@ -8,17 +6,10 @@ namespace RaftTorture.Lockstep;
 /// <summary>Ends a wait for service. Real time counts too, because a timer that the harness does not own may be needed.</summary>
 internal sealed class Deadline(Conductor c)
 {
-    /// <summary>Between two ticks while only real time is missing, so that other trials get the processor.</summary>
-    private const long SleepNs = 100 * MsNs;
-
-    /// <summary>After so many election times, what an episode has left unfinished may be the reason.</summary>
+    /// <summary>After this many election timeouts, what an episode has left unfinished may be the reason.</summary>
     private const double HealAfterElections = 2 * LongestTimeout;
 
-    private readonly long _startNs = c.Cluster.ElapsedNs;
-
-    /// <summary>Those before the wait. A leader that refuses at once gets one with each tick, which must not put off the limit.</summary>
-    private readonly int _writes = c.Clients.Writes - c.EarlierWrites;
-
+    private readonly StallCheck _stall = new(c);
     private long _healedAtNs, _askedAllNs;
 
     /// <summary>The last writes that were sent to every node.</summary>
@@ -26,11 +17,11 @@ internal sealed class Deadline(Conductor c)
 
     public long TickedNs { get; private set; }
 
-    /// <summary>Whether the last tick has completed another election time. A question that is dear is asked only then.</summary>
+    /// <summary>Whether the last tick has completed another election timeout. A question that is dear is asked only then.</summary>
     public bool HasPassedElection { get; private set; }
 
     /// <summary>The symptom if the cluster serves, and something else is awaited; otherwise null.</summary>
-    public string? Symptom { get; init; }
+    public Symptom? Symptom { get; init; }
 
     /// <summary>False if the stall is not about to be reported.</summary>
     public bool WaitsInRealTime { get; init; } = true;
@@ -43,36 +34,19 @@ internal sealed class Deadline(Conductor c)
     /// <exception cref="FindingException">The limit is reached.</exception>
     public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)
     {
-        var profile = c.Profile;
-
-        // A leader may go back in a follower's log by one entry a heartbeat.
-        var repairNs = _writes * profile.HeartbeatNs;
-        var limitNs = Math.Max(Math.Max(c.StallLimitNs, MinLimitNs), profile.IsMeasured ? 0 : 200 * profile.ElectionNs)
-            + repairNs + (3 * profile.CatchUpNs) + _healedAtNs;
-        if (c.RunsEpisodes && TickedNs - _healedAtNs > HealAfterElections * profile.ElectionNs && HealAll(nodes))
+        var (profile, sinceHealNs) = (c.Profile, TickedNs - _healedAtNs);
+        if (c.RunsEpisodes && sinceHealNs > HealAfterElections * profile.ElectionNs && HealAll(nodes))
             _healedAtNs = TickedNs;
         if (HasPassedElection)
             Voters.Refresh(c);
         if (TickedNs - _askedAllNs > HealAfterElections * profile.ElectionNs && Symptom is null)
             WriteToAll(nodes);
-        if (TickedNs > limitNs)
-        {
-            var symptom = Symptom ?? (nodes.Any(node => node.Leads) ? Symptoms.NoService : Symptoms.NoLeader);
-            if (!WaitsInRealTime || c.Cluster.ElapsedNs - _startNs > c.LivenessNs || c.KnownStalls.Contains(symptom))
-            {
-                var but = c.Links.HasAny ? $" except between {Names(c.Links.Ends)}" : "";
-                var traffic = nodes.Length > 1 && c.Others(nodes).Length > 0 ? $"all traffic between {Names(nodes)}" : "all traffic";
-                var message = $"{whatFailed()}, even after {TickedNs / 1e9:0} s on the nodes' clocks, with {traffic} delivered{but}";
-                throw new FindingException(LivenessVerdict.Name, message) { Symptom = symptom };
-            }
-
-            c.Cluster.Sleep(SleepNs);
-        }
+        _stall.Check(this, sinceHealNs, nodes, whatFailed);
 
         // A system may have a timer that is shorter than a tick, such as a candidate's retry. Before it is blamed, it gets small
         // ticks for a while. A leader may refuse a command for that long by design.
         var isCareful = profile.IsMeasured && TickedNs / profile.ElectionNs is >= 4 and < 8
-            && !(Symptom == Symptoms.StuckCommand && nodes.Any(node => node.LastStatus.Leads));
+            && !(Symptom == CommandCheck.StuckCommand && nodes.Any(node => node.LastStatus.Leads));
         var ns = isCareful ? profile.TickNs / 5 : profile.TickAfter(TickedNs);
         HasPassedElection = (TickedNs + ns) / profile.ElectionNs > TickedNs / profile.ElectionNs;
         TickedNs += ns;
@@ -135,6 +109,7 @@ internal sealed class ProbeWrite(Conductor c, Deadline deadline)
         c.Deliver(nodes);
         if (_write is not { IsOk: true } && Target(nodes) is { } target && !IsWaitingAt(target))
         {
+            c.Checks.ThrowDeferredFinding();
             if (_write is not null)
                 c.Clients.Abandon(LastFailed = _write);
             (_write, _sentAtNs) = (c.Clients.Write(target, UnreadKey), target.TickedNs);

@@ -35,7 +35,7 @@ public enum DiskCallKind
     /// <summary>A write with O_DSYNC, O_SYNC, RWF_DSYNC or RWF_SYNC.</summary>
     SyncWrite,
 
-    /// <summary>An io_submit of such a write, or of a flush.</summary>
+    /// <summary>An io_submit of such a write, or of an fsync.</summary>
     AsyncFlush,
 
     /// <summary>Any other write to the node's data.</summary>
@@ -53,7 +53,7 @@ public enum DiskHold
     /// <summary>Those that return when data are durable: flushes and synchronous writes.</summary>
     Flushes,
 
-    /// <summary>Also renames, unlinks, and the calls that only begin a flush.</summary>
+    /// <summary>Also renames, unlinks, and the calls that only begin an fsync.</summary>
     AllCalls,
 
     /// <summary>Only those that wait already.</summary>
@@ -68,7 +68,9 @@ public enum DiskFault
 {
     None,
 
-    /// <summary>The call that waits fails with EIO. If it is a flush, no later one stores its data unless they are written again.</summary>
+    /// <summary>
+    /// The call that waits fails with EIO. If it is an fsync, no later one stores its data unless they are written again.
+    /// </summary>
     IoError,
 
     /// <summary>Writes and allocations fail with ENOSPC. The first write may store some of its pages.</summary>

@@ -24,7 +24,7 @@ internal sealed class LinkFaults(Conductor c)
     /// <summary>The nodes at the ends of the links that are held or silent.</summary>
     public Member[] Ends => [.. c.All.Where(node => _held.Concat(_silent.Keys).Any(link => IsAt(link, node)))];
 
-    /// <summary>Whether <see cref="Heal"/> does nothing, because the cluster must serve with these faults.</summary>
+    /// <summary>Whether <see cref="Heal"/> does nothing, because the cluster must accept writes with these faults.</summary>
     public bool AreKept { get; set; }
 
     /// <summary>How many bytes a connection takes before its sender must wait; null for megabytes.</summary>
@@ -34,11 +34,11 @@ internal sealed class LinkFaults(Conductor c)
 
     /// <summary>Holds all that one node sends to another, also on new connections. It arrives when the link heals.</summary>
     /// <returns>Says whether any bytes were held.</returns>
-    public Func<bool> Hold(Member sender, Member receiver) => Begin(sender, receiver, link => _held.Add(link));
+    public FaultConfirmation Hold(Member sender, Member receiver) => Begin(sender, receiver, link => _held.Add(link));
 
-    /// <summary>The connections that are open deliver nothing more in this direction. New ones work, also if the link was held.</summary>
+    /// <summary>The connections that are open deliver nothing more in this direction. New ones work, even if the link was held.</summary>
     /// <inheritdoc cref="Hold"/>
-    public Func<bool> Silence(Member sender, Member receiver) => Begin(sender, receiver, link =>
+    public FaultConfirmation Silence(Member sender, Member receiver) => Begin(sender, receiver, link =>
     {
         _held.Remove(link);
         _silent[link] = _newestConnection;
@@ -102,7 +102,7 @@ internal sealed class LinkFaults(Conductor c)
 
     private bool IsSilent(Burst burst) => burst.Connection <= _silent.GetValueOrDefault((burst.From, burst.To), -1);
 
-    private Func<bool> Begin(Member sender, Member receiver, Action<(string From, string To)> add)
+    private FaultConfirmation Begin(Member sender, Member receiver, Action<(string From, string To)> add)
     {
         var link = (sender.Name, receiver.Name);
         var (waiting, before) = (c.Network.Waiting([sender], [receiver]), _blockedBytes.GetValueOrDefault(link));
@@ -112,3 +112,6 @@ internal sealed class LinkFaults(Conductor c)
         return () => _blockedBytes.GetValueOrDefault(link) > before;
     }
 }
+
+/// <summary>Returns whether a fault took effect. It is called after the final checks, because some effects show only then.</summary>
+internal delegate bool FaultConfirmation();

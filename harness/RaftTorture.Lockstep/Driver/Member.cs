@@ -13,7 +13,7 @@ internal sealed class Member(string name, Action<Member> askRole)
 
     public bool Leads => Status.Leads && !IsClaimDoubtful;
 
-    /// <summary>Whether its status says that it leads, also if that is doubtful.</summary>
+    /// <summary>Whether its status says that it leads, even if that is doubtful.</summary>
     public bool ClaimsToLead => Status.Leads;
 
     public long Term => Status.Term;
@@ -39,13 +39,13 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>How far its clock has moved since the scenario began.</summary>
     public long TickedNs { get; set; }
 
-    /// <summary>How far its clock has moved since the cluster was founded.</summary>
+    /// <summary>How far its clock has moved since the cluster was bootstrapped.</summary>
     public long ClockNs { get; set; }
 
     /// <summary>The longest chain of ticks, of any nodes, that has led to its state: so much real time must have passed.</summary>
     public long CausalNs { get; set; }
 
-    /// <summary>Whether it stays cut off, whatever the moves are: its traffic is held, and it gets no time.</summary>
+    /// <summary>Whether it stays cut off, whatever the actions are: its traffic is held, and it gets no time.</summary>
     public bool IsIsolated { get; set; }
 
     /// <summary>Whether it was removed and is down. If the operator removed it, its disk is empty.</summary>
@@ -77,13 +77,15 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether the leader has listed all nodes as voters at the start. Otherwise its absence from a list means nothing.</summary>
     public bool BeganAsVoter { get; set; }
 
-    /// <summary>Whether a node has missed it for half an election time, since it was last seen to be a voter that has caught up.</summary>
+    /// <summary>
+    /// Whether a node has missed it for half an election timeout, since it was last seen to be a voter that has caught up.
+    /// </summary>
     public bool WasUnreachable { get; set; }
 
     /// <summary>The <see cref="Commands"/> about it that have had no clear answer. They may take effect at any time.</summary>
     public HashSet<string> UnansweredCommands { get; } = [];
 
-    /// <summary>Whether a sound system may take its vote, or remove it, although the operator does not ask for that now.</summary>
+    /// <summary>Whether a correct system may take its vote, or remove it, although the operator does not ask for that now.</summary>
     public bool MayBeDropped => BeganAsVoter && !IsBeingReplaced && (WasUnreachable || UnansweredCommands.Contains(Commands.Remove));
 
     /// <summary>As of the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.</summary>
@@ -92,7 +94,7 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether it has been the leader of a cluster that accepted a write.</summary>
     public bool HasLed { get; set; }
 
-    /// <summary>How often a hold of its flushes has ended with a call that waited.</summary>
+    /// <summary>How often a hold of its fsyncs has ended with a call that waited.</summary>
     public int StalledCalls { get; set; }
 
     public int ReconnectTicks { get; set; }
@@ -141,7 +143,7 @@ internal sealed class Member(string name, Action<Member> askRole)
             RegainContact(sender);
     }
 
-    /// <summary>Notes that a move keeps it from hearing a peer.</summary>
+    /// <summary>Notes that an action keeps it from hearing a peer.</summary>
     public void LoseContact(string peer) => _withoutContactNs.TryAdd(peer, 0);
 
     public void RegainContact(string peer) => _withoutContactNs.Remove(peer);

@@ -13,7 +13,7 @@ internal sealed class NodeDisks(Conductor c)
     public void StallFsyncs(Member node, DiskHold hold = DiskHold.Flushes)
     {
         SetupFailedException.RequirePrerequisite(c.Abilities.OwnsClocks, "a stalled fsync, but c machine cannot trace the nodes");
-        c.Cluster.Record(new LockstepMove(MoveKind.HoldFlushes, node.Name));
+        c.Record(new(MoveKind.HoldFlushes, node.Name));
         _stalled.Add(node);
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, hold));
     }
@@ -27,7 +27,7 @@ internal sealed class NodeDisks(Conductor c)
         while (_stalled is [var node, ..])
         {
             EndStall(node);
-            c.Cluster.Record(new LockstepMove(MoveKind.AllowFlushes, node.Name));
+            c.Record(new(MoveKind.AllowFlushes, node.Name));
             c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.None));
             node.IsStatusStale = true;
         }
@@ -55,12 +55,12 @@ internal sealed class NodeDisks(Conductor c)
             DiskFault.Full => "disk full",
             _ => "short writes",
         };
-        c.Cluster.Record(new LockstepMove(MoveKind.DiskCall, node.Name) { Text = text });
+        c.Record(new(MoveKind.DiskCall, node.Name) { Text = text });
         c.Cluster.Nodes.FailDisk(node.Name, fault);
     }
 
-    /// <summary>Makes moves while each flush of new data fails. A flush that is only repeated succeeds, as it does on Linux.</summary>
-    /// <param name="spared">So many flushes succeed first.</param>
+    /// <summary>Makes moves while each flush of new data fails. An fsync that is only repeated succeeds, as it does on Linux.</summary>
+    /// <param name="spared">This many flushes succeed first.</param>
     /// <returns>The first that has failed; null if none has.</returns>
     public DiskCall? WhileFsyncsFail(Member node, int spared, Action moves)
     {
@@ -95,7 +95,7 @@ internal sealed class NodeDisks(Conductor c)
 
     private sealed class FailingFsyncs(Conductor c, Member node, int spared) : IStepWatcher
     {
-        /// <summary>A sound node may write and flush again and again, until that works.</summary>
+        /// <summary>A correct node may write and flush again and again, until that works.</summary>
         private const int MaxCalls = 16;
 
         private int _calls, _dataFsyncs;

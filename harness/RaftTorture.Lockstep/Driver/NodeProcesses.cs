@@ -53,7 +53,7 @@ internal sealed class NodeProcesses(Conductor c)
     /// <summary>Ends a node that was removed from the cluster, and empties its disk. All its traffic is lost.</summary>
     public void Wipe(Member node)
     {
-        c.Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "loses its disk" });
+        c.Record(new(MoveKind.Restart, node.Name) { Text = "loses its disk" });
         c.Cluster.Wipe(node.Name);
         c.Links.Forget(node);
         (node.LastStatus, node.IsClaimDoubtful) = (new RoleReport(Leads: false, Term: 0, Applied: 0), false);
@@ -70,7 +70,7 @@ internal sealed class NodeProcesses(Conductor c)
     public string? Join(Member node)
     {
         c.Awaited = $"{node} to start as a new member";
-        c.Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = "starts empty" });
+        c.Record(new(MoveKind.Restart, node.Name) { Text = "starts empty" });
         if (c.Cluster.Join(node.Name, () => TickWhileStarting(node, c.All)) is { } failure)
             return $"{node} did not start as a new member: {failure}";
         (node.IsWiped, node.IsLeaving, node.HasJoined) = (false, false, true);
@@ -88,7 +88,7 @@ internal sealed class NodeProcesses(Conductor c)
         tail = WorstCrash < CrashLimit.Any && tail != PowerTail.Metadata ? PowerTail.Lost : tail;
         var how = _wasLastStopPowerCut ? "loses power" : c.Cluster.Nodes.HasEnded(node.Name) ? "is down" : "is killed";
         c.Awaited = $"{node} to restart";
-        c.Cluster.Record(new LockstepMove(MoveKind.Restart, node.Name) { Text = how });
+        c.Record(new(MoveKind.Restart, node.Name) { Text = how });
         (node.LastStatus, node.HasDiskFailed) = (node.LastStatus with { Leads = false }, false);
         c.Disks.EndStall(node);
         foreach (var leader in c.All.Where(each => each.LastStatus.Leads))

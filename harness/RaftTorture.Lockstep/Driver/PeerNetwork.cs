@@ -44,7 +44,7 @@ internal sealed class PeerNetwork(Conductor c)
         var receivers = new List<string>();
         foreach (var burst in bursts)
         {
-            if (until?.Invoke() is true)
+            if (IsMet())
                 return true;
             if (c.Watcher is not null && IsFree(burst))
                 c.Watcher.BeforeDelivery(burst);
@@ -57,12 +57,19 @@ internal sealed class PeerNetwork(Conductor c)
 
         foreach (var receiver in receivers.Distinct())
         {
-            if (until?.Invoke() is true)
+            if (IsMet())
                 return true;
             c.Tick(c.Named(receiver), c.Profile.ReactionNs);
         }
 
-        return until?.Invoke() is true;
+        return IsMet();
+
+        bool IsMet()
+        {
+            var isMet = until?.Invoke() is true;
+            c.Checks.ThrowDeferredFinding();
+            return isMet;
+        }
     }
 
     /// <summary>Releases the first bytes of a burst, unless it has been lost meanwhile.</summary>
@@ -185,7 +192,7 @@ internal sealed class PeerNetwork(Conductor c)
         return sent;
     }
 
-    public void Record(MoveKind kind, Burst burst, int bytes) => c.Cluster.Record(
+    public void Record(MoveKind kind, Burst burst, int bytes) => c.Record(
         new LockstepMove(kind, burst.From) { To = burst.To, Connection = burst.Connection, Offset = burst.Offset, Amount = bytes });
 
     /// <summary>

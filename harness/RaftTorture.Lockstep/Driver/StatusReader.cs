@@ -31,6 +31,6 @@ internal sealed class StatusReader(Conductor c)
         node.LastStatus = report;
         node.HasSentSnapshot |= report.SendsSnapshot;
         var isNewLeader = report.Leads && !node.IsClaimDoubtful && c.HasTerms && _leaders.TryAdd(report.Term, node);
-        c.Checks.Publish(new ClusterEvent.StatusRead(node, report, isNewLeader));
+        c.Checks.PublishDeferred(new ClusterEvent.StatusRead(node, report, isNewLeader));
     }
 }

@@ -54,7 +54,7 @@ internal static class Voters
             && group.Count(each => listed.Contains(each.Name)) <= listed.Count / 2);
     }
 
-    /// <summary>Gives a cluster that serves the time to make all nodes voters again. If it does, their silence is forgotten.</summary>
+    /// <summary>Gives a healthy cluster the time to make all nodes voters again. If it does, their silence is forgotten.</summary>
     /// <returns>Whether time has passed.</returns>
     public static bool AwaitReturn(Conductor c)
     {

@@ -15,20 +15,8 @@ internal static class EpisodeTriggers
     public static TriggerClass Of(IEnumerable<Episode> episodes) =>
         episodes.Aggregate(None, (all, each) => all | Of(each)).WithoutImplied();
 
-    /// <summary>Requests of clients have no class, because every test has them. A leader that is cut off is replaced.</summary>
-    public static TriggerClass Of(FaultAt fault) => fault.Kind.Name switch
-    {
-        "peer-cut-off" or "new-leader" => LeaderChange,
-        "cut-off" or "isolate" when fault.Role == "leader" => LeaderChange,
-        "writes" or "requests" or "read" or "steady-writes" or "heal" => None,
-        "torn-head" or "torn-rest" or "torn-gap" => TornWrite,
-        "disk-error" or "disk-full" or "short-write" => DiskError,
-        "slow-disk" or "hang" or "peer-hang" => StalledFsync,
-        "compaction" or "left-behind" or "bystander-left-behind" => SnapshotInstall,
-        _ when fault.Kind is { Restarts: true } or { Command: not null } =>
-            (fault.Kind.Restarts ? PowerCut : None) | OfCommand(fault.Kind.Command),
-        _ => NetworkFault,
-    };
+    public static TriggerClass Of(FaultAt fault) =>
+        fault is { Kind.IsolatesNode: true, Role: "leader" } ? LeaderChange : fault.Kind.Trigger;
 
     /// <summary>The same episodes with one class weakened by one step, or removed if it has no weaker form.</summary>
     /// <returns>Null if they cannot be written without it.</returns>
@@ -92,17 +80,7 @@ internal static class EpisodeTriggers
         "values" or "buffer" => LargeWrites,
         "lag" or "tail" => int.Parse(value, System.Globalization.CultureInfo.InvariantCulture) > FewEntries ? LargeWrites : None,
         "terms" or "ahead" => LeaderChange,
-        _ => value.Split('+').Aggregate(None, (all, past) => all | OfPast(past)),
-    };
-
-    private static TriggerClass OfPast(string name) => name switch
-    {
-        "led" => LeaderChange,
-        "restart" => PowerCut,
-        "snapshot" => Snapshot,
-        "install" => SnapshotInstall,
-        "rejoin" => MembershipChange,
-        _ => None,
+        _ => EarlierEvent.All.Where(each => value.Split('+').Contains(each.Name)).Aggregate(None, (all, each) => all | each.Trigger),
     };
 
     private static TriggerClass OfCommand(string? command) => command switch

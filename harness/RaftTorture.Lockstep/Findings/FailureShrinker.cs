@@ -24,7 +24,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>A longer list takes too much time to be repeated, or to have its faults removed one by one.</summary>
     private const int FewEpisodes = 4;
 
-    /// <summary>After so many, the trigger stays untested. A failure that seldom repeats would keep a job from the search.</summary>
+    /// <summary>After this many, the trigger stays untested. A failure that seldom repeats would keep a job from the search.</summary>
     private const int MaxAttempts = 40;
 
     private readonly Dictionary<string, (int Runs, int Failures)> _attempts = [];
@@ -46,7 +46,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
 
     public string Symptom => First.Symptom;
 
-    /// <summary>A crash is identified by its error, so its trigger is no part of its id.</summary>
+    /// <summary>A crash is identified by its error, so its trigger is not part of its id.</summary>
     public bool IsCrash => First.Observed.Crash is not null;
 
     /// <summary>Whether it has failed again on a new cluster.</summary>
@@ -169,7 +169,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         return classes.Select(Without).OfType<Candidate>();
     }
 
-    /// <summary>The last episode alone, twice because nodes draw their timeouts. Then with more and more of those before it.</summary>
+    /// <summary>The last episode alone, twice because nodes have random timeouts. Then with more and more of those before it.</summary>
     private IEnumerable<Candidate> Reproductions()
     {
         var all = Failure.Episodes;

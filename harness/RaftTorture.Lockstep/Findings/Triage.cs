@@ -64,7 +64,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
         if (finding is { IsDone: true, IsReproduced: false, IsKnown: false } && NewFindingThatExplains(finding) is { } id)
             return id;
 
-        // A failure that needs all classes of a smaller trigger belongs to that, also if it was explained first.
+        // A failure that needs all classes of a smaller trigger belongs to that, even if it was explained first.
         var (own, isTested) = finding.Trigger;
         var smaller = !isTested || _knownTriggers[finding.Symptom].Contains(own) ? []
             : KnownTriggersOf(finding).Where(known => known > TriggerClass.LogCatchUp && own.HasFlag(known));

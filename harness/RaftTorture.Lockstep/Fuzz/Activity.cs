@@ -137,12 +137,12 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>Whether a node has entries that must be replaced.</summary>
     public bool HasConflict { get; private init; }
 
-    /// <summary>Whether it has moves in the place of steps and accidents.</summary>
+    /// <summary>Whether it has moves in the place of steps and faults.</summary>
     public bool IsWalk => Name == Walk.Name;
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
 
-    /// <summary>Whether a node that was left behind catches up, by the log or by a snapshot.</summary>
+    /// <summary>Whether a node that was left behind catches up, by the log or from a snapshot.</summary>
     internal bool IsCatchUp => Name is "catch-up" or "install-snapshot";
 
     /// <summary>Whether its cluster of three has only one voter for a while.</summary>
@@ -153,7 +153,7 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>Whether its steps are the disk calls of a start.</summary>
     internal bool IsRecovery => Name == "recovery";
 
-    /// <summary>Whether its script runs while the cluster is founded, so that it must be the first episode of its trial.</summary>
+    /// <summary>Whether its script runs while the cluster is bootstrapped, so that it must be the first episode of its trial.</summary>
     internal bool IsFirstStart { get; private init; }
 
     internal bool EndsWithRestart { get; private init; }
@@ -161,12 +161,10 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>Whether it may have no leader in reach until it ends.</summary>
     internal bool IsElection { get; private init; }
 
-    /// <summary>
-    /// Builds the starting state in a cluster that serves, and passes the activity to <see cref="EpisodeRun.RunActivity"/>.
-    /// </summary>
+    /// <summary>Builds the starting state in a healthy cluster, and passes the activity to <see cref="EpisodeRun.RunActivity"/>.</summary>
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
 
-    /// <summary>The command of the operator that it needs; null for none.</summary>
+    /// <summary>The operator command that it needs; null for none.</summary>
     internal string? Command { get; init; }
 
     /// <param name="names">Each is <see cref="Any"/>, a name, or a name with a starting state.</param>

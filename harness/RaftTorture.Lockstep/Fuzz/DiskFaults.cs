@@ -3,7 +3,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The accidents whose harm shows only at a later start. Each returns whether it was seen to hit.</summary>
+/// <summary>The faults whose harm shows only at a later start. Each returns whether it was seen to take effect.</summary>
 /// <remarks>They spare a node that is being removed, because that need not start again.</remarks>
 internal static class DiskFaults
 {
@@ -66,7 +66,7 @@ internal static class DiskFaults
         if (other is null && hasHit && !run.Activity.IsRecovery && !run.Members.IsOpen)
             c.Checks.Publish(new ClusterEvent.RestartingFailedNode(node, run.Reachable));
 
-        // After a failed flush the page cache has data that the disk lacks, and no program can tell. So only a power cut may follow that.
+        // After a failed fsync the page cache has data that the disk lacks, and no program can tell. So only a power cut may follow that.
         if (fault != DiskFault.IoError && other is null)
         {
             run.Restart(node, tail: null);

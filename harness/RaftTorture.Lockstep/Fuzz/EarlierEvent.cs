@@ -6,21 +6,21 @@ namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Something that a node has been through before an episode. It may have left state behind that nobody resets.</summary>
 /// <param name="Run">Takes a follower of a healthy cluster.</param>
-/// <param name="Command">The command of the operator that it needs; null for none.</param>
-internal sealed record EarlierEvent(string Name, Action<EpisodeRun, Member> Run, string? Command = null)
+/// <param name="Command">The operator command that it needs; null for none.</param>
+internal sealed record EarlierEvent(string Name, TriggerClass Trigger, Action<EpisodeRun, Member> Run, string? Command = null)
 {
     public static ImmutableArray<EarlierEvent> All { get; } =
     [
-        new("led", (run, node) => MakeLeader(run.Conductor, node)),
-        new("restart", (run, node) => run.Conductor.Processes.Restart(node, PowerTail.Metadata)) { Restarts = true },
-        new("snapshot", TakeSnapshot, Commands.Snapshot),
-        new("install", LogActivities.InstallBefore) { NeedsSnapshots = true },
-        new("rejoin", (run, node) => run.Members.Reach(run.Members.Require(node), Stage.Done), Commands.Remove) { Restarts = true },
+        new("led", TriggerClass.LeaderChange, (run, node) => MakeLeader(run.Conductor, node)),
+        new("restart", TriggerClass.PowerCut, (run, node) => run.Conductor.Processes.Restart(node, PowerTail.Metadata)),
+        new("snapshot", TriggerClass.Snapshot, TakeSnapshot, Commands.Snapshot),
+        new("install", TriggerClass.SnapshotInstall, LogActivities.InstallBefore),
+        new("rejoin", TriggerClass.MembershipChange, Rejoin, Commands.Remove),
     ];
 
-    public bool Restarts { get; private init; }
+    public bool Restarts => Trigger is TriggerClass.PowerCut or TriggerClass.MembershipChange;
 
-    public bool NeedsSnapshots { get; private init; }
+    public bool NeedsSnapshots => Trigger == TriggerClass.SnapshotInstall;
 
     /// <summary>Gives the nodes of an episode their pasts. Afterwards each has its role again.</summary>
     public static void Build(EpisodeRun run)
@@ -51,6 +51,8 @@ internal sealed record EarlierEvent(string Name, Action<EpisodeRun, Member> Run,
         Require(c.TryMakeLeader(node), $"{node} did not become the leader");
         c.AddToTimeline($"{node} is made the leader{c.ForTerm(node)}.");
     }
+
+    private static void Rejoin(EpisodeRun run, Member node) => run.Members.Reach(run.Members.Require(node), Stage.Done);
 
     private static void TakeSnapshot(EpisodeRun run, Member node) =>
         Require(LogActivities.TryCompact(run.Conductor, node, run.Conductor.Others(node)), $"{node} took no snapshot");

@@ -3,8 +3,8 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>One episode on a cluster: it counts the steps of the activity, and lets the accidents strike before theirs.</summary>
-/// <remarks>An activity is written in the larger moves of rules. Its steps are seen from within those.</remarks>
+/// <summary>One episode on a cluster: it counts the steps of the activity, and lets the faults strike before theirs.</summary>
+/// <remarks>An activity is written in the larger actions of rules. Its steps are seen from within those.</remarks>
 /// <param name="nodes">The leader first.</param>
 internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) : IStepWatcher
 {
@@ -18,7 +18,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     private readonly PendingFaults _due = new(episode);
     private readonly List<FaultAt> _injected = [];
-    private readonly List<(FaultAt Kind, Func<bool> HasHit)> _confirmations = [];
+    private readonly List<(FaultAt Fault, FaultConfirmation HasHit)> _confirmations = [];
 
     /// <summary>The bursts since the last one with entries. A repetition gets no message number, or heartbeats would shift those.</summary>
     private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
@@ -40,8 +40,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public Episode AsRun =>
         episode.HasTargets ? episode with { Faults = _injected is [] ? [episode.Faults[0]] : [.. _injected] } : episode;
 
-    /// <summary>The faults that were seen to hit. Some show that only after the final checks.</summary>
-    public IEnumerable<FaultAt> Hits => _confirmations.Where(each => each.HasHit()).Select(each => each.Kind);
+    /// <summary>The faults that were seen to take effect. Some show that only after the final checks.</summary>
+    public IEnumerable<FaultAt> Hits => _confirmations.Where(each => each.HasHit()).Select(each => each.Fault);
 
     public ClientLoad Load => field ??= new(this);
 
@@ -64,7 +64,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>The node whose messages and disk calls are the steps.</summary>
     public Member Subject { get; private set; } = nodes[1];
 
-    /// <summary>The node that an accident strikes: the <see cref="Subject"/>, or the one that a move names.</summary>
+    /// <summary>The node that a fault strikes: the <see cref="Subject"/>, or the one that an action names.</summary>
     public Member Node { get; private set; } = nodes[1];
 
     /// <summary>The one with which it has most to do.</summary>
@@ -84,13 +84,13 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public MembershipChanges Members { get; } = new(c);
 
-    /// <summary>What accidents do when the activity has ended. It is then not cut short after the last of them.</summary>
+    /// <summary>What faults do when the activity has ended. It is then not cut short after the last of them.</summary>
     public List<Action> Afterwards { get; } = [];
 
-    /// <summary>What an accident does before each further step that is a message; null for nothing.</summary>
+    /// <summary>What a fault does before each further step that is a message; null for nothing.</summary>
     public Action? BeforeEachMessage { get; set; }
 
-    /// <summary>What was about to be delivered, for an accident at a message.</summary>
+    /// <summary>What was about to be delivered, for a fault at a message.</summary>
     public Burst? Burst { get; private set; }
 
     /// <summary>Whether bursts are parked. They arrive after the activity, and are the <see cref="LateBursts"/> then.</summary>
@@ -98,7 +98,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public Burst[] LateBursts { get; private set; } = [];
 
-    /// <summary>Keys that get short values after the audit, so that later snapshots are small again.</summary>
+    /// <summary>Keys that get short values after the final checks, so that later snapshots are small again.</summary>
     public List<string> LargeKeys { get; } = [];
 
     public bool HasRestartedNode { get; private set; }
@@ -111,7 +111,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>The steps so far.</summary>
     public List<SeenStep> Steps { get; } = [];
 
-    /// <summary>Whether all accidents have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
+    /// <summary>Whether all faults have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
     private bool IsOver =>
         IsDisturbed && (_due.IsEmpty || HasStalled) && !HasDelayed && Afterwards.Count == 0 && BeforeEachMessage is null;
 
@@ -119,7 +119,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private bool HasStalled => episode.HasTargets
         && c.All.Zip(_lastFaultNs).Any(each => each.First.ClockNs - each.Second > SystemProfile.LongestTimeout * c.Profile.ElectionNs);
 
-    /// <summary>Writes wait only just before an accident that hits them. A node may write to a log whenever it is asked anything.</summary>
+    /// <summary>Writes wait only just before a fault that hits them. A node may write to a log whenever it is asked anything.</summary>
     private DiskHold Hold => _due.HitsWriteAt(NextStep(DiskStep)) ? DiskHold.CallsAndWrites : DiskHold.AllCalls;
 
     /// <summary>The conductor, and the nodes in their roles at the start.</summary>
@@ -129,8 +129,8 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>Swaps the roles of two followers. They are alike until a script has used them.</summary>
     public void MakeThird(Member follower) => (nodes[Array.IndexOf(nodes, follower)], nodes[2]) = (nodes[2], follower);
 
-    /// <summary>Makes the moves of the activity, with the accidents at their steps.</summary>
-    /// <param name="beginning">A sentence for the story, without its full stop.</param>
+    /// <summary>Makes the actions of the activity, with the faults at their steps.</summary>
+    /// <param name="beginning">A sentence for the timeline, without its full stop.</param>
     /// <param name="move">Makes moves until its argument says to stop, or for a limited time.</param>
     /// <param name="countsMessages">False if the activity needs none.</param>
     /// <exception cref="SetupFailedException">The activity was not seen to end, although nothing has disturbed it.</exception>
@@ -162,19 +162,19 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         if (HasDelayed)
             DeliverLate();
         Afterwards.ForEach(action => action());
-        if (_confirmations.Exists(each => each.Kind.Kind.Lasts))
+        if (_confirmations.Exists(each => each.Fault.Kind.Lasts))
             LastingFaults.End(this);
     }
 
     /// <summary>
-    /// Like <see cref="RunActivity"/>, for the disk calls of a node that is down: of its start, and of the moves after it.
+    /// Like <see cref="RunActivity"/>, for the disk calls of a node that is down: of its start, and of the actions after it.
     /// </summary>
     public void RunNodeStart(Member node, Member peer, string beginning, Action<Func<bool>> move)
     {
         var isDone = false;
         RunActivity(node, peer, beginning, () => isDone, until =>
         {
-            // The cluster waits for one start at a time. So an accident first ends that wait, and strikes in the next step.
+            // The cluster waits for one start at a time. So a fault first ends that wait, and strikes in the next step.
             _isStarting = true;
             c.Processes.Start(node, new StartWatch(Hold, PassDiskCalls));
             _isStarting = false;
@@ -191,14 +191,14 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public Member[] FollowersWithNode(Member leader) =>
         [.. Reachable.Except([leader]).OrderBy(each => each != Node).Take(c.Others().Length / 2)];
 
-    /// <summary>Lets a move strike.</summary>
+    /// <summary>Lets an action strike.</summary>
     public void Inject(FaultAt move, Member node, Member peer, Burst? burst)
     {
         (Node, Peer, Burst) = (node, peer, burst);
         Inject(move);
     }
 
-    /// <summary>States what shows that the activity was the intended one. After an accident nothing is expected.</summary>
+    /// <summary>States what shows that the activity was the intended one. After a fault nothing is expected.</summary>
     /// <exception cref="SetupFailedException">It was not seen.</exception>
     public void Observe(bool isSeen, string otherwise) => SetupFailedException.Require(isSeen || IsInterrupted, otherwise);
 
@@ -209,11 +209,11 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         return c.Processes.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
-    /// <summary>Null if every step came, and every accident was seen to hit. With moves or with targets, one hit is enough.</summary>
+    /// <summary>Null if every step came, and every fault was seen to take effect. With moves or with targets, one hit is enough.</summary>
     public string? WhyNotTriggered() => episode.HasTargets && Hits.Any() ? null
         : _due.First is { } due && !(episode.HasTargets && IsDisturbed) ? $"the activity had no {due.Step}"
         : episode.Faults.Any(each => each.Role is not null) ? (Hits.Any() ? null : "no action had an observed effect")
-        : _confirmations.Find(each => !each.HasHit()).Kind is { } missed ? $"{missed} had no observed effect"
+        : _confirmations.Find(each => !each.HasHit()).Fault is { } missed ? $"{missed} had no observed effect"
         : null;
 
     public void BeforeDelivery(Burst burst)
@@ -235,10 +235,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         }
     }
 
-    /// <summary>Disk calls come first, so that a node waits for its disk only during an accident.</summary>
+    /// <summary>Disk calls come first, so that a node waits for its disk only during a fault.</summary>
     public void AfterStep() => PassDiskCalls();
 
-    /// <returns>False if it has left a call of a start waiting, because an accident is due there.</returns>
+    /// <returns>False if it has left a call of a start waiting, because a fault is due there.</returns>
     private bool PassDiskCalls()
     {
         var stepped = c.Cluster.Nodes;

@@ -168,7 +168,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         foreach (var command in used.Distinct().Where(command => c.Profile.CommandNs.GetValueOrDefault(command) is null))
         {
             if (command == Commands.Remove)
-                MembershipChanges.Learn(c);
+                MembershipCalibration.Learn(c);
             else if (!c.Profile.CommandNs.ContainsKey(command))
                 CommandActions.Learn(c, command);
             c.Stabilize();
@@ -227,7 +227,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         {
             if (c.HealAll())
                 c.AddToTimeline("All traffic is delivered again.");
-            run.Members.RunChecks();
+            run.Members.Check.Run();
             run.Members.Restore();
         }
 
@@ -241,7 +241,7 @@ internal sealed class EpisodeTrial(Plan plan, ILockstepCluster cluster, SystemPr
         if (run.Members.HasAny || run.Activity.IsWalk || mayBeLast)
             AvailabilityCheck.RequireWithoutLeader(c, c.AwaitWrite(c.All), c.All);
         if (run.Members.HasAny)
-            run.Members.RequireKept();
+            run.Members.Check.RequireKept();
         foreach (var key in run.LargeKeys)
             c.Clients.Write(ClusterActions.LeaderAmong(c.All) ?? c.Stabilize(), key);
         return gap;

@@ -3,100 +3,133 @@ using RaftTorture.Scenarios.Faults;
 using static RaftTorture.Lockstep.Fuzz.StepKind;
 using static RaftTorture.Lockstep.Member;
 using static RaftTorture.Lockstep.SystemProfile;
+using static RaftTorture.Lockstep.TriggerClass;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Something that goes wrong just before a step of an activity. Every Raft must survive each of them.</summary>
 /// <param name="Steps">The kinds of steps at which it can happen.</param>
-public sealed record FuzzFault(string Name, StepKind Steps)
+/// <param name="Trigger">What it adds to the trigger of a finding. Client requests add nothing, because every test has them.</param>
+/// <param name="Class">Its coverage class, which it shares with the faults that have a similar effect.</param>
+public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger, string Class)
 {
-    internal const string CrashClass = "crash";
+    internal const string CrashClass = "crash", PartialWriteClass = "partial-write", DiskErrorClass = "disk-error", StallClass = "stall",
+        LossClass = "message-loss", LeaderClass = "leader-change", CompactionClass = "compaction", OperationClass = "concurrent-operation";
 
     /// <summary>
     /// "The node" is the one that the activity is about, and its peer is mostly the leader. The bystander is the last of four or five
-    /// nodes. A move names its node.
+    /// nodes. An action names its node.
     /// </summary>
     public static ImmutableArray<FuzzFault> All { get; } =
     [
-        new("power-cut", Disk | Message | End | Move) { Inject = run => Restart(run, run.Node), Restarts = true },
-        new("lost", Message | Move) { Inject = Lose, NeedsBurst = true },
-        new("cut-off", Message | Move) { Inject = run => CutOff(run, run.Node) },
-        new("slow-disk", Disk) { Inject = SlowDisk },
-        new("half-delivered", Message | Move) { Inject = DeliverHalf, NeedsBurst = true },
-        new("delayed", Message | Move) { Inject = Delay, NeedsBurst = true },
-        new("writes", Message | Move) { Inject = run => WriteWithout(run, run.Node, 2 * Chains.Count), NeedsLeader = true },
-        new("peer-power-cut", Message) { Inject = run => Restart(run, run.Peer), Restarts = true },
-        new("peer-cut-off", Message) { Inject = run => CutOff(run, run.Peer) },
-        new("snapshot-power-cut", Message | End) { Inject = SnapshotAndRestart, Restarts = true, Command = Commands.Snapshot },
-        new("all-power-cut", Disk | End | Move) { Inject = run => Restart(run, run.Reachable), Restarts = true, HitsAll = true },
-        new("give-up", Message) { Inject = GiveUp },
+        new("power-cut", Disk | Message | End | Move, PowerCut, CrashClass) { Inject = run => Restart(run, run.Node) },
+        new("lost", Message | Move, NetworkFault, LossClass) { Inject = Lose, NeedsBurst = true },
+        new("cut-off", Message | Move, NetworkFault, LossClass) { Inject = run => CutOff(run, run.Node), IsolatesNode = true },
+        new("slow-disk", Disk, StalledFsync, StallClass) { Inject = SlowDisk },
+        new("half-delivered", Message | Move, NetworkFault, LossClass)
+        {
+            Inject = DeliverHalf, NeedsBurst = true, BreaksLargeMessages = true,
+        },
+        new("delayed", Message | Move, NetworkFault, LossClass) { Inject = Delay, NeedsBurst = true },
+        new("writes", Message | Move, None, OperationClass)
+        {
+            Inject = run => WriteWithout(run, run.Node, 2 * Chains.Count), NeedsLeader = true,
+        },
+        new("peer-power-cut", Message, PowerCut, LeaderClass) { Inject = run => Restart(run, run.Peer) },
+        new("peer-cut-off", Message, LeaderChange, LeaderClass) { Inject = run => CutOff(run, run.Peer) },
+        new("snapshot-power-cut", Message | End, PowerCut | Snapshot, CrashClass) { Inject = SnapshotAndRestart },
+        new("all-power-cut", Disk | End | Move, PowerCut, CrashClass) { Inject = run => Restart(run, run.Reachable), HitsAll = true },
+        new("give-up", Message, NetworkFault, LossClass) { Inject = GiveUp, ComesLast = true },
 
         // Second activities, which are begun and left to themselves.
-        new("snapshot", Disk | Message | Move) { Inject = StartSnapshot, Command = Commands.Snapshot },
-        new("transfer", Disk | Message | Move) { Inject = StartTransfer, Command = Commands.Transfer, NeedsLeader = true },
-        new("compaction", Message | Move) { Inject = run => Compact(run, run.Node), NeedsLeader = true, NeedsSnapshots = true },
-        new("requests", Disk | Move) { Inject = StartWrites },
-        new("timeouts", Message | Move) { Inject = run => TimeOut(run, run.Node) },
-        new("peer-timeouts", Message) { Inject = run => TimeOut(run, run.Peer) },
-        new("remove", Message | Move) { Inject = run => StartRemoval(run, run.Node), Command = Commands.Remove, NeedsLeader = true },
-
-        new("bystander-power-cut", Message) { Inject = run => Restart(run, run.Bystander), Restarts = true, MinNodes = 4 },
-        new("bystander-left-behind", Message) { Inject = LeaveBehind, NeedsLeader = true, MinNodes = 4 },
-        new("bystander-remove", Message)
+        new("snapshot", Disk | Message | Move, Snapshot, OperationClass) { Inject = StartSnapshot },
+        new("transfer", Disk | Message | Move, LeadershipTransfer, OperationClass) { Inject = StartTransfer, NeedsLeader = true },
+        new("compaction", Message | Move, SnapshotInstall, CompactionClass)
         {
-            Inject = run => StartRemoval(run, run.Bystander), Command = Commands.Remove, NeedsLeader = true, MinNodes = 4,
+            Inject = run => Compact(run, run.Node), NeedsLeader = true, NeedsSnapshots = true,
         },
-        new("bystander-join", Message)
+        new("requests", Disk | Move, None, OperationClass) { Inject = StartWrites },
+        new("timeouts", Message | Move, NetworkFault, LossClass) { Inject = run => TimeOut(run, run.Node) },
+        new("peer-timeouts", Message, NetworkFault, LeaderClass) { Inject = run => TimeOut(run, run.Peer) },
+        new("remove", Message | Move, MembershipChange, OperationClass) { Inject = run => StartRemoval(run, run.Node), NeedsLeader = true },
+
+        new("bystander-power-cut", Message, PowerCut, OperationClass) { Inject = run => Restart(run, run.Bystander), MinNodes = 4 },
+        new("bystander-left-behind", Message, SnapshotInstall, CompactionClass)
         {
-            Prepare = TakeOutBystander, Inject = run => Seen(run.Members.TryContinue(run.Bystander)), Command = Commands.Remove,
-            NeedsLeader = true, MinNodes = 4,
+            Inject = LeaveBehind, NeedsLeader = true, MinNodes = 4, ComesLast = true,
+        },
+        new("bystander-remove", Message, MembershipChange, OperationClass)
+        {
+            Inject = run => StartRemoval(run, run.Bystander), NeedsLeader = true, MinNodes = 4,
+        },
+        new("bystander-join", Message, MembershipChange, OperationClass)
+        {
+            Prepare = TakeOutBystander, Inject = run => Seen(run.Members.TryContinue(run.Bystander)), NeedsLeader = true, MinNodes = 4,
         },
 
         // At a step, these would be the same as one of the above.
-        new("isolate", Move) { Inject = LastingFaults.Isolate, Lasts = true },
-        new("heal", Move) { Inject = LastingFaults.Heal },
-        new("read", Move) { Inject = StartRead },
-        new("rejoin", Move) { Inject = run => Seen(run.Members.TryContinue()), Command = Commands.Remove },
+        new("isolate", Move, NetworkFault, OperationClass) { Inject = LastingFaults.Isolate, Lasts = true, IsolatesNode = true },
+        new("heal", Move, None, OperationClass) { Inject = LastingFaults.Heal },
+        new("read", Move, None, OperationClass) { Inject = StartRead },
+        new("rejoin", Move, MembershipChange, OperationClass) { Inject = run => Seen(run.Members.TryContinue()) },
 
         // The power cuts above keep the file system's journal. These leave other states, or let the disk fail.
-        new("power-cut-lost", Disk | Message | End | Move)
+        new("power-cut-lost", Disk | Message | End | Move, PowerCut, CrashClass)
         {
-            Inject = run => Restart(run, PowerTail.Lost, run.Node), Restarts = true, NeedsPowerCut = true,
+            Inject = run => Restart(run, PowerTail.Lost, run.Node), NeedsPowerCut = true,
         },
-        new("all-power-cut-lost", Disk | End)
+        new("all-power-cut-lost", Disk | End, PowerCut, CrashClass)
         {
-            Inject = run => Restart(run, PowerTail.Lost, run.Reachable), Restarts = true, NeedsPowerCut = true, HitsAll = true,
+            Inject = run => Restart(run, PowerTail.Lost, run.Reachable), NeedsPowerCut = true, HitsAll = true,
         },
-        new("kill-power-cut", Disk) { Inject = run => Seen(DiskFaults.KillAndCutPower(run)), Restarts = true, NeedsPowerCut = true },
-        TornWrite("torn-head", PowerTail.Head),
-        TornWrite("torn-rest", PowerTail.Rest),
-        TornWrite("torn-gap", PowerTail.Gap),
+        new("kill-power-cut", Disk, PowerCut, CrashClass) { Inject = run => Seen(DiskFaults.KillAndCutPower(run)), NeedsPowerCut = true },
+        TearingPowerCut("torn-head", PowerTail.Head),
+        TearingPowerCut("torn-rest", PowerTail.Rest),
+        TearingPowerCut("torn-gap", PowerTail.Gap),
         FailingDisk("disk-error", DiskFault.IoError, call => call.CanFail),
         FailingDisk("disk-full", DiskFault.Full, call => call.IsData),
         FailingDisk("short-write", DiskFault.ShortWrites, call => call is { HasNewData: true, Kind: not DiskCallKind.AsyncFlush }),
 
-        new("hold-in", Message | Move) { Inject = run => LastingFaults.Hold(run, run.Peer, run.Node), Lasts = true },
-        new("hold-out", Message | Move) { Inject = run => LastingFaults.Hold(run, run.Node, run.Peer), Lasts = true },
-        new("hold-both", Message | Move) { Inject = run => LastingFaults.HoldBoth(run, run.Peer), Lasts = true },
-        new("hold-third", Move)
+        new("hold-in", Message | Move, NetworkFault, StallClass)
         {
-            Inject = run => LastingFaults.HoldBoth(run, run.Reachable.Except([run.Node, run.Peer]).FirstOrDefault()),
-            Lasts = true, NeedsLeader = true,
+            Inject = run => LastingFaults.Hold(run, run.Peer, run.Node), Lasts = true,
         },
-        new("silent", Message | Move) { Inject = LastingFaults.Silence, Lasts = true },
-        new("hang", Disk | Move) { Inject = run => LastingFaults.Hang(run, run.Node), Lasts = true },
-        new("peer-hang", Message) { Inject = run => LastingFaults.Hang(run, run.Peer), Lasts = true },
+        new("hold-out", Message | Move, NetworkFault, StallClass)
+        {
+            Inject = run => LastingFaults.Hold(run, run.Node, run.Peer), Lasts = true,
+        },
+        new("hold-both", Message | Move, NetworkFault, StallClass) { Inject = run => LastingFaults.HoldBoth(run, run.Peer), Lasts = true },
+        new("hold-third", Move, NetworkFault, OperationClass)
+        {
+            Inject = run => LastingFaults.HoldBoth(run, run.Reachable.Except([run.Node, run.Peer]).FirstOrDefault()), Lasts = true,
+            NeedsLeader = true,
+        },
+        new("silent", Message | Move, NetworkFault, StallClass)
+        {
+            Inject = LastingFaults.Silence, Lasts = true, BreaksLargeMessages = true,
+        },
+        new("hang", Disk | Move, StalledFsync, StallClass) { Inject = run => LastingFaults.Hang(run, run.Node), Lasts = true },
+        new("peer-hang", Message, StalledFsync, StallClass) { Inject = run => LastingFaults.Hang(run, run.Peer), Lasts = true },
 
         // A whole second activity happens while the step waits.
-        new("new-leader", Message | Move) { Inject = run => Seen(OverlappingFaults.ElectAnother(run)), NeedsLeader = true },
-        new("left-behind", Disk | Message | Move)
+        new("new-leader", Message | Move, LeaderChange, LeaderClass)
+        {
+            Inject = run => Seen(OverlappingFaults.ElectAnother(run)), NeedsLeader = true,
+        },
+        new("left-behind", Disk | Message | Move, SnapshotInstall, CompactionClass)
         {
             Inject = run => Seen(OverlappingFaults.SendSnapshot(run)), Lasts = true, NeedsLeader = true, NeedsSnapshots = true,
         },
-        new("steady-writes", Message) { Inject = OverlappingFaults.KeepWriting, NeedsLeader = true, CoversLaterSteps = true },
+        new("steady-writes", Message, None, OperationClass)
+        {
+            Inject = OverlappingFaults.KeepWriting, NeedsLeader = true, CoversLaterSteps = true,
+        },
     ];
 
-    internal bool Restarts { get; private init; }
+    internal bool Restarts => (Trigger & Triggers.Crashes) != None;
+
+    /// <summary>Whether it isolates its node, which causes a leader change if that node is the leader.</summary>
+    internal bool IsolatesNode { get; private init; }
 
     internal bool NeedsLeader { get; private init; }
 
@@ -113,19 +146,25 @@ public sealed record FuzzFault(string Name, StepKind Steps)
     internal bool Lasts { get; private init; }
 
     /// <summary>Whether its effect stays until the final checks. A search adds no fault after it, which could cure or block that.</summary>
-    internal bool ComesLast => Lasts || Name is "give-up" or "bystander-left-behind";
+    internal bool ComesLast { get => field || Lasts; private init; }
 
     /// <summary>What must happen before the activity; null for nothing.</summary>
     internal Action<EpisodeRun>? Prepare { get; private init; }
 
-    /// <summary>Makes it happen. What it returns says after the audit whether it was seen to hit.</summary>
-    internal Func<EpisodeRun, Func<bool>> Inject { get; init; } = _ => () => false;
+    /// <summary>Makes it happen. What it returns says after the final checks whether it was seen to take effect.</summary>
+    internal Func<EpisodeRun, FaultConfirmation> Inject { get; init; } = _ => () => false;
 
-    /// <summary>The command of the operator that it needs; null for none.</summary>
-    internal string? Command { get; private init; }
+    /// <summary>The operator command that it needs; null for none.</summary>
+    internal string? Command => Trigger.HasFlag(Snapshot) ? Commands.Snapshot
+        : Trigger.HasFlag(LeadershipTransfer) ? Commands.Transfer
+        : Trigger.HasFlag(MembershipChange) ? Commands.Remove
+        : null;
 
     /// <summary>Whether a kill cannot stand in for its power cut.</summary>
     internal bool NeedsPowerCut { get; private init; }
+
+    /// <summary>Whether it has its own class at a large message, whose transfer can break between two reads or writes.</summary>
+    private bool BreaksLargeMessages { get; init; }
 
     private bool HitsAll { get; init; }
 
@@ -139,20 +178,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
     internal static FuzzFault Named(string name) => All.First(fault => fault.Name == name);
 
     /// <summary>Equal for faults with a similar effect at a step. A search tries each class before a second fault of one.</summary>
-    internal string ClassAt(SeenStep seen) => Name switch
-    {
-        // Only a large message takes several reads and writes, between which its transfer can break or stall.
-        "half-delivered" or "silent" when seen.IsLarge => Name,
-        "power-cut" or "power-cut-lost" or "all-power-cut" or "all-power-cut-lost" or "kill-power-cut" or "snapshot-power-cut" =>
-            CrashClass,
-        "torn-head" or "torn-rest" or "torn-gap" or "disk-full" or "short-write" => "partial-write",
-        "disk-error" => Name,
-        "lost" or "half-delivered" or "delayed" or "give-up" or "cut-off" or "timeouts" => "message-loss",
-        "slow-disk" or "hang" or "peer-hang" or "hold-in" or "hold-out" or "hold-both" or "silent" => "stall",
-        "peer-cut-off" or "peer-power-cut" or "peer-timeouts" or "new-leader" => "leader-change",
-        "compaction" or "left-behind" or "bystander-left-behind" => "compaction",
-        _ => "concurrent-operation",
-    };
+    internal string ClassAt(SeenStep seen) => BreaksLargeMessages && seen.IsLarge ? Name : Class;
 
     /// <summary>Whether a search tries it at a step.</summary>
     internal bool Suits(SeenStep seen) => Steps.HasFlag(seen.Step.Kind) && (seen.Call is null || CanHit(seen.Call))
@@ -163,38 +189,37 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         && !(NeedsPowerCut && abilities.WhyNoPowerCut is not null)
         && abilities.Has(Command) && !(Command == Commands.Remove && Prepare is not null && abilities.JoinsByItself);
 
-    /// <summary>Whether a search tries it in an activity. Changes of members have starting states of their own for a bystander.</summary>
+    /// <summary>Whether a search tries it in an activity. Membership changes have starting states of their own for a bystander.</summary>
     internal bool Suits(Activity activity) => activity.IsWalk ? Steps.HasFlag(Move)
         : activity.IsRecovery ? Restarts && Steps.HasFlag(Disk) && !HitsAll // Only a restart completes a start that was interrupted.
         : !(NeedsLeader && activity.IsElection)
         && (activity.Command != Commands.Remove || (MinNodes <= activity.MinNodes && (Command != Commands.Remove || MinNodes > 3)));
 
-    private static Func<bool> Seen(bool hasHit) => () => hasHit;
+    private static FaultConfirmation Seen(bool hasHit) => () => hasHit;
 
-    private static FuzzFault TornWrite(string name, PowerTail tail) => new(name, Disk)
+    private static FuzzFault TearingPowerCut(string name, PowerTail tail) => new(name, Disk, TornWrite, PartialWriteClass)
     {
         Prepare = UseLargeValues,
         Inject = run => Seen(DiskFaults.Tear(run, tail)),
         CanHit = call => call is { HasNewData: true, Kind: not (DiskCallKind.SyncWrite or DiskCallKind.AsyncFlush) },
-        Restarts = true,
         NeedsPowerCut = true,
     };
 
-    private static FuzzFault FailingDisk(string name, DiskFault fault, Predicate<DiskCall> canHit) => new(name, Disk)
-    {
-        Prepare = UseLargeValues,
-        Inject = run => Seen(DiskFaults.Fail(run, fault)),
-        CanHit = canHit,
-        Restarts = true,
-        HitsWrites = fault != DiskFault.IoError,
-    };
+    private static FuzzFault FailingDisk(string name, DiskFault fault, Predicate<DiskCall> canHit) =>
+        new(name, Disk, DiskError, fault == DiskFault.IoError ? DiskErrorClass : PartialWriteClass)
+        {
+            Prepare = UseLargeValues,
+            Inject = run => Seen(DiskFaults.Fail(run, fault)),
+            CanHit = canHit,
+            HitsWrites = fault != DiskFault.IoError,
+        };
 
     private static void UseLargeValues(EpisodeRun run) => run.Conductor.Chains.HasLargeValues = run.Start.WorstCrash == CrashLimit.Any;
 
-    private static Func<bool> Restart(EpisodeRun run, params Member[] nodes) => Restart(run, PowerTail.Metadata, nodes);
+    private static FaultConfirmation Restart(EpisodeRun run, params Member[] nodes) => Restart(run, PowerTail.Metadata, nodes);
 
     /// <summary>A node that is being removed need not start again.</summary>
-    private static Func<bool> Restart(EpisodeRun run, PowerTail tail, params Member[] nodes)
+    private static FaultConfirmation Restart(EpisodeRun run, PowerTail tail, params Member[] nodes)
     {
         Member[] victims = [.. nodes.Where(node => !node.IsLeaving)];
         foreach (var node in victims)
@@ -202,9 +227,9 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(victims.Length > 0);
     }
 
-    private static Func<bool> Lose(EpisodeRun run)
+    private static FaultConfirmation Lose(EpisodeRun run)
     {
-        // Another accident of this step may have ended the connection.
+        // Another fault of this step may have ended the connection.
         if (!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst))
             return Seen(false);
         run.Conductor.Network.Lose([run.Burst!]);
@@ -212,7 +237,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst));
     }
 
-    private static Func<bool> DeliverHalf(EpisodeRun run)
+    private static FaultConfirmation DeliverHalf(EpisodeRun run)
     {
         var (c, burst) = (run.Conductor, run.Burst!);
         if (burst.IsDatagram)
@@ -228,7 +253,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(arrived > 0);
     }
 
-    private static Func<bool> Delay(EpisodeRun run)
+    private static FaultConfirmation Delay(EpisodeRun run)
     {
         var (c, burst) = (run.Conductor, run.Burst!);
         c.Network.ParkAndCut(c.Named(burst.From), c.Named(burst.To));
@@ -237,8 +262,8 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return () => run.LateBursts.Contains(burst);
     }
 
-    /// <summary>The others must serve if they are a majority of voters for certain. Otherwise they only get time.</summary>
-    internal static Func<bool> CutOff(EpisodeRun run, Member node)
+    /// <summary>The others must accept writes if they are a majority of voters for certain. Otherwise they only get time.</summary>
+    internal static FaultConfirmation CutOff(EpisodeRun run, Member node)
     {
         var c = run.Conductor;
         Member[] rest = [.. run.Reachable.Where(each => each != node)];
@@ -261,7 +286,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
     }
 
     /// <summary>Other calls of the node pass the one that hangs. The second writes tell a follower that the first are committed.</summary>
-    private static Func<bool> SlowDisk(EpisodeRun run)
+    private static FaultConfirmation SlowDisk(EpisodeRun run)
     {
         var c = run.Conductor;
         if (run.CurrentLeader is not { } leader)
@@ -278,7 +303,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(c.Clients.Writes > before && c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
     }
 
-    private static Func<bool> WriteWithout(EpisodeRun run, Member absent, int count)
+    private static FaultConfirmation WriteWithout(EpisodeRun run, Member absent, int count)
     {
         var leader = run.LeaderWithout(absent);
         Member[] others = [.. run.Reachable.Where(node => node != absent && node != leader)];
@@ -288,7 +313,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(true);
     }
 
-    internal static Func<bool> Compact(EpisodeRun run, Member absent)
+    internal static FaultConfirmation Compact(EpisodeRun run, Member absent)
     {
         var c = run.Conductor;
         var count = c.Profile.SnapshotEntries ?? (c.Abilities.CanSnapshot ? LogActivities.SomeWrites : Lag.FewWrites);
@@ -299,7 +324,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(isTaken && !(leader.Snapshot < before));
     }
 
-    private static Func<bool> SnapshotAndRestart(EpisodeRun run)
+    private static FaultConfirmation SnapshotAndRestart(EpisodeRun run)
     {
         var (c, node) = (run.Conductor, run.Node);
         var command = c.Clients.Operate(node, Commands.Snapshot, node);
@@ -313,14 +338,14 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Restart(run, node);
     }
 
-    private static Func<bool> StartSnapshot(EpisodeRun run)
+    private static FaultConfirmation StartSnapshot(EpisodeRun run)
     {
         var command = run.Conductor.Clients.Operate(run.Node, Commands.Snapshot, run.Node);
         run.Conductor.AddToTimeline($"Meanwhile {run.Node} is asked to take a snapshot.");
         return () => command.IsOk && !CommandActions.HasNoSnapshots(run.Conductor);
     }
 
-    private static Func<bool> StartTransfer(EpisodeRun run)
+    private static FaultConfirmation StartTransfer(EpisodeRun run)
     {
         if (run.Claimant is not { } leader || (leader == run.Node ? run.Peer : run.Node) is not { IsLeaving: false } successor)
             return Seen(false);
@@ -330,24 +355,24 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return () => command.IsOk || isDeposed;
     }
 
-    private static Func<bool> StartRemoval(EpisodeRun run, Member member)
+    private static FaultConfirmation StartRemoval(EpisodeRun run, Member member)
     {
         if (run.Claimant is not { } leader || run.Members.Begin(member) is not { } removal)
             return Seen(false);
-        run.Members.Ask(removal, leader);
+        run.Members.Requests.Ask(removal, leader);
         run.Conductor.AddToTimeline($"Meanwhile {leader} is asked to remove {member}.");
         return Seen(true);
     }
 
-    /// <summary>At a disk call, the writes come while that hangs: perhaps the flush of the term that deposes the node.</summary>
-    private static Func<bool> StartWrites(EpisodeRun run)
+    /// <summary>At a disk call, the writes come while that hangs: perhaps the fsync of the term that deposes the node.</summary>
+    private static FaultConfirmation StartWrites(EpisodeRun run)
     {
         run.Conductor.Write(run.Node, count: 2);
         run.Conductor.AddToTimeline($"Meanwhile {run.Node} gets two writes.");
         return Seen(true);
     }
 
-    private static Func<bool> StartRead(EpisodeRun run)
+    private static FaultConfirmation StartRead(EpisodeRun run)
     {
         var (c, node, wasIsolated) = (run.Conductor, run.Node, run.Node.IsIsolated);
         node.IsIsolated = false;
@@ -359,7 +384,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
     }
 
     /// <summary>A follower comes back as a candidate, perhaps some terms ahead. A leader has had no majority.</summary>
-    private static Func<bool> TimeOut(EpisodeRun run, Member node)
+    private static FaultConfirmation TimeOut(EpisodeRun run, Member node)
     {
         var (c, wasIsolated, sent) = (run.Conductor, node.IsIsolated, 0);
         node.IsIsolated = false;
@@ -378,7 +403,7 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(sent > 0);
     }
 
-    private static Func<bool> GiveUp(EpisodeRun run)
+    private static FaultConfirmation GiveUp(EpisodeRun run)
     {
         var c = run.Conductor;
         var lost = c.Network.Waiting(c.All, c.All);
@@ -388,10 +413,10 @@ public sealed record FuzzFault(string Name, StepKind Steps)
         return Seen(lost.Length > 0);
     }
 
-    /// <summary>The bystander hears no more of the activity, and learns of it by a snapshot in the audit.</summary>
-    private static Func<bool> LeaveBehind(EpisodeRun run)
+    /// <summary>The bystander hears no more of the activity, and learns of it from a snapshot in the audit.</summary>
+    private static FaultConfirmation LeaveBehind(EpisodeRun run)
     {
-        var (node, isCompacted) = (run.Bystander, (Func<bool>)(() => false));
+        var (node, isCompacted) = (run.Bystander, (FaultConfirmation)(() => false));
         node.IsIsolated = !node.IsWiped;
         run.Conductor.AddToTimeline($"{node} is cut off until the final checks.");
         run.Afterwards.Add(() => isCompacted = run.Conductor.Profile.SnapshotEntries == 0 ? Seen(true) : Compact(run, node));

@@ -179,7 +179,7 @@ internal sealed class FuzzSearch(
             record(new(name, end, outcomes, failures, trial?.Conductor.Abilities));
             if (failures is [_, ..])
             {
-                _stalls.Add(Symptoms.Find(end.Verdict));
+                _stalls.UnionWith(Symptoms.Find(end.Verdict) is { } symptom ? [symptom.Id] : []);
                 _inconclusive.Remove($"{begun[^1]}");
             }
 

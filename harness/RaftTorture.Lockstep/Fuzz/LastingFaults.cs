@@ -3,11 +3,11 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The accidents that last until a <c>heal</c> or the end of their episode, so that others happen inside them.</summary>
-/// <remarks>What each returns says after the audit whether it was seen to hit.</remarks>
+/// <summary>The faults that last until a <c>heal</c> or the end of their episode, so that others happen inside them.</summary>
+/// <remarks>What each returns says after the final checks whether it was seen to take effect.</remarks>
 internal static class LastingFaults
 {
-    public static Func<bool> Hold(EpisodeRun run, Member sender, Member receiver)
+    public static FaultConfirmation Hold(EpisodeRun run, Member sender, Member receiver)
     {
         var hasHeld = run.Conductor.Links.Hold(sender, receiver);
         run.Conductor.AddToTimeline($"From now on all that {sender} sends to {receiver} is held. Their connections stay open.");
@@ -15,7 +15,7 @@ internal static class LastingFaults
     }
 
     /// <param name="other">Null if there is no such node.</param>
-    public static Func<bool> HoldBoth(EpisodeRun run, Member? other)
+    public static FaultConfirmation HoldBoth(EpisodeRun run, Member? other)
     {
         if (other is null)
             return () => false;
@@ -25,7 +25,7 @@ internal static class LastingFaults
         return () => there() || back();
     }
 
-    public static Func<bool> Silence(EpisodeRun run)
+    public static FaultConfirmation Silence(EpisodeRun run)
     {
         var (c, node, peer) = (run.Conductor, run.Node, run.Peer);
         var (there, back) = (c.Links.Silence(node, peer), c.Links.Silence(peer, node));
@@ -33,8 +33,8 @@ internal static class LastingFaults
         return () => there() || back();
     }
 
-    /// <summary>At a disk call, that one hangs, and the node's other calls pass it. Otherwise all its flushes hang.</summary>
-    public static Func<bool> Hang(EpisodeRun run, Member node)
+    /// <summary>At a disk call, that one hangs, and the node's other calls pass it. Otherwise all its fsyncs hang.</summary>
+    public static FaultConfirmation Hang(EpisodeRun run, Member node)
     {
         var c = run.Conductor;
         if (!c.Abilities.OwnsClocks)
@@ -49,7 +49,7 @@ internal static class LastingFaults
     }
 
     /// <summary>One node at a time, so that the next one is cut off before the last has caught up.</summary>
-    public static Func<bool> Isolate(EpisodeRun run)
+    public static FaultConfirmation Isolate(EpisodeRun run)
     {
         if (run.Conductor.All.Any(node => node.IsIsolated))
             Heal(run);
@@ -58,7 +58,7 @@ internal static class LastingFaults
         return () => true;
     }
 
-    public static Func<bool> Heal(EpisodeRun run)
+    public static FaultConfirmation Heal(EpisodeRun run)
     {
         var wasHeld = run.Conductor.HealAll();
         if (wasHeld)

@@ -24,7 +24,9 @@ internal static class LeaderActivities
         bool IsDone() => CommandActions.HasTransferred(c, leader, successor);
     }
 
-    /// <summary>The transfer is still open when the leader would step down. Its successor stays away, and the rest must serve.</summary>
+    /// <summary>
+    /// The transfer is still open when the leader would step down. Its successor stays away, and the rest must accept writes.
+    /// </summary>
     public static void TransferWithoutMajority(EpisodeRun run)
     {
         var (c, leader, successor, follower) = run;
@@ -96,7 +98,7 @@ internal static class LeaderActivities
         HearOfSuccessor(run);
     }
 
-    /// <summary>Makes a follower a candidate so many times, and loses its requests.</summary>
+    /// <summary>Makes a follower a candidate this many times, and loses its requests.</summary>
     /// <returns>That follower. With pre-votes it is whichever comes first, and only once.</returns>
     public static Member RaiseTerm(Conductor c, Member leader, Member follower, int times)
     {
@@ -147,7 +149,7 @@ internal static class LeaderActivities
         bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term && !(old.Applied < leader.Applied);
     }
 
-    /// <summary>The others are a majority, so they must serve before the leader returns.</summary>
+    /// <summary>The others are a majority, so they must accept writes before the leader returns.</summary>
     private static void ElectWithout(EpisodeRun run, Member leader, Member node, Member peer)
     {
         var c = run.Conductor;

@@ -3,7 +3,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The activities that change the members. Each is one stage of a replacement, which the audit completes.</summary>
-/// <remarks>After an accident the operator asks no more, until the audit has seen the cluster as it is.</remarks>
+/// <remarks>After a fault the operator asks no more, until the audit has seen the cluster as it is.</remarks>
 internal static class MembershipActivities
 {
     /// <summary>What <see cref="Shrink"/> and <see cref="Grow"/> need.</summary>
@@ -93,11 +93,11 @@ internal static class MembershipActivities
         const int maxAttempts = 40;
         var (c, old, successor, member) = run;
         var removal = Begin(run, member);
-        var request = run.Members.Ask(removal, old);
+        var request = run.Members.Requests.Ask(removal, old);
         while (request is { IsOpen: false, IsOk: false } && removal.Attempts < maxAttempts && old.Leads)
         {
             c.Elapse(c.All, elections: 1);
-            request = run.Members.Ask(removal, old);
+            request = run.Members.Requests.Ask(removal, old);
         }
 
         run.Observe(old.Leads && (request.IsOpen || request.IsOk), $"{old} refused to remove {member}{Clients.ErrorOf(request)}");

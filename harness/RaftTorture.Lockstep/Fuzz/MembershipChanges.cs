@@ -14,16 +14,22 @@ internal sealed class MembershipChanges(Conductor c)
 
     private readonly List<Replacement> _all = [];
 
-    /// <summary>The time that has passed while the operator waited.</summary>
-    private long _nowNs;
-
     private long _lastLeaderNs;
 
     /// <summary>Whether a member is on its way out, or back in. If an episode ends then, its cluster is of no further use.</summary>
     public bool IsOpen => Open.Any();
 
-    /// <summary>False while it is not known whether these changes work without an accident.</summary>
+    /// <summary>False while it is not known whether these changes work without a fault.</summary>
     public bool MustSucceed { get; set; } = true;
+
+    /// <summary>The time that has passed while the operator waited.</summary>
+    public long NowNs { get; private set; }
+
+    public MembershipRequests Requests => field ??= new(c, this);
+
+    public MembershipCheck Check => field ??= new(c, this);
+
+    public IReadOnlyList<Replacement> Replacements => _all;
 
     public bool HasAny => _all.Count > 0;
 
@@ -31,34 +37,21 @@ internal sealed class MembershipChanges(Conductor c)
     public bool IsWaitingToRetry { get; private set; }
 
     /// <summary>Those that are not complete, the furthest first, because most systems make one change at a time.</summary>
-    private IEnumerable<Replacement> Open => _all.Where(each => each.Stage != Stage.Done).OrderByDescending(each => each.Stage);
+    public IEnumerable<Replacement> Open => _all.Where(each => each.Stage != Stage.Done).OrderByDescending(each => each.Stage);
 
     /// <summary>An operator shuts down a removed node, whose elections would disturb the others (thesis, section 4.2.3).</summary>
-    private Member[] ActiveNodes =>
+    public Member[] ActiveNodes =>
         [.. c.Others([.. Open.Where(each => each is { Stage: Stage.Removing, IsShown: true, Node.Leads: false }).Select(e => e.Node)])];
+
+    /// <summary>Whether one of the last two voters is being removed.</summary>
+    private bool IsShrinking => c.All.Length == Episode.NodeCount && Open.Count() == 2 && Open.Any(each => each.Stage == Stage.Removing);
+
+    private bool IsOrderUnknown => c.Abilities.IsOrderGuessed && c.Profile.AddsBeforeStart is null;
 
     private long LimitNs => Math.Max(MaxChangeNs, 20 * c.Profile.ElectionNs);
 
-    /// <summary>After a refusal the nodes are asked only after so many ticks, because a question costs more than a tick.</summary>
+    /// <summary>After a refusal the nodes are asked only after this many ticks, because a question costs more than a tick.</summary>
     private int TicksOfRetry => c.Profile.Ticks(0.25);
-
-    /// <summary>Replaces a follower twice in a cluster that nothing has disturbed, to learn whether and how that works.</summary>
-    /// <exception cref="SetupFailedException">It does not.</exception>
-    public static void Learn(Conductor c)
-    {
-        var (changes, node) = (new MembershipChanges(c), c.Others(c.Stabilize())[^1]);
-        c.Profiler.NoteCommand(Commands.Remove, null);
-        for (var round = 0; round < 2; round++)
-        {
-            var replacement = changes.Begin(node)!;
-            if (round == 0)
-                changes.LearnListing(replacement);
-            changes.Reach(replacement, Stage.Done);
-            c.Stabilize();
-        }
-
-        c.Profiler.NoteCommand(Commands.Remove, changes._nowNs / 2);
-    }
 
     /// <summary>Notes that a node is to be replaced. Nothing is asked for yet.</summary>
     /// <param name="leavesOneVoter">Whether it is the second of three to go, after the first has lost its disk.</param>
@@ -89,18 +82,6 @@ internal sealed class MembershipChanges(Conductor c)
     public Replacement Require(Member node, bool leavesOneVoter = false) => Begin(node, leavesOneVoter) ?? throw new SetupFailedException(
         $"{node} cannot leave {(node.WasOnlyVoter ? "after it was the only voter" : "while another node is out")}");
 
-    /// <summary>Asks a node once for the next change of a replacement.</summary>
-    public Request Ask(Replacement replacement, Member asked)
-    {
-        c.Clients.Abandon(replacement.Request is { } last ? [last] : []);
-        (replacement.AskedNs, replacement.Attempts) = (_nowNs, replacement.Attempts + 1);
-        var request = replacement.Request = c.Clients.Operate(asked, replacement.Command, replacement.Node);
-        replacement.WasRefused = request is { IsOpen: false, IsOk: false };
-        if (!replacement.WasRefused)
-            replacement.Taken.Add(request);
-        return request;
-    }
-
     /// <summary>Takes the next step of the furthest replacement: shuts a node down, starts it, or asks once.</summary>
     /// <returns>Whether it has asked for anything.</returns>
     public bool TryContinue(Member? node = null)
@@ -109,9 +90,9 @@ internal sealed class MembershipChanges(Conductor c)
             return false;
         while (next.Stage != Stage.Done && TryAdvance(next))
             Observe();
-        if (next.Stage == Stage.Done || ClusterActions.LeaderAmong(c.All) is not { } leader || !NeedsRequest(next))
+        if (next.Stage == Stage.Done || ClusterActions.LeaderAmong(c.All) is not { } leader || !Requests.NeedsRequest(next))
             return false;
-        Ask(next, leader);
+        Requests.Ask(next, leader);
         c.AddToTimeline($"Meanwhile {leader} is asked to {next.Field} {next.Node}.");
         return true;
     }
@@ -120,13 +101,13 @@ internal sealed class MembershipChanges(Conductor c)
     public void RequestUntil(Replacement replacement, Func<bool> until)
     {
         c.Awaited = $"'{replacement.Field}' of {replacement.Node}";
-        for (var endNs = _nowNs + LimitNs; _nowNs < endNs && !until();)
+        for (var endNs = NowNs + LimitNs; NowNs < endNs && !until();)
         {
             Observe();
-            AskIfDue(replacement);
+            Requests.AskIfDue(replacement);
             IsWaitingToRetry = replacement is { WasRefused: true, IsShown: false };
             var ticks = IsWaitingToRetry ? TicksOfRetry : 1;
-            for (var tick = 0; tick < ticks; tick++, _nowNs += c.Profile.TickNs)
+            for (var tick = 0; tick < ticks; tick++, NowNs += c.Profile.TickNs)
                 c.Elapse(c.All, (double)c.Profile.TickNs / c.Profile.ElectionNs, IsWaitingToRetry ? null : until);
             IsWaitingToRetry = false;
         }
@@ -140,12 +121,12 @@ internal sealed class MembershipChanges(Conductor c)
         return replacement is { Request.IsOpen: false, IsShown: true };
     }
 
-    /// <summary>Reads the leader's list. Called before each accident too, which may hide what the leader has known.</summary>
+    /// <summary>Reads the leader's list. Called before each fault too, which may hide what the leader has known.</summary>
     public void Observe()
     {
         if (IsOpen && ClusterActions.LeaderAmong(ActiveNodes) is { } leader && c.Cluster.AskMembers(leader.Name) is { } list)
         {
-            _lastLeaderNs = _nowNs;
+            _lastLeaderNs = NowNs;
             foreach (var each in Open)
             {
                 each.IsShown = each.IsShownBy(list);
@@ -155,7 +136,7 @@ internal sealed class MembershipChanges(Conductor c)
         }
 
         // The removal may have been lost with its leader, and the node be needed for an election.
-        foreach (var each in Open.Where(_ => _nowNs - _lastLeaderNs > 2 * LongestTimeout * c.Profile.ElectionNs))
+        foreach (var each in Open.Where(_ => NowNs - _lastLeaderNs > 2 * LongestTimeout * c.Profile.ElectionNs))
             each.IsShown = false;
     }
 
@@ -180,67 +161,6 @@ internal sealed class MembershipChanges(Conductor c)
         return write.Node;
     }
 
-    /// <summary>
-    /// With the members as they are, and without asking for anything: what was committed must have stayed, and every majority must serve.
-    /// </summary>
-    /// <exception cref="FindingException">One of these is not so.</exception>
-    public void RunChecks()
-    {
-        RequireKept();
-        foreach (var each in Open.Where(each => each.Stage == Stage.Removing).ToList())
-            TryAdvance(each);
-        AwaitAgreedVoters();
-        var leader = ClusterActions.LeaderAmong(ActiveNodes) ?? AwaitWrite();
-        if (c.Cluster.AskMembers(leader.Name) is not { } list)
-            return;
-        Member[] voters = [.. list.Voters.Select(c.Named)];
-
-        // A new voter may need a cluster that serves to finish its start, so no majority counts on it yet.
-        var isJoining = Open.Any(each => each.Stage != Stage.Removing && voters.Contains(each.Node));
-        if (isJoining || !voters.Contains(leader) || voters.Any(voter => voter.IsLeaving && c.Cluster.AskRole(voter.Name) is null))
-        {
-            c.Checks.Waive(Waivers.VotersChanging);
-            return;
-        }
-
-        c.AddToTimeline($"The configuration on {leader} has {list}. A write is tried with each majority of the voters.");
-
-        // A system may complete a change by itself, long after the request.
-        var change = Open.Any(each => each.Stage != Stage.Empty || each.Attempts > 0) ? new OpenChange(IsListed, Completes) : null;
-        leader = AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
-        leader = AvailabilityCheck.RequireWithoutLeader(c, leader, voters, change);
-        AvailabilityCheck.RequireWithLeader(c, leader, voters, change);
-        RequireKept();
-
-        bool Completes() => c.Cluster.AskMembers(AwaitWrite().Name)?.Voters.SequenceEqual(list.Voters) is not true;
-
-        bool IsListed() => voters.Any(voter =>
-            (voter.Leads || voter.IsLeaving) && c.Cluster.AskMembers(voter.Name) is var own
-            && (own is null ? c.Cluster.AskRole(voter.Name) is null : voter.Leads && !own.Voters.SequenceEqual(list.Voters)));
-    }
-
-    /// <summary>A leader that has acknowledged a write must list each change that is known to be committed.</summary>
-    /// <returns>That leader.</returns>
-    /// <exception cref="FindingException">It does not, although its status has had time.</exception>
-    public Member RequireKept()
-    {
-        for (var attempt = 0; ; attempt++)
-        {
-            var leader = AwaitWrite();
-            if (c.Cluster.AskMembers(leader.Name) is not { } list || _all.Find(each => each.IsContradictedBy(list)) is not { } lost)
-                return leader;
-            if (lost.WhyMayBeUndone is { } why)
-                throw Excuse(Waivers.ChangeMayBeUndone, why, $"{leader} lists the {list}, which may be right: {why}");
-            if (attempt > 2 * LongestTimeout)
-            {
-                var message = $"{lost.Evidence}, but {leader} lists the {list}, and acknowledges writes";
-                throw new FindingException(RuleOutcome.Replicas, message) { Symptom = Symptoms.Members };
-            }
-
-            c.Elapse(ActiveNodes, elections: 1);
-        }
-    }
-
     /// <summary>Completes all replacements. Once on the way, when the cluster is smallest, it is audited.</summary>
     /// <inheritdoc cref="Reach"/>
     public void Restore()
@@ -253,7 +173,7 @@ internal sealed class MembershipChanges(Conductor c)
             if (each.Stage == Stage.Removing)
             {
                 Reach(each, Stage.Empty);
-                RunChecks();
+                Check.Run();
             }
 
             Reach(each, Stage.Done);
@@ -264,7 +184,7 @@ internal sealed class MembershipChanges(Conductor c)
     }
 
     /// <summary>Asks and waits until a replacement has reached a stage. Others go on meanwhile if they were begun before.</summary>
-    /// <exception cref="FindingException">A change never works, although it has before the accidents.</exception>
+    /// <exception cref="FindingException">A change never works, although it has before the faults.</exception>
     /// <exception cref="SetupFailedException">A change never works, and may never have.</exception>
     public void Reach(Replacement replacement, Stage stage)
     {
@@ -272,12 +192,12 @@ internal sealed class MembershipChanges(Conductor c)
         {
             var isBlamed = MustSucceed && c.WasDisturbed && c.Profile.CommandNs.GetValueOrDefault(Commands.Remove) is not null
                 && !(c.Abilities.JoinsByItself && replacement.Stage != Stage.Removing);
-            var deadline = new Deadline(c) { Symptom = Symptoms.StuckCommand, MinLimitNs = 2 * LimitNs };
-            var startNs = _nowNs;
+            var deadline = new Deadline(c) { Symptom = CommandCheck.StuckCommand, MinLimitNs = 2 * LimitNs };
+            var startNs = NowNs;
             for (var tick = 1; !TryAdvance(replacement);)
             {
                 c.Awaited = $"'{replacement.Field}' of {replacement.Node}";
-                if (_nowNs - startNs > LimitNs && replacement.Stage == Stage.Empty && IsOrderUnknown)
+                if (NowNs - startNs > LimitNs && replacement.Stage == Stage.Empty && IsOrderUnknown)
                 {
                     Start(replacement);
                     break;
@@ -285,47 +205,24 @@ internal sealed class MembershipChanges(Conductor c)
 
                 var isDropped = c.All.Any(node => node.Membership == Membership.Removed
                     || (node.Membership == Membership.Learner && node != replacement.Node));
-                if ((!isBlamed || isDropped) && _nowNs - startNs > LimitNs)
-                    throw Excuse(isDropped ? Waivers.CommandBlocked : Waivers.CommandUnreliable,
-                        "a membership change", Failure(replacement));
+                if ((!isBlamed || isDropped) && NowNs - startNs > LimitNs)
+                    throw GiveUp(isDropped ? Waivers.CommandBlocked : Waivers.CommandUnreliable,
+                        "a membership change", replacement.Failure);
 
-                AskIfDue(replacement);
+                Requests.AskIfDue(replacement);
                 for (var end = tick + (replacement.WasRefused ? TicksOfRetry : 1); tick < end; tick++)
                 {
                     if (tick % c.Profile.Ticks(LongestTimeout) == 0)
                         Unblock(replacement);
-                    Tick(deadline, () => $"{Failure(replacement)}, although that worked before the faults");
+                    Tick(deadline, () => $"{replacement.Failure}, although that worked before the faults");
                     c.Deliver(ActiveNodes);
                 }
             }
         }
     }
 
-    /// <summary>Whether one of the last two voters is being removed.</summary>
-    private bool IsShrinking => c.All.Length == Episode.NodeCount && Open.Count() == 2 && Open.Any(each => each.Stage == Stage.Removing);
-
-    private bool IsOrderUnknown => c.Abilities.IsOrderGuessed && c.Profile.AddsBeforeStart is null;
-
-    private static string Failure(Replacement replacement) =>
-        replacement is { IsBehind: true } or { Stage: Stage.Promoting, Applied: not null, Node.Applied: null }
-            ? $"the new member {replacement.Node} did not catch up"
-            : $"'{replacement.Field}' of {replacement.Node} had no effect{Clients.ErrorOf(replacement.Request)}";
-
-    /// <summary>
-    /// Gives the voters time to get the leader's list. A deposed leader may still have an uncommitted removal. It then campaigns without
-    /// asking the removed node, and stays a term ahead of it: a sound Raft may need many timeouts for an election among these two.
-    /// </summary>
-    private void AwaitAgreedVoters()
-    {
-        for (var waited = 0; waited < 4 * LongestTimeout && !AreAgreed(); waited++)
-            c.Elapse(ActiveNodes, elections: 1);
-
-        bool AreAgreed() => ClusterActions.LeaderAmong(ActiveNodes) is { } leader && (c.Cluster.AskMembers(leader.Name) is not { } list
-            || list.Voters.All(voter => c.Cluster.AskMembers(voter)?.Voters.SequenceEqual(list.Voters) is not false));
-    }
-
     /// <summary>Gives up a check, and with it the episode.</summary>
-    private SetupFailedException Excuse(Waiver waiver, string detail, string message)
+    public SetupFailedException GiveUp(Waiver waiver, string detail, string message)
     {
         c.Checks.Waive(waiver, detail);
         return new SetupFailedException(message) { IsWaived = true };
@@ -335,14 +232,14 @@ internal sealed class MembershipChanges(Conductor c)
     {
         // A removed node may stop before the other has stored that the removal is committed. That one is then no majority of the two.
         var before = deadline.TickedNs;
-        if (IsShrinking && Math.Min(before, _nowNs - _lastLeaderNs) > 4 * LongestTimeout * c.Profile.ElectionNs
+        if (IsShrinking && Math.Min(before, NowNs - _lastLeaderNs) > 4 * LongestTimeout * c.Profile.ElectionNs
             && c.Others().Any(node => !node.IsLeaving && c.Cluster.AskMembers(node.Name) is not { Voters.Count: 1 }))
         {
-            throw Excuse(Waivers.CommandBlocked, "two voters lost their leader, and a removed node need not vote", whatFailed());
+            throw GiveUp(Waivers.CommandBlocked, "two voters lost their leader, and a removed node need not vote", whatFailed());
         }
 
         deadline.Tick(ActiveNodes, whatFailed);
-        _nowNs += deadline.TickedNs - before;
+        NowNs += deadline.TickedNs - before;
     }
 
     /// <summary>
@@ -351,18 +248,18 @@ internal sealed class MembershipChanges(Conductor c)
     private void Unblock(Replacement waiting)
     {
         if (waiting is { Stage: Stage.Removing, Evidence: not null })
-            RequireKept();
+            Check.RequireKept();
         else if (ClusterActions.LeaderAmong(ActiveNodes) is { } leader)
             c.WriteUntilOk(leader, [.. ActiveNodes.Except([leader])], elections: 1);
         foreach (var other in Open.Where(each => each != waiting && each is { Attempts: > 0 }).ToList())
         {
             if (!TryAdvance(other))
-                AskIfDue(other);
+                Requests.AskIfDue(other);
         }
     }
 
     /// <summary>Goes on to the next stage if the present change is committed.</summary>
-    private bool TryAdvance(Replacement replacement)
+    public bool TryAdvance(Replacement replacement)
     {
         var node = replacement.Node;
         if (replacement.Stage == Stage.Empty && !(c.Profile.AddsBeforeStart ?? c.Abilities.AddsBeforeStart) && !replacement.IsAddedFirst)
@@ -384,7 +281,7 @@ internal sealed class MembershipChanges(Conductor c)
         {
             c.Processes.Wipe(node);
             replacement.Enter(Stage.Empty);
-            AwaitAnswers(replacement);
+            Requests.AwaitAnswers(replacement);
             return true;
         }
 
@@ -401,7 +298,7 @@ internal sealed class MembershipChanges(Conductor c)
         if (replacement.Stage == Stage.Done)
         {
             c.Elapse(ActiveNodes, (replacement.Applied is null ? 1 : 4) * LongestTimeout, () => node.Applied >= replacement.Applied);
-            AwaitAnswers(replacement);
+            Requests.AwaitAnswers(replacement);
         }
 
         return true;
@@ -412,31 +309,6 @@ internal sealed class MembershipChanges(Conductor c)
             return !(by == node && replacement.Stage == Stage.Removing) && c.WriteUntilOk(by, [.. ActiveNodes.Except([by])], elections: 1)
                 && by.Leads && by.Term == term && c.Cluster.AskMembers(by.Name) is { } after && replacement.IsShownBy(after);
         }
-    }
-
-    /// <summary>
-    /// Lets the requests for a committed change end before the opposite change begins. A node may go on trying one until it has answered.
-    /// </summary>
-    /// <remarks>
-    /// A request may also live on if it was given up or has failed late, or if it was accepted twice. No answer ends that, so the wait is
-    /// short, and the node is marked.
-    /// </remarks>
-    private void AwaitAnswers(Replacement replacement)
-    {
-        var taken = replacement.Taken;
-        if (taken.Exists(request => request.IsOpen))
-        {
-            c.Awaited = $"the answer to a command about {replacement.Node}";
-            var elections = Math.Max(2 * LongestTimeout, (double)CommandActions.MaxDelayNs / c.Profile.ElectionNs);
-            c.Elapse(ActiveNodes, elections, () => !taken.Exists(request => request.IsOpen));
-        }
-
-        var byCommand = taken.GroupBy(request => request.Operation.F);
-        string[] unclear = [.. byCommand.Where(same => same.ToList() is not [{ IsOk: true }]).Select(same => same.Key)];
-        if (unclear.Length > 0)
-            c.Elapse(ActiveNodes, 2 * LongestTimeout);
-        replacement.Node.UnansweredCommands.UnionWith(unclear);
-        taken.Clear();
     }
 
     /// <returns>False if it must be added first after all.</returns>
@@ -450,151 +322,10 @@ internal sealed class MembershipChanges(Conductor c)
 
         // Its command names all nodes as members, and it may compare that with the cluster, as etcd does.
         if (!IsOrderUnknown && Open.Any(each => each != replacement && (each.Stage > Stage.Removing || each.Attempts > 0)))
-            throw Excuse(Waivers.CommandBlocked, "a new member did not start while another is out, which its command may name", failure);
+            throw GiveUp(Waivers.CommandBlocked, "a new member did not start while another is out, which its command may name", failure);
         SetupFailedException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);
         c.Processes.Wipe(replacement.Node);
         replacement.IsAddedFirst = true;
         return false;
     }
-
-    private bool NeedsRequest(Replacement replacement) => replacement is { IsShown: false, IsBehind: false }
-        && replacement is not { Stage: Stage.Removing, Evidence: not null }
-        && !(c.Abilities.JoinsByItself && replacement.Command == Commands.Add);
-
-    /// <summary>Asks more and more rarely. A leader that is to leave and stays for long must give way first.</summary>
-    private void AskIfDue(Replacement replacement)
-    {
-        var elections = replacement.Request is { IsOpen: true } ? LongestTimeout : Math.Min(0.5 * replacement.Attempts, LongestTimeout);
-        if (_nowNs - replacement.AskedNs < elections * c.Profile.ElectionNs || ClusterActions.LeaderAmong(ActiveNodes) is not { } leader)
-            return;
-        if (leader == replacement.Node && replacement.Stage == Stage.Removing && (replacement.IsShown || replacement.Attempts % 3 == 2))
-            Depose(replacement);
-        else if (NeedsRequest(replacement))
-            AskAndRecord();
-
-        void AskAndRecord()
-        {
-            var isAnother = replacement.Request is { } last && last.Node != leader.Name;
-            if (replacement.Request is null)
-                c.AddToTimeline($"{leader} is asked to {replacement.Field} {replacement.Node}.");
-            Ask(replacement, leader);
-            if (isAnother)
-                c.AddToTimeline($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");
-        }
-    }
-
-    /// <summary>Asks the leader to hand over, or else cuts it off until another node leads.</summary>
-    private void Depose(Replacement replacement)
-    {
-        var (leader, rest) = (replacement.Node, Array.FindAll(ActiveNodes, node => node != replacement.Node));
-        (replacement.AskedNs, replacement.Attempts, replacement.WasRefused) = (_nowNs, replacement.Attempts + 1, false);
-        if (c.Profile.CommandNs.GetValueOrDefault(Commands.Transfer, 0) is not null && c.Abilities.CanTransfer && replacement.Attempts <= 3
-            && rest.FirstOrDefault(node => node is { IsPresent: true, IsLeaving: false }) is { } successor)
-        {
-            c.AddToTimeline($"{leader} still leads, and is asked to transfer leadership to {successor}.");
-            c.Clients.Operate(leader, Commands.Transfer, successor);
-            c.Elapse(ActiveNodes, c.Profile.ElectionsFor(Commands.Transfer), () => successor.Leads);
-            return;
-        }
-
-        c.AddToTimeline($"{leader} still leads, and is cut off until another node does.");
-        c.Elapse(rest, 4 * LongestTimeout, () => ClusterActions.LeaderAmong(rest) is not null);
-    }
-
-    /// <summary>
-    /// The list shows commits if the applied index has risen when the removal first shows in it, and rises no further afterwards.
-    /// </summary>
-    private void LearnListing(Replacement replacement)
-    {
-        var leader = c.Stabilize();
-        var (before, shownAt) = (leader.Applied, (long?)null);
-        RequestUntil(replacement, () =>
-            (shownAt = c.Cluster.AskMembers(leader.Name) is { } list && replacement.IsShownBy(list) ? list.Applied : null) is not null);
-        c.Elapse(c.Others(replacement.Node), elections: 1);
-        var isAtCommit = c.Profile.AppliedOnlyRises && leader.Leads && !replacement.WasRefused
-            && shownAt > before && shownAt == leader.Applied;
-        c.Profiler.NoteListsCommittedRemovals(isAtCommit);
-        SetupFailedException.Require(shownAt is not null || !leader.Leads, Failure(replacement));
-    }
-}
-
-/// <summary>How far the replacement of a member is.</summary>
-internal enum Stage
-{
-    Removing,
-
-    /// <summary>It is down, with an empty disk. Some systems add it now.</summary>
-    Empty,
-
-    /// <summary>It runs again.</summary>
-    Adding,
-    Promoting,
-    Done,
-}
-
-/// <summary>A member that is removed, loses its disk, joins again, and is promoted.</summary>
-internal sealed class Replacement(Member node)
-{
-    public Member Node => node;
-
-    public Stage Stage { get; private set; }
-
-    /// <summary>The last request for the change of this stage; null before the first.</summary>
-    public Request? Request { get; set; }
-
-    /// <summary>Whether that request has failed before any node could hear of it.</summary>
-    public bool WasRefused { get; set; }
-
-    /// <summary>The requests for its removal, or for its way back, that were not refused at once.</summary>
-    public List<Request> Taken { get; } = [];
-
-    /// <summary>Why a sound system may have undone its last committed change; null if none may.</summary>
-    public string? WhyMayBeUndone => Stage <= Stage.Empty
-        ? node.UnansweredCommands.Overlaps([Commands.Add, Commands.Promote]) ? $"a request to add {node} had no clear answer" : null
-        : node.UnansweredCommands.Contains(Commands.Remove) ? $"a request to remove {node} had no clear answer"
-        : node.WasUnreachable ? $"{node} was silent, and a system may remove such a member"
-        : null;
-
-    public int Attempts { get; set; }
-
-    public long AskedNs { get; set; }
-
-    /// <summary>Whether the last list of a leader had the change of this stage.</summary>
-    public bool IsShown { get; set; }
-
-    /// <summary>How the last change was seen to be committed; null if none was.</summary>
-    public string? Evidence { get; set; }
-
-    /// <summary>Whether it has failed to start before it was added.</summary>
-    public bool IsAddedFirst { get; set; }
-
-    /// <summary>What it must have applied before it is promoted; null for nothing.</summary>
-    public long? Applied { get; set; }
-
-    public bool IsBehind => Stage == Stage.Promoting && node.Applied < Applied;
-
-    public string Command => Stage == Stage.Removing ? Commands.Remove : Stage == Stage.Promoting ? Commands.Promote : Commands.Add;
-
-    /// <summary>The name of the command in a target file.</summary>
-    public string Field => Command == Commands.Add ? "add" : Command;
-
-    public void Enter(Stage stage)
-    {
-        // An addition goes on across the start of the node.
-        if (stage != Stage.Adding)
-            (Request, Attempts, IsShown) = (null, 0, false);
-        (Stage, WasRefused) = (stage, false);
-    }
-
-    public bool IsShownBy(MemberList list) =>
-        Stage == Stage.Removing ? !list.Has(node.Name) : Stage >= Stage.Promoting ? list.Voters.Contains(node.Name) : list.Has(node.Name);
-
-    /// <summary>Whether a list lacks its last committed change, although no later one can have undone that.</summary>
-    public bool IsContradictedBy(MemberList list) => Evidence is not null && Stage switch
-    {
-        Stage.Removing => list.Has(node.Name),
-        Stage.Empty => Attempts == 0 && list.Has(node.Name),
-        Stage.Adding => false,
-        _ => !list.Has(node.Name),
-    };
 }

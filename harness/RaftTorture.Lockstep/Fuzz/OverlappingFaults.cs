@@ -3,7 +3,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The accidents that put an election, a snapshot or writes into the middle of an activity.</summary>
+/// <summary>The faults that put an election, a snapshot or writes into the middle of an activity.</summary>
 /// <remarks>Moves can do the same, but a draw seldom has the three or four that it takes.</remarks>
 internal static class OverlappingFaults
 {
@@ -47,8 +47,8 @@ internal static class OverlappingFaults
     }
 
     /// <summary>No time passes for these writes, so each falls between two messages.</summary>
-    /// <returns>What says after the audit whether any was sent.</returns>
-    public static Func<bool> KeepWriting(EpisodeRun run)
+    /// <returns>What says after the final checks whether any was sent.</returns>
+    public static FaultConfirmation KeepWriting(EpisodeRun run)
     {
         var (c, subject, sent) = (run.Conductor, run.Subject, 0);
         c.AddToTimeline($"From now on the leader gets a write before each message of {subject}, and talks to the other nodes first.");

@@ -5,7 +5,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <summary>The activities in which a node starts. Their steps are the disk calls of that start.</summary>
 internal static class RecoveryActivities
 {
-    /// <summary>Runs while the cluster is founded. The other nodes start as always.</summary>
+    /// <summary>Runs while the cluster is bootstrapped. The other nodes start as always.</summary>
     public static void FirstStart(EpisodeRun run)
     {
         var node = run.Conductor.All[^1];
@@ -13,7 +13,7 @@ internal static class RecoveryActivities
     }
 
     /// <summary>A follower ends before it flushes an entry that only it and the leader have. It starts, and acknowledges that.</summary>
-    /// <remarks>After an accident the leader is cut off, so the entry is lost if the follower no longer has it.</remarks>
+    /// <remarks>After a fault the leader is cut off, so the entry is lost if the follower no longer has it.</remarks>
     /// <param name="tail">What the power cut leaves of the entry; null for a kill, after which the node reads it from the cache.</param>
     public static void Recover(EpisodeRun run, PowerTail? tail)
     {

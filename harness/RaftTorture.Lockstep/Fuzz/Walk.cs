@@ -4,7 +4,7 @@ using RaftTorture.Scenarios;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>An episode without a script: each move begins something, and after a few bursts the next falls into its middle.</summary>
-/// <remarks>Its moves are accidents, so a walk is written, shrunk and audited like any episode.</remarks>
+/// <remarks>Its moves are faults, so a walk is written, shrunk and audited like any episode.</remarks>
 internal static class Walk
 {
     public const string Name = "walk";
@@ -51,7 +51,7 @@ internal static class Walk
             LastingFaults.End(run);
     }
 
-    /// <summary>Makes a move, in a walk or after an accident of any other episode.</summary>
+    /// <summary>Makes an action, in a walk or after a fault of any other episode.</summary>
     public static void RunAction(EpisodeRun run, FaultAt move)
     {
         var c = run.Conductor;

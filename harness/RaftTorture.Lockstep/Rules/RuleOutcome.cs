@@ -71,7 +71,7 @@ public sealed record RuleOutcome(RuleState State, string Why)
                 : "a node exited or logged a failure (see 'crash')";
 
         bool BreaksRule(Verdict part) =>
-            rule is null || (rule.Prevents.Contains(Symptoms.HarmOf(part)) && Symptoms.Find(part) != Symptoms.Members);
+            rule is null || (rule.Prevents.Contains(Symptoms.HarmOf(part)) && Symptoms.Find(part) != MemberListCheck.Disagreement);
     }
 
     /// <summary>Whether a trial is invalid because a node crashed during a restart. Its rule is not blamed for that.</summary>

@@ -62,7 +62,7 @@ internal sealed class RuleTrial(Rule rule, Plan plan, ILockstepCluster cluster, 
     public void Forbid(bool happens, string sentence)
     {
         if (happens && Conductor.Abilities.ChecksOneLeader)
-            throw new FindingException(RuleOutcome.Elections, sentence);
+            throw new FindingException(OneLeaderCheck.TwoLeaders, sentence);
     }
 
     public override string? WhyUntestable() => rule.WhyUntestable(Conductor.Abilities) ?? rule.WhyUntestable(Conductor.Profile);

@@ -1,0 +1,89 @@
+using static RaftTorture.Lockstep.SystemProfile;
+
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>Sends the operator commands of <see cref="MembershipChanges"/>, and retries them with a backoff.</summary>
+internal sealed class MembershipRequests(Conductor c, MembershipChanges changes)
+{
+    /// <summary>Asks a node once for the next change of a replacement.</summary>
+    public Request Ask(Replacement replacement, Member asked)
+    {
+        c.Clients.Abandon(replacement.Request is { } last ? [last] : []);
+        (replacement.AskedNs, replacement.Attempts) = (changes.NowNs, replacement.Attempts + 1);
+        var request = replacement.Request = c.Clients.Operate(asked, replacement.Command, replacement.Node);
+        replacement.WasRefused = request is { IsOpen: false, IsOk: false };
+        if (!replacement.WasRefused)
+            replacement.Taken.Add(request);
+        return request;
+    }
+
+    /// <summary>Asks more and more rarely. A leader that is to leave and stays for long must give way first.</summary>
+    public void AskIfDue(Replacement replacement)
+    {
+        var elections = replacement.Request is { IsOpen: true } ? LongestTimeout : Math.Min(0.5 * replacement.Attempts, LongestTimeout);
+        if (changes.NowNs - replacement.AskedNs < elections * c.Profile.ElectionNs
+            || ClusterActions.LeaderAmong(changes.ActiveNodes) is not { } leader)
+            return;
+        if (leader == replacement.Node && replacement.Stage == Stage.Removing && (replacement.IsShown || replacement.Attempts % 3 == 2))
+            Depose(replacement);
+        else if (NeedsRequest(replacement))
+            AskAndRecord();
+
+        void AskAndRecord()
+        {
+            var isAnother = replacement.Request is { } last && last.Node != leader.Name;
+            if (replacement.Request is null)
+                c.AddToTimeline($"{leader} is asked to {replacement.Field} {replacement.Node}.");
+            Ask(replacement, leader);
+            if (isAnother)
+                c.AddToTimeline($"{leader} leads now, and is asked to {replacement.Field} {replacement.Node}.");
+        }
+    }
+
+    public bool NeedsRequest(Replacement replacement) => replacement is { IsShown: false, IsBehind: false }
+        && replacement is not { Stage: Stage.Removing, Evidence: not null }
+        && !(c.Abilities.JoinsByItself && replacement.Command == Commands.Add);
+
+    /// <summary>
+    /// Lets the requests for a committed change end before the opposite change begins. A node may go on trying one until it has answered.
+    /// </summary>
+    /// <remarks>
+    /// A request may also live on if it was given up or has failed late, or if it was accepted twice. No answer ends that, so the wait is
+    /// short, and the node is marked.
+    /// </remarks>
+    public void AwaitAnswers(Replacement replacement)
+    {
+        var taken = replacement.Taken;
+        if (taken.Exists(request => request.IsOpen))
+        {
+            c.Awaited = $"the answer to a command about {replacement.Node}";
+            var elections = Math.Max(2 * LongestTimeout, (double)CommandActions.MaxDelayNs / c.Profile.ElectionNs);
+            c.Elapse(changes.ActiveNodes, elections, () => !taken.Exists(request => request.IsOpen));
+        }
+
+        var byCommand = taken.GroupBy(request => request.Operation.F);
+        string[] unclear = [.. byCommand.Where(same => same.ToList() is not [{ IsOk: true }]).Select(same => same.Key)];
+        if (unclear.Length > 0)
+            c.Elapse(changes.ActiveNodes, 2 * LongestTimeout);
+        replacement.Node.UnansweredCommands.UnionWith(unclear);
+        taken.Clear();
+    }
+
+    /// <summary>Asks the leader to hand over, or else cuts it off until another node leads.</summary>
+    private void Depose(Replacement replacement)
+    {
+        var (leader, rest) = (replacement.Node, Array.FindAll(changes.ActiveNodes, node => node != replacement.Node));
+        (replacement.AskedNs, replacement.Attempts, replacement.WasRefused) = (changes.NowNs, replacement.Attempts + 1, false);
+        if (c.Profile.CommandNs.GetValueOrDefault(Commands.Transfer, 0) is not null && c.Abilities.CanTransfer && replacement.Attempts <= 3
+            && rest.FirstOrDefault(node => node is { IsPresent: true, IsLeaving: false }) is { } successor)
+        {
+            c.AddToTimeline($"{leader} still leads, and is asked to transfer leadership to {successor}.");
+            c.Clients.Operate(leader, Commands.Transfer, successor);
+            c.Elapse(changes.ActiveNodes, c.Profile.ElectionsFor(Commands.Transfer), () => successor.Leads);
+            return;
+        }
+
+        c.AddToTimeline($"{leader} still leads, and is cut off until another node does.");
+        c.Elapse(rest, 4 * LongestTimeout, () => ClusterActions.LeaderAmong(rest) is not null);
+    }
+}

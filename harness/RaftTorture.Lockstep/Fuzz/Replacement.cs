@@ -1,0 +1,87 @@
+namespace RaftTorture.Lockstep.Fuzz;
+
+/// <summary>A member that is removed, loses its disk, joins again, and is promoted.</summary>
+internal sealed class Replacement(Member node)
+{
+    public Member Node => node;
+
+    public Stage Stage { get; private set; }
+
+    /// <summary>The last request for the change of this stage; null before the first.</summary>
+    public Request? Request { get; set; }
+
+    /// <summary>Whether that request has failed before any node could hear of it.</summary>
+    public bool WasRefused { get; set; }
+
+    /// <summary>The requests for its removal, or for its way back, that were not refused at once.</summary>
+    public List<Request> Taken { get; } = [];
+
+    /// <summary>Why a correct system may have undone its last committed change; null if none may.</summary>
+    public string? WhyMayBeUndone => Stage <= Stage.Empty
+        ? node.UnansweredCommands.Overlaps([Commands.Add, Commands.Promote]) ? $"a request to add {node} had no clear answer" : null
+        : node.UnansweredCommands.Contains(Commands.Remove) ? $"a request to remove {node} had no clear answer"
+        : node.WasUnreachable ? $"{node} was silent, and a system may remove such a member"
+        : null;
+
+    public int Attempts { get; set; }
+
+    public long AskedNs { get; set; }
+
+    /// <summary>Whether the last list of a leader had the change of this stage.</summary>
+    public bool IsShown { get; set; }
+
+    /// <summary>How the last change was seen to be committed; null if none was.</summary>
+    public string? Evidence { get; set; }
+
+    /// <summary>Whether it has failed to start before it was added.</summary>
+    public bool IsAddedFirst { get; set; }
+
+    /// <summary>What it must have applied before it is promoted; null for nothing.</summary>
+    public long? Applied { get; set; }
+
+    public bool IsBehind => Stage == Stage.Promoting && node.Applied < Applied;
+
+    public string Command => Stage == Stage.Removing ? Commands.Remove : Stage == Stage.Promoting ? Commands.Promote : Commands.Add;
+
+    /// <summary>The name of the command in a target file.</summary>
+    public string Field => Command == Commands.Add ? "add" : Command;
+
+    /// <summary>Describes the failure if the current stage never ends.</summary>
+    public string Failure => this is { IsBehind: true } or { Stage: Stage.Promoting, Applied: not null, Node.Applied: null }
+        ? $"the new member {node} did not catch up"
+        : $"'{Field}' of {node} had no effect{Clients.ErrorOf(Request)}";
+
+    public void Enter(Stage stage)
+    {
+        // An addition goes on across the start of the node.
+        if (stage != Stage.Adding)
+            (Request, Attempts, IsShown) = (null, 0, false);
+        (Stage, WasRefused) = (stage, false);
+    }
+
+    public bool IsShownBy(MemberList list) =>
+        Stage == Stage.Removing ? !list.Has(node.Name) : Stage >= Stage.Promoting ? list.Voters.Contains(node.Name) : list.Has(node.Name);
+
+    /// <summary>Whether a list lacks its last committed change, although no later one can have undone that.</summary>
+    public bool IsContradictedBy(MemberList list) => Evidence is not null && Stage switch
+    {
+        Stage.Removing => list.Has(node.Name),
+        Stage.Empty => Attempts == 0 && list.Has(node.Name),
+        Stage.Adding => false,
+        _ => !list.Has(node.Name),
+    };
+}
+
+/// <summary>How far the replacement of a member is.</summary>
+internal enum Stage
+{
+    Removing,
+
+    /// <summary>It is down, with an empty disk. Some systems add it now.</summary>
+    Empty,
+
+    /// <summary>It runs again.</summary>
+    Adding,
+    Promoting,
+    Done,
+}
