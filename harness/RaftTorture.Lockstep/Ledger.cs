@@ -4,7 +4,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>What the trials of one method have shown, in their order. Verdicts are made from nothing else.</summary>
+/// <summary>The outcomes of one method's tests, in order. The method's verdict is computed from these alone.</summary>
 /// <remarks>Schedules read it. They may delete the files of a trial, but never its entry.</remarks>
 public sealed class Ledger
 {
@@ -13,7 +13,9 @@ public sealed class Ledger
 
     private readonly ILookup<string, LedgerEntry> _bySubject;
 
-    /// <summary>Equal entries are counted, and stand where the last of them stood. Of misses, only the last reason is kept.</summary>
+    /// <summary>
+    /// Merges equal entries into the last one, with a count. Of tests that were not triggered, only the last reason is kept.
+    /// </summary>
     public Ledger(IEnumerable<LedgerEntry> entries)
     {
         Entries =
@@ -35,11 +37,11 @@ public sealed class Ledger
     /// <summary>Whether any subject is decided.</summary>
     public bool HasDecidedSubject => _bySubject.Any(same => IsDecided(same.Key));
 
-    /// <summary>Whether there are subjects, and each needs something that is missing.</summary>
+    /// <summary>Whether there are subjects, and each of them lacks a prerequisite.</summary>
     public bool AllLackPrerequisites => _bySubject.Count > 0 && _bySubject.All(same => LacksPrerequisite(same.Key));
 
     /// <summary>The subjects with an inconclusive trial, and the rules and activities that are not decided.</summary>
-    /// <param name="requiresPrerequisites">Whether that includes those that need something that is missing.</param>
+    /// <param name="requiresPrerequisites">Whether subjects that lack a prerequisite count as undecided.</param>
     public IEnumerable<string> OpenSubjects(bool requiresPrerequisites = false) => _bySubject.Select(same => same.Key).Where(subject =>
         InconclusiveOf(subject).Any()
             || (subject != WholeMethod && !IsDecided(subject) && (requiresPrerequisites || !LacksPrerequisite(subject))));
@@ -74,7 +76,7 @@ public sealed class Ledger
         && !Entries.Any(entry => entry.Outcome is TrialOutcome.Skipped skipped && skipped.AbandonedCheck == check
             && Waivers.All.Any(waiver => waiver.IsPermanent && waiver.Id == skipped.Waiver));
 
-    /// <summary>Whether a subject has passed, a rule in each of its cases, or has a failure that answers its question.</summary>
+    /// <summary>Whether a subject has a failure that decides it, or has passed. A rule must pass in each of its cases.</summary>
     public bool IsDecided(string subject)
     {
         var entries = _bySubject[subject];
@@ -144,7 +146,7 @@ public abstract record TrialOutcome
     /// <param name="CountsForSubject">False for an episode without a fault, and for the replay of a known finding.</param>
     public sealed record Passed(bool CountsForSubject = true) : TrialOutcome;
 
-    /// <summary>A check that did not run in a trial, or that the audit gave up. It stands beside the entry of that trial.</summary>
+    /// <summary>A check that was waived in a trial. The trial's own outcome is a separate entry.</summary>
     /// <param name="Check">Such as "whether each majority accepts writes".</param>
     public sealed record Skipped(string Check, string Why) : TrialOutcome
     {
@@ -177,7 +179,7 @@ public abstract record TrialOutcome
     /// <summary>The system, its target file or the machine lacks something, so another attempt is useless.</summary>
     public sealed record MissingPrerequisite(string Why) : TrialOutcome;
 
-    /// <summary>The cluster was disturbed, and nobody knows whether it is right.</summary>
+    /// <summary>Faults were injected, but the test does not show whether the cluster is correct.</summary>
     public sealed record Inconclusive(string Why) : TrialOutcome;
 
     /// <param name="Id">Made from what was observed; see <see cref="TrialFailure"/>.</param>

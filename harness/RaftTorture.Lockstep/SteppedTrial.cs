@@ -6,7 +6,7 @@ using static RaftTorture.Lockstep.TrialResult;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>What happens on one cluster in lockstep: it is measured, a situation is built, and the outcome becomes verdicts.</summary>
+/// <summary>One lockstep test on a new cluster: it calibrates, runs a scenario, and turns the outcome into verdicts.</summary>
 /// <param name="known">What earlier trials of the sweep have learned.</param>
 internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, SystemProfile known)
 {
@@ -16,7 +16,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
 
     public Conductor Conductor { get; } = new(cluster, plan, known);
 
-    /// <summary>Whether each move gets the lines that nodes have logged because of it. That takes time.</summary>
+    /// <summary>Whether each action is stored with the log lines that it caused, which slows the trial down.</summary>
     public virtual bool KeepsLogLines => true;
 
     /// <summary>Null until the trial has ended.</summary>
@@ -33,7 +33,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     /// <summary>Whether the situation was set up, with the evidence or the reason; null until that is known.</summary>
     protected TrialResult? Situation { get; set; }
 
-    /// <summary>Whether the situation is so far built that a failure is charged to it.</summary>
+    /// <summary>Whether the setup has got far enough for a failure to be blamed on the scenario.</summary>
     /// <remarks>It keeps the value that it had when a check failed, even if that finding is thrown later.</remarks>
     protected bool HasBegun { get; set => field = Conductor.Checks.HasDeferredFinding ? field : value; }
 
@@ -41,22 +41,22 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     protected virtual Action? StartLast => null;
 
     /// <summary>
-    /// Whether a stall is a failure. A cluster that has never served is probably described wrongly, and in one that is not whole a majority
-    /// may lack the votes. Stopped processes disturb the timers of a correct one.
+    /// Whether a stall counts as a failure. It does not if the cluster has never worked, which suggests a wrong target file, or if some
+    /// nodes may have no vote. Nor does it without clock control, because stopping processes disturbs their timers.
     /// </summary>
     private bool CanBlame => (Conductor is { IsCalibrated: true, QuorumProblem: null } || (_isFirstStartDisturbed && _hadOthersExactQuorum))
         && cluster.Abilities.OwnsClocks;
 
-    /// <summary>What the trial needs and is known to be missing before a node has started; null for nothing.</summary>
+    /// <summary>Returns a prerequisite that is known to be missing before any node starts, or null.</summary>
     public abstract string? WhyUntestable();
 
-    /// <summary>Null if it has failed or passed, or has ended before its scenario. A cluster that never serves has shown nothing.</summary>
+    /// <summary>Explains why the trial is inconclusive. Returns null if it passed, failed, or ended before its scenario.</summary>
     public string? WhyInconclusive(TrialEnd end) =>
         _isFirstStartDisturbed && !Conductor.IsCalibrated && end is { WhyStopped: null, Verdict.Validity: Validity.Unknown }
             ? end.Verdict.Summary
         : Conductor.HasBegunScenario ? RuleOutcome.WhyInconclusive(end.Verdict, Result, isCutShort: end.WhyStopped is not null) : null;
 
-    /// <summary>Ends the trial without starting a node, because it needs something that is missing.</summary>
+    /// <summary>Ends the trial without starting a node, because a prerequisite is missing.</summary>
     public Verdict Skip(string prerequisite) => (Result = TrialResult.Untestable(prerequisite)).ToVerdict();
 
     /// <summary>Sets the <see cref="Result"/> from what is known so far, even if <see cref="Run"/> was ended by an exception.</summary>
@@ -87,7 +87,7 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         return new[] { Result.ToVerdict(c.IsCalibrated ? notes : []), _finding }.OfType<Verdict>();
     }
 
-    /// <param name="measured">Called as soon as the habits are known, so that other trials can begin.</param>
+    /// <param name="measured">Is called as soon as the profile is measured, so that other trials can begin.</param>
     public void Run(Action<SystemProfile>? measured = null)
     {
         try
@@ -125,10 +125,12 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
         }
     }
 
-    /// <summary>Builds the situation in a healthy cluster, audits it, and sets <see cref="Situation"/>.</summary>
+    /// <summary>Runs the scenario and the final checks on a healthy cluster, and sets <see cref="Situation"/>.</summary>
     protected abstract void RunScenario();
 
-    /// <summary>Scenarios lose messages by ending connections, so a system that does not reconnect fails whatever the rule.</summary>
+    /// <summary>
+    /// Adds a hint to a failure if no node has reconnected. Scenarios close connections, so such a system fails them all.
+    /// </summary>
     protected string WithConnections(string failure) =>
         Conductor.Network.NeverReconnected ? $"no node reconnected after a connection was closed: {failure}" : failure;
 
@@ -201,24 +203,22 @@ internal abstract class SteppedTrial(Plan plan, ILockstepCluster cluster, System
     }
 }
 
-/// <summary>A node did not become ready after a restart. It is a finding only if the node has ended, or hangs.</summary>
+/// <summary>A node did not become ready after a restart. That is a finding only if the node has crashed, or hangs.</summary>
 internal sealed class RestartFailedException(string message) : Exception(message)
 {
-    /// <summary>The node, if it runs, and has not become ready with time and traffic for all nodes either; otherwise null.</summary>
+    /// <summary>The node, if it is running but stayed unready even with the whole cluster running; otherwise null.</summary>
     public Member? Hanging { get; init; }
 
     public bool IsAfterPowerCut { get; init; }
 }
 
-/// <summary>An action did not have the effect that the scenario needs. That is no fault of the system.</summary>
+/// <summary>An action did not have the effect that the scenario needs. That is not a bug in the system.</summary>
 internal sealed class SetupFailedException(string message) : Exception(message)
 {
     /// <summary>Whether the system, its target file or the machine lacks something, so that the rule cannot be tested.</summary>
     public bool LacksPrerequisite { get; init; }
 
-    /// <summary>
-    /// Whether a habit of correct systems explains it, so that the trial is not inconclusive. The check is named as skipped.
-    /// </summary>
+    /// <summary>Whether a <see cref="Waiver"/> explains the failure, so that the trial is not inconclusive.</summary>
     public bool IsWaived { get; init; }
 
     /// <exception cref="SetupFailedException">The condition is false.</exception>
@@ -228,7 +228,7 @@ internal sealed class SetupFailedException(string message) : Exception(message)
             throw new SetupFailedException(otherwise);
     }
 
-    /// <summary>Like <see cref="Require"/>, for something that another attempt would not bring.</summary>
+    /// <summary>Like <see cref="Require"/>, for a prerequisite that another attempt would lack too.</summary>
     public static void RequirePrerequisite(bool condition, string what)
     {
         if (!condition)

@@ -11,14 +11,11 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Lockstep;
 
 /// <summary>One way in which a trial has failed.</summary>
-/// <param name="Id">
-/// Names what was observed, never a guess at the cause. After episodes it is only the symptom, to which <see cref="Triage"/> adds the
-/// trigger.
-/// </param>
+/// <param name="Id">Names what was observed. For an episode it is only the symptom, and <see cref="Triage"/> adds the trigger.</param>
 /// <param name="Part">The part of the verdict that shows it; null for a <see cref="Crash"/>.</param>
 internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
 {
-    /// <summary>One mistake may show as an impossible answer or as digests that differ, so episodes have one symptom for both.</summary>
+    /// <summary>The symptom of an episode with a wrong response or differing digests, because one bug may cause either.</summary>
     public const string WrongData = "wrong-data";
 
     public const string TwoLeaders = "two-leaders";
@@ -26,11 +23,11 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
     /// <summary>The ids that earlier versions gave it, which users still have under <c>expected</c> and in trends.</summary>
     public IReadOnlyList<string> FormerIds { get; private init; } = [];
 
-    /// <summary>The node that has ended, logged a failure or not started again; null for any other failure.</summary>
+    /// <summary>The node that crashed, logged a failure or did not restart; null for any other failure.</summary>
     public NodeFailure? Crash { get; private init; }
 
     /// <summary>All failures of a trial, the worst first. Empty unless it is invalid.</summary>
-    /// <param name="episode">The last one that it has begun; null for a trial of a rule.</param>
+    /// <param name="episode">The last episode that began; null for a trial of a rule.</param>
     public static TrialFailure[] AllIn(Verdict trial, Episode? episode)
     {
         var crashes = CrashesIn(trial).Select(each =>
@@ -43,12 +40,12 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         var others = parts.Where(part => part != reads || digests is null)
             .Select(part => Create(part, episode) with { Part = part == digests ? reads ?? part : part });
 
-        // The end of a node also stalls the cluster, because a trial does not start it again.
+        // A crash also stalls the cluster, because a trial does not restart the node.
         var hasEnded = crashes.Any(each => each.Crash!.ExitCode is not null);
         return [.. crashes.Concat(others.Where(each => !hasEnded || each.Harm != Harm.Stall)).OrderBy(e => e.Harm).DistinctBy(e => e.Id)];
     }
 
-    /// <summary>The nodes that have ended by themselves or logged a failure in a run or a trial, each different error once.</summary>
+    /// <summary>Returns the crashes and logged failures of a run or a trial, each distinct error once.</summary>
     /// <remarks>What is logged just before an exit or after it, by that node or with the same error, is a part of that exit.</remarks>
     public static IEnumerable<NodeFailure> CrashesIn(Verdict run)
     {
@@ -61,7 +58,7 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
             (logged.Node == exit.Node || logged.Error == exit.Error) && logged.TimeNs >= exit.TimeNs - lastWordsNs;
     }
 
-    /// <summary>The id of a failure that is no crash, by its checker and the class of its violation, such as <c>stale-read</c>.</summary>
+    /// <summary>Names a failure other than a crash after its checker and its violation, as in <c>stale-read</c>.</summary>
     public static string IdOf(string checker, Violation? violation) => (checker, violation?.Class ?? ViolationClass.Unexplained) switch
     {
         (StatusVerdict.Name, _) => "nodes-reported-terms-that-contradict-each-other",
@@ -77,7 +74,7 @@ internal sealed record TrialFailure(string Id, Harm Harm, Verdict? Part)
         || ((violation.FirstImpossible.Observed ?? violation.FirstImpossible.Value) is Value.Text text
             && text.Content.StartsWith(Symptoms.DecoyPrefix, StringComparison.Ordinal));
 
-    /// <summary>The same failure as that of a broken rule. Each harm has an id of its own, so that a stall excuses no lost data.</summary>
+    /// <summary>Names the failure after a violated rule. Each severity has its own id, so an expected stall excuses no data loss.</summary>
     public TrialFailure Breaking(Rule rule) =>
         this with { Id = Harm == rule.Prevents[0] ? rule.Name : $"{rule.Name}-{InKebabCase(Harm)}" };
 

@@ -2,7 +2,7 @@ using RaftTorture.Checking.Checkers;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>What a trial knows about itself: whether it set up its scenario, and what was in its way.</summary>
+/// <summary>Whether a trial has set up its scenario, and what blocked it.</summary>
 /// <remarks>Searches take it from the trial. Reports of stored runs read it back from the facts of <c>results.json</c>.</remarks>
 /// <param name="Summary">The evidence that the scenario was set up, or why it was not.</param>
 internal sealed record TrialResult(bool IsSetUp, string Summary)
@@ -18,12 +18,12 @@ internal sealed record TrialResult(bool IsSetUp, string Summary)
     /// <summary>Whether the scenario and the final checks ran to their end, but the system's design prevented the situation.</summary>
     public bool IsRuledOut { get; init; }
 
-    /// <summary>Whether the scenario got so far that a failure is charged to it.</summary>
+    /// <summary>Whether the setup got far enough for a failure to be blamed on the scenario.</summary>
     public bool HasReachedTest { get; init; }
 
     public bool HasFailedRestart { get; init; }
 
-    /// <summary>Why nobody knows whether the cluster is right, although nothing has failed; null if there is no such doubt.</summary>
+    /// <summary>Why the trial does not show whether the cluster is correct, although nothing has failed; otherwise null.</summary>
     public string? WhyInconclusive { get; init; }
 
     /// <summary>Behaviours and answers of the system that may keep a scenario from being set up.</summary>

@@ -17,7 +17,7 @@ internal sealed class CorrectDesignTests
     private static IEnumerable<ulong> Seeds => Enumerable.Range(1, 20).Select(seed => (ulong)seed);
 
     [Test]
-    public void A_demoted_voter_gets_the_time_to_vote_again_before_each_majority_must_serve()
+    public void A_demoted_node_gets_time_to_become_a_voter_before_availability_is_checked()
     {
         var (verdict, trial, story) = Run(Operated with { DemotesAfterMs = 1000 }, LongSilence, LongSilence);
 
@@ -38,7 +38,7 @@ internal sealed class CorrectDesignTests
 
     [TestCase(false)]
     [TestCase(true, Description = "nobody lists the change while the two wait")]
-    public void A_voter_and_a_demoted_one_need_not_serve_without_the_leader(bool listsAtCommit)
+    public void A_voter_and_a_demoted_node_need_not_accept_writes_without_the_leader(bool listsAtCommit)
     {
         var system = Operated with { DemotesAfterMs = 1000, ListsAtCommit = listsAtCommit };
         var cluster = new MemoryCluster(system, nodes: 3, seed: 2);
@@ -53,7 +53,7 @@ internal sealed class CorrectDesignTests
     }
 
     [Test]
-    public void Two_of_five_may_commit_after_two_silent_voters_were_removed([Values] bool listsOnlyAsLeader)
+    public void Two_of_five_nodes_may_commit_after_two_unreachable_voters_were_removed([Values] bool listsOnlyAsLeader)
     {
         var cluster = new MemoryCluster(Operated with { RemovesAfterMs = 1000, ListsOnlyAsLeader = listsOnlyAsLeader }, nodes: 5, seed: 2);
         var plan = new Plan { Seed = 1, LivenessSeconds = 1, Nodes = ["n1", "n2", "n3", "n4", "n5"] };
@@ -70,7 +70,7 @@ internal sealed class CorrectDesignTests
     }
 
     [Test]
-    public void A_list_that_has_never_had_all_nodes_drops_none()
+    public void No_node_counts_as_dropped_if_the_member_list_never_had_all_nodes()
     {
         var system = Operated with { ListsOnlyPeers = true };
 
@@ -82,7 +82,7 @@ internal sealed class CorrectDesignTests
     }
 
     [Test]
-    public void A_member_that_is_dropped_although_it_answers_is_still_missed()
+    public void Dropping_a_reachable_member_is_not_excused()
     {
         var (verdict, _, _) = Run(Operated with { DropsMemberAtSnapshot = true }, Learned(Commands.Snapshot), ["take-snapshot/leader"]);
 
@@ -91,7 +91,7 @@ internal sealed class CorrectDesignTests
 
     [TestCase(Commands.Snapshot, "catch-up/behind: snapshot at message 1")]
     [TestCase(Commands.Transfer, "catch-up/behind: transfer at message 1")]
-    public void A_command_that_each_node_grants_only_once_is_not_demanded(string command, string episode)
+    public void A_command_that_each_node_accepts_only_once_is_not_required_after_a_fault(string command, string episode)
     {
         var (verdict, trial, _) = Run(Operated with { CommandPauseMs = 300_000 }, episode);
 
@@ -109,7 +109,7 @@ internal sealed class CorrectDesignTests
     }
 
     [Test, Slow]
-    public void The_late_effect_of_a_removal_without_an_answer_is_no_finding()
+    public void The_late_effect_of_an_unanswered_removal_is_not_a_finding()
     {
         // The leader looks again at about the time at which the operator stops waiting, and adds the node.
         var systems = Enumerable.Range(0, 30).Select(step => Operated with { RemovalPollMs = 11_000 + (100 * step) });
@@ -124,7 +124,7 @@ internal sealed class CorrectDesignTests
     [TestCase("own-vote")]
     [TestCase("majority")]
     [TestCase("read-quorum")]
-    public void The_first_attempt_builds_the_elections_of_nodes_that_are_late_to_redial(string rule)
+    public void Elections_are_set_up_at_the_first_attempt_although_nodes_reconnect_slowly(string rule)
     {
         var trials = Seeds.Select(seed => RunRule(MemorySystem.LateToRedial, Rule.Find(rule)!, 0, seed));
 
@@ -132,7 +132,7 @@ internal sealed class CorrectDesignTests
     }
 
     [Test, Slow]
-    public void A_follower_that_is_late_to_redial_gets_its_higher_term_every_time()
+    public void A_follower_that_reconnects_slowly_always_reaches_a_higher_term()
     {
         var system = MemorySystem.LateToRedial;
 

@@ -24,7 +24,7 @@ internal sealed class EpisodeOrderTests
     }
 
     [Test]
-    public void No_class_leads_a_second_episode_while_others_are_untried()
+    public void No_coverage_class_starts_a_second_episode_while_others_are_untried()
     {
         var given = Give("catch-up", episodes: 20).Take(20).Where(episode => episode.HasTargets).ToList();
 
@@ -103,7 +103,7 @@ internal sealed class EpisodeOrderTests
         RunEpisodes(Operated, episode).Trial.Outcomes.Single().Steps.Any(seen => seen.Context == "a client request"), Is.EqualTo(isStep));
 
     [Test, Slow]
-    public void Every_drawn_episode_is_read_from_its_text()
+    public void Every_random_episode_can_be_parsed_from_its_text()
     {
         var texts = Give(Activity.Any, episodes: 3000).ConvertAll(episode => $"{episode}");
 
@@ -131,7 +131,7 @@ internal sealed class EpisodeOrderTests
     }
 
     [Test]
-    public void Only_one_trial_learns_how_members_are_changed()
+    public void Only_one_trial_calibrates_membership_changes()
     {
         var search = new EpisodeSearch(Activity.All, seed: 1);
 
@@ -141,7 +141,7 @@ internal sealed class EpisodeOrderTests
     }
 
     [Test]
-    public void No_cluster_starts_for_what_is_known_to_be_missing()
+    public void No_cluster_starts_for_an_activity_that_is_known_to_lack_a_prerequisite()
     {
         var cluster = new MemoryCluster(MemorySystem.Plain, nodes: 3, seed: 2);
         var profile = MemorySystem.Plain.Measure() with { HasTerms = false, SnapshotEntries = 0 };

@@ -21,10 +21,10 @@ internal sealed class EpisodeTableTests
         FuzzFault.All.Where(fault => fault.Steps != StepKind.Move).Select(fault => new TestCaseData(fault.Name));
 
     [TestCaseSource(nameof(FirstHabitQuick))]
-    public void Every_activity_is_built_and_passes_with_a_habit(string habit) => AssertSound(habit, episodes: 120);
+    public void Every_activity_is_set_up_and_passes_on_each_correct_design(string habit) => AssertSound(habit, episodes: 120);
 
     [TestCaseSource(nameof(EachHabit)), Slow, Category("Soundness")]
-    public void No_pair_and_no_combination_fails_with_a_habit(string habit) => AssertSound(habit, episodes: 2000);
+    public void No_single_fault_and_no_fault_sequence_fails_on_a_correct_design(string habit) => AssertSound(habit, episodes: 2000);
 
     [Test]
     public void Half_a_burst_does_not_overtake_earlier_bytes_of_its_connection()
@@ -38,7 +38,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test, Slow]
-    public void A_deposed_leader_drops_its_uncommitted_removal_before_majorities_must_serve()
+    public void A_deposed_leader_drops_its_uncommitted_removal_before_availability_is_checked()
     {
         var system = Plain with { HasOperator = true };
         var walk = Episode.Parse("walk/three: isolate leader +8, remove second +9, timeouts third +3, read leader +3");
@@ -52,7 +52,7 @@ internal sealed class EpisodeTableTests
     }
 
     [TestCaseSource(nameof(EachAccident))]
-    public void An_accident_hits_and_has_a_sentence_in_the_story(string fault)
+    public void A_fault_takes_effect_and_appears_in_the_timeline(string fault)
     {
         var step = FuzzFault.All.Single(each => each.Name == fault).Steps.HasFlag(StepKind.Message) ? "message 1" : "disk 1";
 
@@ -64,7 +64,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void A_node_may_end_or_stop_working_when_its_disk_fails(
+    public void A_node_may_exit_or_stop_working_when_its_disk_fails(
         [Values("catch-up/behind", "take-snapshot/leader", "recovery/first-start", "recovery/torn")] string activity,
         [Values("disk-error", "disk-full")] string fault, [Values] bool halts)
     {
@@ -86,7 +86,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void A_node_that_acknowledges_what_only_its_page_cache_has_is_found_by_the_first_accident()
+    public void A_node_that_acknowledges_unsynced_data_is_found_by_the_first_fault()
     {
         var finding = Search(Operated with { TrustsCacheAtStart = true }, Operated, "recovery/killed", episodes: 2).Triage.Findings[0];
 
@@ -105,7 +105,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void An_activity_without_a_disk_step_and_a_node_with_io_uring_are_named()
+    public void An_activity_without_disk_steps_and_a_node_with_io_uring_are_reported_as_gaps()
     {
         var blind = Plain with { HasVisibleFlushes = false, UsesIoUring = true };
 
@@ -122,7 +122,7 @@ internal sealed class EpisodeTableTests
         Does.StartWith("needs a power cut"));
 
     [Test]
-    public void The_receiver_of_delayed_bytes_sees_their_connection_end_before_the_audit()
+    public void The_receiver_of_delayed_bytes_sees_their_connection_close_before_the_final_checks()
     {
         var (verdict, trial, _) = RunEpisodes(Operated with { HasOneWayConnections = true }, "catch-up/behind: delayed at message 1");
 
@@ -132,7 +132,7 @@ internal sealed class EpisodeTableTests
 
     [TestCase("catch-up/behind: lost at message 39", "the activity had no message 39")]
     [TestCase("election/deposed: writes at message 1", "writes at message 1 had no observed effect")]
-    public void An_episode_whose_accident_has_not_hit_is_not_valid(string episode, string why)
+    public void An_episode_whose_fault_had_no_effect_is_not_valid(string episode, string why)
     {
         var (verdict, trial, _) = RunEpisodes(Operated, episode);
 
@@ -143,7 +143,7 @@ internal sealed class EpisodeTableTests
     [TestCase("take-snapshot", "needs 'snapshot' under 'operator'")]
     [TestCase("members", "needs 'remove' and 'add' under 'operator'")]
     [TestCase("install-snapshot", "needs snapshots")]
-    public void An_activity_names_what_the_system_lacks(string activity, string prerequisite)
+    public void An_activity_names_its_missing_prerequisite(string activity, string prerequisite)
     {
         var search = Search(Plain with { HasSnapshots = false }, Plain with { HasSnapshots = false }, activity, episodes: 20);
 
@@ -155,7 +155,7 @@ internal sealed class EpisodeTableTests
     [TestCase("R11", "catch-up/behind", TrialFailure.WrongData)]
     [TestCase("D02", "take-snapshot/follower", "crash-exit-code-1")]
     [TestCase("Q06", "failover/unsent", TrialFailure.WrongData)]
-    public void The_search_finds_a_mutant_and_the_finding_is_shrunk_and_repeats(string mutant, string episode, string symptom)
+    public void The_search_finds_a_mutant_and_its_shrunk_finding_reproduces(string mutant, string episode, string symptom)
     {
         var finding = Search(Operated.With(mutant), Operated, Activity.Any, episodes: 200).Triage.Findings.First(each => each.IsDone);
 
@@ -164,7 +164,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void A_search_of_snapshots_finds_one_that_is_not_sent_again_after_a_restart()
+    public void The_search_finds_a_snapshot_that_is_not_resent_after_a_restart()
     {
         var finding = Search(Operated.With("S13"), Operated, "install-snapshot", episodes: 200).Triage.Findings.First(each => each.IsDone);
 
@@ -183,7 +183,7 @@ internal sealed class EpisodeTableTests
     [TestCase(Commands.Snapshot, "take-snapshot/follower: power-cut at end")]
     [TestCase(Commands.Add, "members/remove: power-cut at message 1")]
     [TestCase(Commands.Promote, "members/remove: power-cut at message 1")]
-    public void A_command_that_never_works_after_an_accident_is_a_finding(string command, string episode)
+    public void A_command_that_never_works_after_a_fault_is_a_finding(string command, string episode)
     {
         var (verdict, _, _) = RunEpisodes(Operated with { RefusesAfterPowerCut = command }, episode, Operated);
 
@@ -193,7 +193,7 @@ internal sealed class EpisodeTableTests
 
 
     [Test]
-    public void Followers_that_cannot_elect_a_leader_are_found_although_all_nodes_together_serve()
+    public void Followers_that_cannot_elect_a_leader_are_found_although_the_whole_cluster_is_available()
     {
         var (verdict, _, _) =
             RunEpisodes(Operated with { SkipsElectionsAfterPowerCut = true }, "catch-up/behind: power-cut at end", Operated);
@@ -217,7 +217,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void Heartbeats_are_no_steps_of_a_removal_while_the_leader_refuses_it()
+    public void Heartbeats_are_not_steps_while_the_leader_refuses_a_removal()
     {
         var (verdict, _, story) = RunEpisodes(Operated with { RefusedRemovals = 4 }, "members/remove: lost at message 1", Operated);
 
@@ -293,7 +293,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void Without_an_applied_index_a_follower_that_stays_behind_is_found_and_a_sound_one_passes()
+    public void Without_an_applied_index_a_stuck_follower_is_found_and_a_correct_one_passes()
     {
         const string episode = "install-snapshot/large: power-cut at disk 1";
         var blind = Operated with { ReportsApplied = false, HasDigests = false };
@@ -304,7 +304,7 @@ internal sealed class EpisodeTableTests
     }
 
     [Test]
-    public void A_wait_for_service_ends_although_each_tick_brings_a_write()
+    public void The_wait_for_a_write_times_out_although_each_tick_sends_another()
     {
         var profile = Plain.Measure();
         var cluster = new MemoryCluster(Plain, Episode.NodeCount, seed: 2);
@@ -350,7 +350,7 @@ internal sealed class EpisodeTableTests
 
     [TestCase(true, "n1")]
     [TestCase(false, null)]
-    public void A_later_term_hides_the_leader_unless_it_is_that_of_a_node_that_leaves(bool isLeaving, string? leader)
+    public void A_node_in_a_later_term_invalidates_the_leader_unless_it_is_being_removed(bool isLeaving, string? leader)
     {
         Member[] nodes =
         [

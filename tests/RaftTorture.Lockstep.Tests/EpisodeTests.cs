@@ -35,12 +35,13 @@ public sealed class EpisodeTests
     [TestCase("catch-up/deposed tail=90 second=led+restart: hang at disk 1, cut-off leader +3, power-cut at end")]
     [TestCase("members/join: snapshot-power-cut at end")]
     [TestCase(Episode.Example)]
-    public void An_episode_is_printed_as_it_is_read(string text)
+    public void Parsing_and_printing_an_episode_gives_the_same_text(string text)
     {
         Assert.That($"{Episode.Parse(text)}", Is.EqualTo(text));
         Assert.That(PlanValidation.Problems(Lockstep with { Episodes = [text] }), Is.Empty);
     }
 
     [TestCaseSource(nameof(Mistakes))]
-    public void A_mistake_is_named(Plan plan, string problem) => Assert.That(PlanValidation.Problems(plan), Has.Some.Contains(problem));
+    public void An_invalid_episode_is_refused_with_the_reason(Plan plan, string problem) =>
+        Assert.That(PlanValidation.Problems(plan), Has.Some.Contains(problem));
 }

@@ -29,7 +29,7 @@ internal sealed class LastingFaultTests
 
     [TestCaseSource(nameof(Profile))]
     [Slow]
-    public void No_sound_habit_is_blamed(string habit)
+    public void No_correct_design_fails_under_lasting_faults(string habit)
     {
         var system = CorrectForEpisodes.Single(each => each.Name == habit) with { HasOperator = true };
 
@@ -43,7 +43,7 @@ internal sealed class LastingFaultTests
     }
 
     [TestCaseSource(nameof(Rows))]
-    public void An_episode_is_built_and_hits(string episode)
+    public void An_episode_is_set_up_and_its_faults_take_effect(string episode)
     {
         var (verdict, _, _) = RunEpisodes(Operated, episode);
 
@@ -68,7 +68,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void A_new_connection_passes_a_silent_one_but_not_a_held_link([Values] bool isSilent)
+    public void A_new_connection_bypasses_a_silent_connection_but_not_a_held_link([Values] bool isSilent)
     {
         var c = RunEpisodes(Operated, "catch-up/behind").Trial.Conductor;
         var leader = c.Stabilize();
@@ -85,7 +85,7 @@ internal sealed class LastingFaultTests
 
     [TestCase("hang", false)]
     [TestCase("requests", true)]
-    public void A_disk_call_waits_during_the_moves_only_if_it_hangs(string fault, bool commits)
+    public void A_disk_call_stays_blocked_during_later_actions_only_after_a_hang_fault(string fault, bool commits)
     {
         var (_, _, story) = RunEpisodes(Operated, $"take-snapshot/leader: {fault} at disk 1, writes third +0");
 
@@ -93,7 +93,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void A_hang_misses_if_no_call_has_waited() => Assert.That(
+    public void A_hang_fault_is_not_triggered_if_it_blocks_no_call() => Assert.That(
         RunEpisodes(Operated with { HasVisibleFlushes = false }, "walk/three: hang second +0").Verdict.Summary,
         Does.Contain("no action had an observed effect"));
 
@@ -114,7 +114,7 @@ internal sealed class LastingFaultTests
 
     [TestCase("hold-in", "left-behind")]
     [TestCase("give-up", "lost")]
-    public void An_accident_does_not_count_if_another_has_taken_its_traffic(string first, string second)
+    public void A_fault_does_not_count_if_another_has_already_dropped_its_traffic(string first, string second)
     {
         var trial = RunEpisodes(Operated, $"catch-up/behind: {first} at message 1, {second} at message 1").Trial;
 
@@ -130,7 +130,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void Steady_writes_come_before_each_message_and_are_audited()
+    public void Steady_writes_come_before_each_message_and_are_read_back()
     {
         var trial = RunEpisodes(Operated, "catch-up/far-behind: steady-writes at message 1").Trial;
 
@@ -139,7 +139,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void A_majority_that_does_not_serve_beside_a_held_link_is_found()
+    public void A_majority_that_is_unavailable_while_one_link_is_held_is_found()
     {
         var system = Operated with { IsDeafAfterRefusal = true };
 
@@ -151,7 +151,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void Without_pre_votes_one_end_of_a_held_link_is_left_out() => Assert.That(
+    public void Without_PreVote_one_end_of_a_held_link_is_isolated() => Assert.That(
         Skipped(Plain, "catch-up/behind: hold-both at message 1"), Is.EqualTo([Waivers.PartialPartition.Id]));
 
     [TestCase("install-snapshot/deposed", Validity.Valid)]
@@ -162,7 +162,7 @@ internal sealed class LastingFaultTests
 
     [TestCase("members/shrink: power-cut at end")]
     [TestCase("members/grow: power-cut at disk 1")]
-    public void The_only_voter_serves_after_its_restart(string episode)
+    public void The_only_voter_accepts_writes_after_its_restart(string episode)
     {
         var (verdict, _, story) = RunEpisodes(Operated with { HasLease = true }, episode);
 
@@ -180,7 +180,7 @@ internal sealed class LastingFaultTests
 
     [TestCase("C03", "catch-up/behind", "none of its 2 peers")]
     [TestCase("E10", "walk/four", "of its 3 peers")]
-    public void A_write_without_bytes_from_a_majority_is_found_although_it_is_never_lost(string mutant, string episode, string heard)
+    public void A_write_acknowledged_without_a_majority_is_found_although_it_is_never_lost(string mutant, string episode, string heard)
     {
         var (verdict, _, _) = RunEpisodes(Operated.With(mutant), episode);
 
@@ -189,7 +189,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void A_leader_without_bytes_from_a_majority_is_found()
+    public void A_leader_elected_without_a_majority_is_found()
     {
         var (verdict, _, _) =
             RunEpisodes(Plain with { ElectsItselfAfterPowerCut = true }, "walk/three: power-cut second +9, timeouts same +0", Plain);
@@ -208,16 +208,16 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void A_system_with_smaller_quorums_can_switch_the_check_off() => Assert.That(
+    public void A_system_with_smaller_quorums_can_switch_the_quorum_check_off() => Assert.That(
         Skipped(Operated.With("E10") with { ChecksMajority = false }, "walk/four"), Does.Contain(Waivers.QuorumOff.Id));
 
     [Test]
-    public void Without_that_check_a_held_link_is_named_as_not_judged() => Assert.That(
+    public void Without_the_quorum_check_availability_during_a_held_link_is_reported_as_skipped() => Assert.That(
         Skipped(Operated with { ChecksMajority = false }, "catch-up/behind: hold-both at message 1"),
         Does.Contain(Waivers.PartialPartition.Id));
 
     [Test]
-    public void The_checks_that_need_terms_are_named_without_them() => Assert.That(
+    public void The_checks_that_need_terms_are_reported_as_skipped_if_nodes_report_none() => Assert.That(
         Skipped(Operated with { ChecksOneLeader = false }, "transfer/equal"),
         Does.Contain(Waivers.NoTerms.Id));
 
@@ -258,7 +258,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void A_transfer_that_answers_at_once_or_ignores_its_successor_is_not_judged()
+    public void A_transfer_that_answers_at_once_or_ignores_its_successor_is_not_checked()
     {
         var careless = Operated with { LosesTransferToRequests = true, IgnoresSuccessor = true };
 
@@ -280,7 +280,7 @@ internal sealed class LastingFaultTests
     }
 
     [Test]
-    public void A_stall_that_ends_while_its_excuse_is_looked_for_is_unresolved()
+    public void A_stall_that_ends_when_all_nodes_are_reconnected_is_inconclusive()
     {
         var c = RunEpisodes(Plain, "catch-up/behind").Trial.Conductor;
         (c.IsSearching, c.RunsEpisodes, c.All[0].IsIsolated) = (true, false, true);

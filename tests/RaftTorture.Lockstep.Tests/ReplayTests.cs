@@ -68,7 +68,7 @@ internal sealed class ReplayTests
         Assert.That(Replay(Plain, Known(PowerCut) with { RepeatShare = share }).Single().Passed, Is.EqualTo(passes));
 
     [Test]
-    public void A_neighbour_that_was_cut_short_was_not_tried()
+    public void An_interrupted_replay_at_a_neighbouring_step_does_not_count_as_tried()
     {
         var search = new FuzzSearch(Three, new EpisodeSearch([], seed: 1), replays: [Known("catch-up/behind: lost at message 1")]);
         MemoryCluster.Sweep(search, _ => Plain, Plain.Measure(), (_, _) => true);
@@ -114,7 +114,7 @@ internal sealed class ReplayTests
         Assert.That(Replay(Buggy, Known("catch-up/behind: power-cut at message 30")).Single().FailedAgainAs, Is.EqualTo(NoElection));
 
     [Test]
-    public void A_fault_that_never_fires_is_no_pass()
+    public void A_replay_whose_fault_is_never_triggered_does_not_pass()
     {
         var result = Replay(Plain, Known("election/deposed: writes at message 1")).Single();
 
@@ -123,7 +123,7 @@ internal sealed class ReplayTests
 
     [TestCase(PowerCut, 0)]
     [TestCase("catch-up/behind crash=kill: power-cut at end", 3)]
-    public void A_kill_is_no_pass_for_a_finding_that_needs_a_power_cut(string episode, int passes) =>
+    public void A_replay_with_a_kill_does_not_pass_if_the_finding_needs_a_power_cut(string episode, int passes) =>
         Assert.That(Replay(Plain with { CanCutPower = false }, Known(episode)).Single().Passed, Is.EqualTo(passes));
 
     [TestCase("E01", true, "durable-vote", 0)]
@@ -176,7 +176,7 @@ internal sealed class ReplayTests
     }
 
     [Test]
-    public void When_digests_differ_a_key_is_named_and_the_failure_is_one()
+    public void Differing_digests_give_one_failure_that_names_a_key()
     {
         var (verdict, _, _) = EpisodeTableTests.RunEpisodes(Plain.With("R11"), "catch-up/far-behind", Plain);
 

@@ -18,17 +18,19 @@ public sealed class RulePlanTests
     ];
 
     [Test]
-    public void The_world_alone_is_a_plan() => Assert.That(PlanValidation.Problems(Lockstep), Is.Empty);
+    public void A_plan_that_names_only_the_lockstep_world_is_valid() => Assert.That(PlanValidation.Problems(Lockstep), Is.Empty);
 
     [TestCaseSource(nameof(Mistakes))]
-    public void A_mistake_is_named(Plan plan, string problem) => Assert.That(PlanValidation.Problems(plan), Has.Some.Contains(problem));
+    public void An_invalid_rule_plan_is_refused_with_the_reason(Plan plan, string problem) =>
+        Assert.That(PlanValidation.Problems(plan), Has.Some.Contains(problem));
 
     [TestCase(Validity.Valid, Validity.Valid, "yes", RuleState.Held)]
     [TestCase(Validity.Valid, Validity.Unknown, "yes", RuleState.NotTested, Description = "the situation was not built")]
     [TestCase(Validity.Unknown, Validity.Valid, "yes", RuleState.NotTested, Description = "nothing was read")]
     [TestCase(Validity.Invalid, Validity.Unknown, "yes", RuleState.Broken)]
     [TestCase(Validity.Invalid, Validity.Unknown, "no", RuleState.FailedEarlier)]
-    public void A_rule_holds_or_breaks_only_if_it_was_put_to_the_test(Validity history, Validity situation, string reached, RuleState state)
+    public void A_rule_passes_or_is_violated_only_if_its_scenario_reached_the_test(
+        Validity history, Validity situation, string reached, RuleState state)
     {
         var built = new Verdict(RuleOutcome.Situation, situation, "") { Facts = [new("reached the test", reached)] };
 
@@ -43,7 +45,7 @@ public sealed class RulePlanTests
     [TestCase("deposed-read", RuleOutcome.Elections, RuleState.FailedEarlier)]
     [TestCase("one-vote", RuleOutcome.Elections, RuleState.Broken)]
     [TestCase("one-vote", "processes", RuleState.NotTested)]
-    public void A_rule_is_blamed_only_for_the_harm_that_it_prevents(string rule, string failed, RuleState state)
+    public void A_rule_is_blamed_only_for_the_kind_of_failure_that_it_prevents(string rule, string failed, RuleState state)
     {
         var built = new Verdict(RuleOutcome.Situation, Validity.Unknown, "") { Facts = [new("reached the test", "yes")] };
 

@@ -53,7 +53,7 @@ internal sealed class RuleTableTests
 
     [TestCaseSource(nameof(EachRule))]
     [Slow, Smoke]
-    public void A_rule_holds_with_every_habit_that_allows_its_situation(string rule)
+    public void A_rule_passes_on_every_correct_design_that_allows_its_situation(string rule)
     {
         var unexpected =
             from system in Correct
@@ -72,7 +72,7 @@ internal sealed class RuleTableTests
 
     [TestCaseSource(nameof(EachBug))]
     [Slow, Smoke]
-    public void A_bug_fails_a_trial_of_its_rule_and_no_habit_makes_it_held(string rule, string bug)
+    public void A_bug_fails_a_trial_of_its_rule_and_passes_it_with_no_design(string rule, string bug)
     {
         var plant = Bugs.Single(each => (each.Rule, each.Bug) == (rule, bug)).Plant;
 
@@ -86,28 +86,28 @@ internal sealed class RuleTableTests
     /// <summary>Mutants near a rule that its scenario does not expose. A change that finds one moves it to the table of bugs.</summary>
     [TestCase("old-leader", "E13", Description = "it harms only availability, and the voter refuses the entry")]
     [TestCase("late-snapshot", "S01", Description = "it needs chunks that arrive twice, and TCP repeats nothing")]
-    public void A_known_miss_leaves_its_rule_held(string rule, string mutant) =>
+    public void A_bug_that_the_rules_are_known_to_miss_passes_its_rule(string rule, string mutant) =>
         AssertOutcome(Test(rule, Plain.With(mutant), Plain), RuleState.Held, "");
 
     [Test]
-    public void A_client_that_is_answered_by_index_does_not_break_the_rule_of_old_leaders() =>
+    public void Answering_clients_by_log_index_is_not_blamed_on_the_old_leader_rule() =>
         Assert.That(Test("old-leader", Plain.With("C12"), Plain).State, Is.EqualTo(RuleState.Held));
 
     [Test]
-    public void A_log_that_keeps_a_conflict_does_not_break_the_rule_of_answers() =>
+    public void Keeping_conflicting_entries_is_not_blamed_on_the_deposed_answer_rule() =>
         Assert.That(Test("deposed-answer", Plain.With("R01"), Plain).State, Is.Not.EqualTo(RuleState.Broken));
 
     [Test]
-    public void Without_a_flush_that_was_seen_to_hang_durable_entry_is_not_tested() =>
+    public void Durable_entry_is_not_tested_unless_an_fsync_was_seen_to_stall() =>
         AssertOutcome(Test("durable-entry", Plain with { HasVisibleFlushes = false }), RuleState.Untestable, "needs an fsync");
 
     [TestCase("durable-vote")]
     [TestCase("durable-entry")]
-    public void A_node_may_stop_working_after_a_failed_flush(string rule) =>
+    public void A_node_may_stop_working_after_a_failed_fsync(string rule) =>
         AssertOutcome(Test(rule, Plain with { HaltsAfterDiskError = true }), RuleState.Held, "failed fsync");
 
     [Test]
-    public void A_vote_whose_flush_cannot_fail_is_held_with_that_check_named_as_skipped()
+    public void Durable_vote_passes_with_a_skipped_check_if_no_fsync_can_be_made_to_fail()
     {
         var system = Plain with { HasVisibleFlushes = false };
         var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [Rule.Find("durable-vote")!]);
@@ -119,7 +119,7 @@ internal sealed class RuleTableTests
     }
 
     [Test]
-    public void A_greeting_is_not_taken_for_the_late_request()
+    public void A_connection_handshake_is_not_mistaken_for_the_delayed_AppendEntries()
     {
         var greets = Plain with { GreetingBytes = 1500 };
 
@@ -130,7 +130,7 @@ internal sealed class RuleTableTests
 
     [TestCase("", "it does not change with each write")]
     [TestCase("{0}", "it does not change with each write")]
-    public void A_digest_that_does_not_work_blames_nobody_and_spares_no_follower_its_reads(string digest, string problem)
+    public void A_broken_digest_causes_no_finding_and_does_not_replace_the_reads_on_followers(string digest, string problem)
     {
         var system = Plain with { FalseDigest = node => digest.Replace("{0}", node, StringComparison.Ordinal) };
 
@@ -144,7 +144,7 @@ internal sealed class RuleTableTests
         Assert.That(Bugs.Select(bug => bug.Rule).Distinct(), Is.EqualTo(Rule.All.Select(rule => rule.Name)));
 
     [Test]
-    public void A_failure_that_does_not_need_the_decisive_move_is_not_the_rules()
+    public void A_failure_that_does_not_need_the_decisive_action_is_not_blamed_on_the_rule()
     {
         var outcome = Test("durable-vote", Plain.With("E04"));
 
@@ -153,7 +153,7 @@ internal sealed class RuleTableTests
     }
 
     [Test]
-    public void A_voter_that_demands_a_longer_log_also_of_a_later_term_is_found_by_the_lack_of_a_leader()
+    public void A_voter_that_also_requires_a_longer_log_from_a_later_term_is_found_because_no_leader_is_elected()
     {
         var outcome = Test("up-to-date", Plain.With("E07b"));
 
@@ -161,7 +161,7 @@ internal sealed class RuleTableTests
     }
 
     [Test]
-    public void Any_log_that_stays_on_the_disk_beside_a_snapshot_shows_at_the_restart() =>
+    public void Conflicting_entries_left_on_disk_after_a_snapshot_are_found_at_the_restart() =>
         AssertOutcome(Test("snapshot-conflict", Plain.With("S03")), RuleState.FailedEarlier, "without the conflicting entries, a node");
 
     [Test]
@@ -197,7 +197,7 @@ internal sealed class RuleTableTests
 
     [TestCase("deposed-read", "needs a pause")]
     [TestCase("durable-entry", "needs a stalled fsync")]
-    public void A_move_that_the_machine_cannot_make_leaves_its_rule_not_tested(string rule, string why) =>
+    public void An_action_that_the_machine_cannot_take_leaves_its_rule_not_tested(string rule, string why) =>
         AssertOutcome(Test(rule, Plain with { OwnsClocks = false }), RuleState.Untestable, why);
 
     [Test]
@@ -207,7 +207,8 @@ internal sealed class RuleTableTests
     [TestCase(10, 1000, true)]
     [TestCase(140, 1000, false, Description = "it has applied the entries, and taken a snapshot of its own")]
     [TestCase(10, 150_000, false, Description = "the entries have come in one burst")]
-    public void After_many_bytes_only_a_jump_to_the_leaders_snapshot_shows_one(long appliedBefore, int lastBytes, bool isSnapshot)
+    public void After_a_large_transfer_a_snapshot_is_inferred_only_from_a_jump_of_the_snapshot_index(
+        long appliedBefore, int lastBytes, bool isSnapshot)
     {
         var c = new Conductor(new MemoryCluster(Plain, 3, seed: 1), new Plan { Seed = 1, Nodes = ["n1", "n2", "n3"] }, Plain.Measure());
         var leader = new Member("n1", _ => { }) { LastStatus = new(Leads: true, Term: 1, Applied: 160, Snapshot: 160) };
@@ -228,11 +229,11 @@ internal sealed class RuleTableTests
     }
 
     [Test]
-    public void The_rules_of_votes_obey_the_status_checks_of_the_target_file() =>
+    public void The_voting_rules_obey_the_status_checks_of_the_target_file() =>
         AssertOutcome(Test("one-vote", Plain.With("E04") with { ChecksOneLeader = false }), RuleState.Untestable, "'one-leader'");
 
     [Test]
-    public void A_node_that_does_not_start_after_a_power_cut_is_no_rules_fault_and_is_killed_from_then_on()
+    public void A_failed_restart_after_a_power_cut_is_blamed_on_no_rule_and_later_trials_use_kills()
     {
         var verdicts = new List<Verdict>();
 
@@ -246,7 +247,7 @@ internal sealed class RuleTableTests
     [TestCase(true, false, "the control test could not confirm")]
     [TestCase(true, null, "no observation, or no control")]
     [TestCase(null, true, "no observation, or no control")]
-    public void A_rule_is_not_held_without_its_observation_and_its_control(bool? isSeen, bool? succeeds, string why)
+    public void A_rule_does_not_pass_without_its_observation_and_its_control(bool? isSeen, bool? succeeds, string why)
     {
         var rule = new Rule("own", "", "") { Scenario = Claim };
 
@@ -262,7 +263,7 @@ internal sealed class RuleTableTests
     }
 
     [Test]
-    public void A_rule_is_not_held_while_one_of_its_cases_was_not_built()
+    public void A_rule_does_not_pass_while_one_of_its_cases_was_not_set_up()
     {
         var tally = new RuleTally(Rule.Find("up-to-date")!);
         while (tally.Next(elapsedShare: 1) is var (choice, _))
@@ -277,7 +278,7 @@ internal sealed class RuleTableTests
 
     [TestCase(false, 60)]
     [TestCase(true, 12)]
-    public void Cases_that_are_not_built_get_few_attempts_if_their_rule_comes_again(bool comesAgain, int trials)
+    public void A_failed_setup_gets_few_attempts_if_a_later_sweep_retries_its_rule(bool comesAgain, int trials)
     {
         var tally = new RuleTally(Rule.Find("up-to-date")!) { ComesAgain = comesAgain };
         while (tally.Next(elapsedShare: 0) is var (choice, _))
@@ -292,11 +293,11 @@ internal sealed class RuleTableTests
     [TestCase("plain", "heartbeat 50 ms")]
     [TestCase("timeouts of many seconds", "heartbeat 15")]
     [TestCase("pre-votes and a late step-down", "steps down after 6")]
-    public void The_times_of_a_system_are_measured(string name, string times) =>
+    public void Calibration_measures_the_timing_of_a_system(string name, string times) =>
         Assert.That(Correct.Single(system => system.Name == name).Measure().Times, Does.Contain(times));
 
     [Test]
-    public void A_status_that_is_100_ms_old_costs_no_rule_of_votes(
+    public void The_voting_rules_are_tested_although_the_status_lags_by_100_ms(
         [Values("one-vote", "durable-vote", "own-vote", "old-vote")] string rule, [Values] bool hasPreVotes)
     {
         var system = Plain with { StatusGaugeMs = 100, HasPreVotes = hasPreVotes, StepsDown = hasPreVotes };
@@ -387,7 +388,7 @@ internal sealed class RuleTableTests
         Test("one-vote", Plain with { TermGaugeMs = 700 }).Why, Does.Match(@"is not the current term: when n\d .* n\d reported \d"));
 
     [Test]
-    public void No_obstacle_is_seen_in_a_correct_system() => Assert.That(
+    public void A_correct_system_has_no_blocker() => Assert.That(
         Correct.Select(system => system.Measure()).SelectMany(each => new[] { each.TermProblem, each.LeaderProblem, each.MajorityProblem }),
         Is.All.Null);
 

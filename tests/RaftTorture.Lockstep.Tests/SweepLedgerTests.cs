@@ -91,7 +91,7 @@ internal sealed class SweepLedgerTests
     [TestCase(false, Validity.Valid)]
     [TestCase(true, Validity.Unknown)]
     [Slow]
-    public void An_unresolved_episode_is_repeated_and_other_pairs_do_not_make_up_for_it(bool hangsAgain, Validity validity)
+    public void An_inconclusive_episode_is_repeated_and_other_passes_do_not_make_up_for_it(bool hangsAgain, Validity validity)
     {
         var (search, sound, trials) = (Fuzz("catch-up/behind"), Plain with { OwnsClocks = false }, 0);
 
@@ -106,7 +106,7 @@ internal sealed class SweepLedgerTests
 
     [TestCase(1, Validity.Valid)]
     [TestCase(int.MaxValue, Validity.Unknown)]
-    public void An_unresolved_trial_of_a_rule_is_repeated(int hangs, Validity validity)
+    public void An_inconclusive_trial_of_a_rule_is_repeated(int hangs, Validity validity)
     {
         var (search, sound) = (Rules("durable-vote"), Plain with { OwnsClocks = false });
 
@@ -117,7 +117,7 @@ internal sealed class SweepLedgerTests
     }
 
     [Test]
-    public void Pairs_of_earlier_nights_pass_nothing_and_are_tried_again_if_no_others_are_left()
+    public void Faults_tried_by_earlier_searches_do_not_count_as_passes_and_are_retried_last()
     {
         var counted = Fuzz("catch-up/behind", Plain, trials: 1).Episodes.Tallies[0];
         var all = counted.Faults.Select(fault => $"{counted.Activity}: {fault}");
@@ -132,7 +132,7 @@ internal sealed class SweepLedgerTests
 
     [TestCase(0.5, Validity.Valid)]
     [TestCase(1, Validity.Unknown)]
-    public void A_rule_that_is_seldom_built_is_tried_while_there_is_time(double elapsedShare, Validity validity)
+    public void A_rule_whose_setup_often_fails_is_retried_while_there_is_time(double elapsedShare, Validity validity)
     {
         var rule = new Rule("own", "", "") { Scenario = Claim };
         var search = new RuleSearch(Three, [rule]);
@@ -149,7 +149,7 @@ internal sealed class SweepLedgerTests
     }
 
     [Test]
-    public void An_activity_that_is_seldom_built_is_tried_while_there_is_time()
+    public void An_activity_whose_setup_often_fails_is_retried_while_there_is_time()
     {
         var attempts = 0;
         var activity = Activity.All.Single(each => each.Id == "catch-up/behind");
@@ -162,7 +162,7 @@ internal sealed class SweepLedgerTests
     }
 
     [Test]
-    public void An_obstacle_belongs_to_the_activity_whose_trial_met_it()
+    public void A_blocker_is_reported_for_the_activity_whose_trial_hit_it()
     {
         var search = new FuzzSearch(Three, new EpisodeSearch(Activity.Select(["catch-up/behind", "catch-up/deposed"]), seed: 1));
         var (first, second, missed) = (search.Next(0)!, search.Next(0)!, TrialResult.NotSetUp("not built"));
@@ -179,7 +179,7 @@ internal sealed class SweepLedgerTests
     [TestCase("the length of the log", new[] { "applied-may-fall" })]
     [TestCase("a constant digest", new[] { "digest-constant" })]
     [TestCase("no check of leaders", new[] { "no-terms" })]
-    public void A_check_that_a_habit_switches_off_is_named(string habit, string[] checks)
+    public void A_check_that_the_system_profile_switches_off_is_reported_as_skipped(string habit, string[] checks)
     {
         var system = habit switch
         {
@@ -199,7 +199,7 @@ internal sealed class SweepLedgerTests
     }
 
     [Test]
-    public void A_ledger_that_saw_nothing_is_not_valid() => Assert.That(
+    public void A_ledger_without_a_decided_test_is_not_valid() => Assert.That(
         new[] { new Ledger([]), Rules("one-vote").Ledger, Fuzz("catch-up").Ledger }.Select(
             ledger => ledger.Decide(requiresPrerequisites: false)),
         Is.All.EqualTo(Validity.Unknown));

@@ -30,7 +30,7 @@ internal sealed class TriageTests
         Assert.That(EpisodeTriggers.Of([Episode.Parse(episode)]), Is.EqualTo(classes));
 
     [Test]
-    public void Every_id_gives_back_its_symptom_and_its_trigger()
+    public void Every_id_parses_back_into_its_symptom_and_its_trigger()
     {
         var triggers = Enumerable.Range(0, 1 << Triggers.AllNames.Count()).Select(bits => (TriggerClass)bits).ToList();
 
@@ -41,11 +41,11 @@ internal sealed class TriageTests
     [TestCase("crash-failed-after-restart")]
     [TestCase("wrong-data-after-restart-and-snapshot")]
     [TestCase("wrong-data-after-lunch")]
-    public void Other_ids_have_no_trigger(string id) => Assert.That(Triggers.ParseId(id), Is.Null);
+    public void An_id_that_does_not_end_in_trigger_classes_has_no_trigger(string id) => Assert.That(Triggers.ParseId(id), Is.Null);
 
     /// <summary>Weakening must end, and each of its steps must be an episode that a user can type.</summary>
     [Test]
-    public void Any_drawn_episode_can_be_weakened_to_a_log_catch_up_or_less()
+    public void Any_random_episode_can_be_weakened_to_a_log_catch_up_or_less()
     {
         var random = new SeededRandom((long)TestSize.Seed(1));
         for (var number = 0; number < TestSize.Cases(quick: 500, full: 5000); number++)
@@ -74,7 +74,7 @@ internal sealed class TriageTests
     }
 
     [Test]
-    public void A_finding_loses_the_episodes_and_faults_that_it_does_not_need()
+    public void Shrinking_removes_the_episodes_and_faults_that_a_failure_does_not_need()
     {
         string[] met = ["transfer/equal", "catch-up/behind", "take-snapshot/follower: slow-disk at disk 1, power-cut at disk 2"];
 
@@ -84,7 +84,7 @@ internal sealed class TriageTests
     }
 
     [Test]
-    public void A_finding_loses_the_settings_that_it_does_not_need()
+    public void Shrinking_removes_the_settings_that_a_failure_does_not_need()
     {
         var finding =
             Explain(new([]), episodes => episodes[^1].Contains("tail"), "catch-up/deposed lag=3 tail=90 third=led: lost at message 1");
@@ -103,7 +103,7 @@ internal sealed class TriageTests
     }
 
     [Test]
-    public void A_finding_that_does_not_repeat_has_no_tested_trigger_and_only_its_last_episode()
+    public void A_failure_that_does_not_reproduce_has_no_tested_trigger_and_only_its_last_episode()
     {
         var finding = Explain(new([]), _ => false, "transfer/equal", Guilty);
 
@@ -172,7 +172,7 @@ internal sealed class TriageTests
     }
 
     [Test]
-    public void A_known_bug_of_the_catch_up_does_not_take_in_one_of_another_activity()
+    public void A_known_catch_up_bug_does_not_absorb_a_failure_of_another_activity()
     {
         var triage = new Triage(["wrong-data-after-log-catch-up"]);
 
@@ -197,7 +197,8 @@ internal sealed class TriageTests
     [TestCase("catch-up/deposed", false, "wrong-data-after-log-conflict-and-restart")]
     [TestCase("catch-up/deposed", true, "wrong-data-after-restart")]
     [TestCase("transfer/equal", false, "wrong-data-after-restart")]
-    public void A_failure_that_never_came_back_joins_only_a_new_finding_of_its_episodes(string earlier, bool isExpected, string id)
+    public void A_failure_that_never_reproduced_joins_only_a_new_finding_whose_trigger_it_contains(
+        string earlier, bool isExpected, string id)
     {
         var triage = new Triage(isExpected ? ["wrong-data-after-log-conflict-and-restart"] : []);
         var once = Explain(triage, _ => false, earlier, "recovery/killed");

@@ -22,7 +22,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
                 _highest.Remove(node);
                 break;
 
-            // A node may report 0, or anything else, while it replaces its state from a snapshot or leaves the cluster.
+            // A node may report any index while it installs a snapshot or leaves the cluster.
             case ClusterEvent.StatusRead({ IsLeaving: false } node, { Applied: > 0 and var applied }, _) when IsOn:
                 Check(node, applied);
                 break;
@@ -55,7 +55,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
 
     private long ServerOf(Member node) => c.Cluster.Nodes.ServerId(node.Name);
 
-    /// <summary>The node gets two heartbeats to finish what it does, and hears nobody.</summary>
+    /// <summary>Gives the isolated node two heartbeat intervals to finish its work. Returns null if its index is still lower.</summary>
     private string? FindDoubt(Member node, long before)
     {
         node.IsIsolated = false;

@@ -18,26 +18,27 @@ internal static class AvailabilityCheck
 
     public static readonly CheckDefinition Definition = new("availability", "whether each majority accepts writes", NoLeader, StuckLeader);
 
-    /// <summary>Time passes for the nodes of a majority, which talk only to each other, until a write has succeeded.</summary>
+    /// <summary>Advances the nodes of a majority, isolated from the rest, until one of them acknowledges a write.</summary>
     /// <returns>The node that acknowledged it.</returns>
-    /// <exception cref="FindingException">None does.</exception>
-    /// <exception cref="SetupFailedException">They are no majority of the voters that the system lists.</exception>
+    /// <exception cref="FindingException">No write succeeds.</exception>
+    /// <exception cref="SetupFailedException">The system has changed its voters, so these nodes are not a majority.</exception>
     public static Member AwaitWrite(this Conductor c, params Member[] majority) => c.TryAwaitWrite(majority)
         ?? throw new SetupFailedException($"{Names(majority)} are not a majority, because the system has made one of them a non-voter")
         {
             IsWaived = true,
         };
 
-    /// <summary>Like <see cref="AwaitWrite"/>, but null if they are no majority of the voters that the system lists.</summary>
-    /// <param name="voters">Those of which they are taken to be a majority, for the finding; null for all nodes.</param>
-    /// <param name="change">Null unless other voters may be on their way.</param>
-    /// <param name="isRepeat">Whether they have stalled on their clocks, and no change of voters has explained that.</param>
+    /// <summary>Like <see cref="AwaitWrite"/>, but returns null if the nodes are no longer a majority.</summary>
+    /// <param name="voters">The voters of which they should be a majority; null for all nodes.</param>
+    /// <param name="change">A pending membership change, or null.</param>
+    /// <param name="isRepeat">Whether an earlier wait has stalled, and no membership change explained it.</param>
     public static Member? TryAwaitWrite(
         this Conductor c, Member[] majority, Member[]? voters = null, OpenChange? change = null, bool isRepeat = false)
     {
         c.Awaited = $"{Names(majority)} to accept requests";
 
-        // To look for an excuse connects all nodes, which may cure a true stall. So that comes first only where an excuse is likely.
+        // Looking for a membership change reconnects all nodes, which may cure a real stall. It therefore precedes the wait in real time
+        // only if such a change is likely.
         var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Profile.DropsVoters && MayHideChange()));
         var deadline = new Deadline(c) { WaitsInRealTime = !expectsExcuse };
         var write = new ProbeWrite(c, deadline);
@@ -89,9 +90,9 @@ internal static class AvailabilityCheck
             && majority.Any(node => c.Cluster.AskMembers(node.Name) is not null);
     }
 
-    /// <summary>Each follower in turn is one of the few with which the leader must commit, while the rest hears nothing.</summary>
-    /// <param name="voters">Those that the system has demoted or removed by itself are left out.</param>
-    /// <param name="change">Null unless the operator has asked for other voters.</param>
+    /// <summary>Requires the leader to commit with minimal majorities that cover every follower, while the rest are isolated.</summary>
+    /// <param name="voters">The expected voters. Those that the system has demoted or removed by itself are skipped.</param>
+    /// <param name="change">A pending membership change, or null.</param>
     /// <returns>The leader afterwards.</returns>
     /// <exception cref="FindingException">A majority does not accept a write.</exception>
     public static Member RequireWithLeader(Conductor c, Member leader, Member[] voters, OpenChange? change = null)
@@ -104,7 +105,7 @@ internal static class AvailabilityCheck
         return ClusterActions.LeaderAmong(voters) ?? leader;
     }
 
-    /// <summary>The followers must elect one of them, and accept a write. Then the old leader hears of it.</summary>
+    /// <summary>Requires the followers to elect a new leader and accept a write. Then reconnects the old leader.</summary>
     /// <inheritdoc cref="RequireWithLeader"/>
     public static Member RequireWithoutLeader(Conductor c, Member leader, Member[] voters, OpenChange? change = null)
     {
@@ -119,8 +120,8 @@ internal static class AvailabilityCheck
     }
 
     /// <summary>
-    /// The cluster must accept a write while the link between two nodes stays blocked. Only pre-votes and a leader that steps down keep one
-    /// end from deposing the other forever (thesis, sections 6.2 and 9.6). In any other system that end is left out.
+    /// Requires a write while the link between two nodes stays blocked. Without PreVote and CheckQuorum its two ends can depose each other
+    /// forever (thesis, sections 6.2 and 9.6), so in such a system one end is isolated.
     /// </summary>
     public static void RequireBesideBlockedLink(Conductor c, Member[] ends)
     {
@@ -145,7 +146,7 @@ internal static class AvailabilityCheck
     }
 }
 
-/// <summary>A change of voters that was asked for, and may take effect at any time.</summary>
-/// <param name="IsListed">Whether the nodes show it.</param>
-/// <param name="Completes">Lets all members serve, and says whether they show it then.</param>
+/// <summary>A membership change that was requested, and may take effect at any time.</summary>
+/// <param name="IsListed">Returns whether the nodes list the change.</param>
+/// <param name="Completes">Reconnects all members, waits for a write, and returns whether the change is then listed.</param>
 internal sealed record OpenChange(Func<bool> IsListed, Func<bool> Completes);

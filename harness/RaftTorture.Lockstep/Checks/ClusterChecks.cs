@@ -3,9 +3,7 @@ using RaftTorture.Scenarios.Workloads;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>
-/// The checks of one cluster. It passes the driver's events to them, and collects what they completed, waived or warned of.
-/// </summary>
+/// <summary>Passes the events of one cluster to its checks, and collects what they completed, waived or warned of.</summary>
 internal sealed class ClusterChecks
 {
     private readonly Conductor _conductor;
@@ -72,7 +70,7 @@ internal sealed class ClusterChecks
             throw finding;
     }
 
-    /// <summary>Ends all observation, so that a check can move the cluster to confirm what it saw.</summary>
+    /// <summary>Stops publishing events, so that a check can drive the cluster to confirm a finding.</summary>
     public void Suspend() => _isSuspended = true;
 
     public void Reset() => _outcomes.Clear();
@@ -87,7 +85,7 @@ internal sealed class ClusterChecks
     public bool IsWanted(CheckDefinition check) => IsFatal(check) || !_conductor.Profile.Warnings.Contains(check.Id);
 
     /// <summary>Reports a liveness problem under the id of its check: as a failure, or as a warning if Raft does not forbid it.</summary>
-    /// <exception cref="FindingException">It is a failure.</exception>
+    /// <exception cref="FindingException">The problem counts as a failure.</exception>
     public void Report(CheckDefinition check, string message)
     {
         if (IsFatal(check))
@@ -107,7 +105,7 @@ internal sealed class ClusterChecks
     }
 }
 
-/// <summary>A check that follows the events of a cluster. It owns its state, and may move the cluster to get its answer.</summary>
+/// <summary>A check that observes the events of a cluster. It owns its state, and may drive the cluster itself.</summary>
 internal interface IClusterCheck
 {
     /// <exception cref="FindingException">The check has failed.</exception>

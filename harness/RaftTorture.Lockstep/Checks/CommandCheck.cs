@@ -4,7 +4,7 @@ using static RaftTorture.Lockstep.CommandActions;
 namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a snapshot or a leadership transfer that never works again after a fault.</summary>
-/// <remarks><see cref="Fuzz.MembershipChanges"/> asks the same of membership changes, while it restores the members.</remarks>
+/// <remarks><see cref="Fuzz.MembershipChanges"/> requires the same of membership changes while it restores the members.</remarks>
 internal static class CommandCheck
 {
     public static readonly Symptom StuckCommand =
@@ -13,9 +13,9 @@ internal static class CommandCheck
     public static readonly CheckDefinition Definition =
         new("operator-commands", "whether an operator command works again after a fault", StuckCommand);
 
-    /// <summary>Repeats a command that has worked undisturbed until it works again. Nothing is demanded of any other.</summary>
-    /// <param name="node">The node that is to take a snapshot; or the successor that is tried first, and then every second time.</param>
-    /// <exception cref="FindingException">It never does.</exception>
+    /// <summary>Retries a command until it works. The check is waived if the command did not work without faults either.</summary>
+    /// <param name="node">The node that is to take a snapshot, or the successor of every second transfer.</param>
+    /// <exception cref="FindingException">The command never works.</exception>
     public static void Require(Conductor c, string command, Member node)
     {
         var waiver = c.Profile.CommandNs.GetValueOrDefault(command) is null ? Waivers.CommandUnreliable

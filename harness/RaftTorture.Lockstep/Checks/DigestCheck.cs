@@ -32,7 +32,7 @@ internal static class DigestCheck
         };
     }
 
-    /// <summary>Gets the keys that differ into the history. A search leaves that to the replay of its failure.</summary>
+    /// <summary>Reads the keys on each node, so that the history shows which one differs. A search leaves this to the replay.</summary>
     private static void ReadEachNode(Conductor c)
     {
         var leader = c.Stabilize();

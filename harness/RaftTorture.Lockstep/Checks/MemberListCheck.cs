@@ -18,8 +18,8 @@ internal static class MemberListCheck
         c.Checks.Complete(Definition);
     }
 
-    /// <summary>Compares the lists, and gives a status that lags some time.</summary>
-    /// <returns>Null if they agree.</returns>
+    /// <summary>Compares the member lists, and retries for a while because a status may lag.</summary>
+    /// <returns>A description of the difference, or null if they agree.</returns>
     public static string? FindDifference(Conductor c, Member[] nodes)
     {
         c.Awaited = "the members that the nodes list";

@@ -6,11 +6,8 @@ namespace RaftTorture.Lockstep;
 /// <summary>Checks a cluster during membership changes: committed changes must last, and every majority must accept writes.</summary>
 internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
 {
-    /// <summary>
-    /// With the members as they are, and without asking for anything: what was committed must have stayed, and every majority must accept
-    /// writes.
-    /// </summary>
-    /// <exception cref="FindingException">One of these is not so.</exception>
+    /// <summary>Checks the current configuration, without requesting any further change.</summary>
+    /// <exception cref="FindingException">A committed change is lost, or a majority accepts no write.</exception>
     public void Run()
     {
         RequireKept();
@@ -46,9 +43,9 @@ internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
             && (own is null ? c.Cluster.AskRole(voter.Name) is null : voter.Leads && !own.Voters.SequenceEqual(list.Voters)));
     }
 
-    /// <summary>A leader that has acknowledged a write must list each change that is known to be committed.</summary>
+    /// <summary>Waits for a write, and requires its leader to list every change that is known to be committed.</summary>
     /// <returns>That leader.</returns>
-    /// <exception cref="FindingException">It does not, although its status has had time.</exception>
+    /// <exception cref="FindingException">A change is still missing after the status has had time to catch up.</exception>
     public Member RequireKept()
     {
         for (var attempt = 0; ; attempt++)

@@ -21,8 +21,8 @@ internal sealed class OneLeaderCheck(Conductor c) : IClusterCheck
     }
 
     /// <summary>
-    /// The role and the term in a status may each lag behind the other. So the second leader gets time, and hears nobody. It must keep its
-    /// role for two heartbeats, and its term for as long as its role.
+    /// Confirms a second leader, because the role and the term in a status may lag behind each other. The node is isolated, and must keep
+    /// its role for two heartbeats, and its term for as long as its role.
     /// </summary>
     private string? FindDoubt(Member node, long term)
     {

@@ -1,7 +1,7 @@
 namespace RaftTorture.Lockstep;
 
-/// <summary>Finds a new leader, or an acknowledged write, without bytes from a majority.</summary>
-/// <remarks>Any byte counts as a vote or an acknowledgement. So this misses some mistakes, and needs to know no protocol.</remarks>
+/// <summary>Finds a leader that is elected, or a write that is acknowledged, without messages from a majority.</summary>
+/// <remarks>Any message counts as a vote or an acknowledgement. That misses some bugs, but works with every protocol.</remarks>
 internal sealed class QuorumCheck(Conductor c) : IClusterCheck
 {
     public static readonly Symptom MinorityCommit =
@@ -29,10 +29,8 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
 
     public static bool IsSwitchedOff(Conductor c) => !c.Abilities.ChecksMajority || c.Abilities.Voters < c.All.Length;
 
-    /// <summary>
-    /// Whether all nodes are taken to vote. A quorum that was too small in the calibration is a reason to check, not an excuse.
-    /// </summary>
-    /// <remarks>Rules check only in that case, and accept half of an even number, because their own scenario tests those.</remarks>
+    /// <summary>Whether the check runs, which needs all nodes to vote. Too small a quorum in calibration does not switch it off.</summary>
+    /// <remarks>Rules run it only after such a quorum, and not on four nodes, which the <c>majority</c> rule tests itself.</remarks>
     public static bool IsOn(Conductor c) => c.IsCalibrated && !IsSwitchedOff(c) && c.QuorumProblem switch
     {
         { IsTooSmall: true } => c.RunsEpisodes || c.All.Length % 2 == 1,
@@ -62,8 +60,8 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
         }
     }
 
-    /// <summary>A write may be forwarded or redirected, so any node may be the one that has heard the majority.</summary>
-    /// <exception cref="FindingException">The write has succeeded, and none has.</exception>
+    /// <summary>Checks an acknowledged write. It may have been forwarded, so any node may be the one that reached a majority.</summary>
+    /// <exception cref="FindingException">No node has heard from a majority since the request.</exception>
     private void CheckAnswer(Request request)
     {
         if (!_writes.Remove(request, out var sentAt) || !request.IsOk)
@@ -79,11 +77,9 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
         Member[] HeardBy(Member node) => Senders(node, heard => heard.Number > sentAt);
     }
 
-    /// <summary>
-    /// The votes of a term come after the node has reported a lower one. That report may lag by half an election timeout.
-    /// </summary>
+    /// <summary>Checks a new leader. Its votes must have arrived after it last reported a lower term, allowing for a status lag.</summary>
     /// <param name="isNewLeader">Whether no node was seen to lead this term before.</param>
-    /// <exception cref="FindingException">It leads, and has not heard a majority since then.</exception>
+    /// <exception cref="FindingException">The leader has not heard from a majority in that time.</exception>
     private void CheckRole(Member node, RoleReport report, bool isNewLeader)
     {
         // A node may report no term while it starts, and its last durable one while an fsync hangs.
@@ -116,7 +112,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
         if (count > voters / 2)
             return true;
 
-        // A system may drop silent voters. The node is then at most one such change ahead of the others, whose lists say how far that is.
+        // A system may remove unreachable voters. The node is then at most one such change ahead of its peers' member lists.
         if (!c.All.Any(each => each.WasUnreachable || each.MayBeDropped) || !c.Others(node).Any(IsAllowedBy))
             return false;
         c.Checks.Waive(Waivers.QuorumShrank);

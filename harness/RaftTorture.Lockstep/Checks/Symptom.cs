@@ -45,11 +45,11 @@ public static class Symptoms
     /// <summary>The prefix of values that a replica has only if it has applied entries twice. See <see cref="Chains"/>.</summary>
     public const string DecoyPrefix = "decoy";
 
-    /// <summary>The part of an invalid trial's verdict with the worst harm; the verdict itself if it is such a part.</summary>
+    /// <summary>Returns the most severe invalid part of a trial's verdict. A single part is returned as it is.</summary>
     public static Verdict FailedPart(Verdict trial) =>
         trial.Checker == "run" ? trial.Parts.Where(part => part.Validity == Validity.Invalid).MinBy(HarmOf) ?? trial : trial;
 
-    /// <summary>The same; null if a node has ended and nothing worse was seen. Its end also stalls the cluster.</summary>
+    /// <summary>Like <see cref="FailedPart"/>, but returns null if the worst failure is a crash, which also explains any stall.</summary>
     public static Verdict? WrongPart(Verdict trial) => FailedPart(trial) is var part && HarmOf(part) != Harm.NodeEnds ? part : null;
 
     /// <param name="part">An invalid part of the verdict of a run or a trial.</param>

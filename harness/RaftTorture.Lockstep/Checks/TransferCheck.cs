@@ -4,8 +4,8 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>Finds a transfer that reports success, although its successor does not become the leader.</summary>
 /// <remarks>
-/// A correct leader may answer when it steps down, and a fault may still cost the successor its election. So only the first transfer of an
-/// episode is judged, and only if nothing but clients and short delays has come in its way.
+/// A correct leader may report success when it steps down, and a fault may still cost the successor its election. Only the first transfer
+/// of an episode is therefore checked, and only if nothing but client requests and short delays interfered.
 /// </remarks>
 internal sealed class TransferCheck(Conductor c) : IClusterCheck
 {
@@ -56,7 +56,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
 
     private void NoteFault() => (_open, _isFaultFree) = (null, false);
 
-    /// <summary>Whether a message has waited for long, or a node is away or waits for its disk.</summary>
+    /// <summary>Whether a message has been delayed for long, or a node is isolated or blocked on its disk.</summary>
     private bool IsDelayed() => c.Cluster.Nodes.Held.Any(burst => burst.WaitedNs > MaxDelayNs(c))
         || c.All.Any(node => !node.IsPresent || c.Cluster.Nodes.HeldDiskCall(node.Name) is not null);
 
@@ -85,7 +85,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
             (_open, _lost) = (null, UnlessRefused(open with { Outcome = $"{winner} became the next leader" }));
     }
 
-    /// <summary>Gives the transfer the time to end. The transfers of the audit are not judged.</summary>
+    /// <summary>Gives the transfer time to finish, and stops watching so that those of the final checks are ignored.</summary>
     private void AwaitEnd()
     {
         if (_open is not null)
@@ -94,8 +94,8 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         NoteFault();
     }
 
-    /// <summary>Called in a healthy cluster. A command may only make the leader step down, so a control comes before the finding.</summary>
-    /// <exception cref="FindingException">The transfer has reported a success that it did not have.</exception>
+    /// <summary>Reports a lost transfer. A control experiment first rules out a command that merely makes the leader step down.</summary>
+    /// <exception cref="FindingException">A failed transfer was reported as a success.</exception>
     private void Require()
     {
         if (_lost is not { Command.IsOk: true } lost)
@@ -111,7 +111,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         throw new FindingException(FalseSuccess, message);
     }
 
-    /// <summary>Null if the voters may be the reason why the successor does not lead.</summary>
+    /// <summary>Returns the lost transfer, or null if correct voters may have rejected its successor.</summary>
     private Transfer? UnlessRefused(Transfer? lost)
     {
         if (lost is { HasCampaigned: true, Command.IsOk: true })
@@ -121,11 +121,11 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
 
     private sealed record Transfer(Request Command, Member Leader, Member Successor, long Term)
     {
-        /// <summary>Those sent after the answer, while the successor campaigns. It cannot win if one is committed.</summary>
+        /// <summary>The writes sent after the response, while the successor campaigns. It cannot win if one is committed.</summary>
         public List<Request> LateWrites { get; } = [];
 
         /// <summary>
-        /// Whether the successor was the first in a later term. Correct voters may still refuse it, as after their start.
+        /// Whether the successor was the first to enter a later term. Voters may still reject it, for example after a restart.
         /// </summary>
         public bool HasCampaigned { get; set; }
 

@@ -4,8 +4,8 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>Every reason for which a check is left out. Each waiver that applies to a test is reported with it.</summary>
 /// <remarks>
-/// A waiver is <see cref="Waiver.Abandons"/> if a bug could cause it. The verdict is unknown if such a check never ran to its end, so only
-/// the target file can switch it off. <c>WaiverTests</c> has a correct system for each waiver.
+/// If a bug could cause a waiver, the waiver <see cref="Waiver.Abandons"/> its check. The verdict is unknown if such a check never
+/// completes, so only the target file can switch it off. <c>WaiverTests</c> has a correct system for each waiver.
 /// </remarks>
 internal static class Waivers
 {
@@ -144,7 +144,7 @@ internal static class Waivers
 /// <param name="Reason">Worded to follow "because".</param>
 internal sealed record Waiver(string Id, CheckDefinition Check, string Reason)
 {
-    /// <summary>Decides from the calibration and the target file; null for a waiver that a check applies when it meets the case.</summary>
+    /// <summary>Decides from the profile and the target file whether it applies; null if a check invokes the waiver itself.</summary>
     public Func<Conductor, bool>? Applies { get; init; }
 
     /// <summary>Whether the check is applicable and was given up. Otherwise it does not apply to this system or to this test.</summary>

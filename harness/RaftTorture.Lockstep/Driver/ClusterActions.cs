@@ -4,7 +4,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The actions in which time passes for several nodes and all their traffic is delivered. They must accept writes then.</summary>
+/// <summary>The actions that advance the clocks of several nodes, and deliver all traffic between them.</summary>
 internal static class ClusterActions
 {
     /// <summary>The node that leads the latest term of those that are present; null if there is none.</summary>
@@ -25,7 +25,7 @@ internal static class ClusterActions
         return false;
     }
 
-    /// <summary>Time passes for some nodes, which talk only to each other. Ends in the very step that fulfils the condition.</summary>
+    /// <summary>Advances some nodes, isolated from the rest. Stops in the step that meets the condition.</summary>
     public static bool Elapse(this Conductor c, Member[] nodes, double elections, Func<bool>? until = null)
     {
         for (var tick = 0; tick < c.Profile.Ticks(elections); tick++)
@@ -37,7 +37,7 @@ internal static class ClusterActions
         return c.Deliver(nodes, until);
     }
 
-    /// <summary>Everything is delivered and time passes for all, until a write has succeeded and the followers have heard of it.</summary>
+    /// <summary>Runs the whole cluster until a write has succeeded, and the followers have learned of it.</summary>
     /// <returns>The leader.</returns>
     /// <exception cref="FindingException">No write succeeds.</exception>
     public static Member Stabilize(this Conductor c)
@@ -77,9 +77,9 @@ internal static class ClusterActions
             && Listed(c).All(node => c.IsInTermOf(node, leader) && (c.Profile.AppliedLags || !(node.Applied < leader.Applied)));
     }
 
-    /// <summary>Everything is delivered, with a write now and then, until all members have applied an index.</summary>
-    /// <param name="elections">Null to wait until the limit of liveness.</param>
-    /// <exception cref="FindingException">That limit is reached.</exception>
+    /// <summary>Runs the whole cluster, with occasional writes, until all members have applied an index.</summary>
+    /// <param name="elections">How many election timeouts to wait; null waits until the liveness limit.</param>
+    /// <exception cref="FindingException">The liveness limit is reached.</exception>
     public static bool AwaitApplied(this Conductor c, long? index, double? elections = null)
     {
         var deadline = new Deadline(c) { Symptom = CatchUpCheck.StuckFollower };
@@ -102,7 +102,7 @@ internal static class ClusterActions
 
     private static IEnumerable<Member> Listed(Conductor c) => c.All.Where(node => node.Membership != Membership.Removed);
 
-    /// <summary>The node that took a write leads if all others refuse one. If they forward it, heartbeats show the leader.</summary>
+    /// <summary>Finds the leader without a status: the only node that accepts writes, or else the one that sends heartbeats.</summary>
     private static Member FindLeader(Conductor c, Member taker)
     {
         if (c.Profile.FollowersForward is null)

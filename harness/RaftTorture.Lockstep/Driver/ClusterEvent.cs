@@ -1,6 +1,6 @@
 namespace RaftTorture.Lockstep;
 
-/// <summary>Something that the driver did or saw. Checks observe these in order, and the driver does not know which checks exist.</summary>
+/// <summary>Something that the driver did or saw. Checks observe these events in order.</summary>
 internal abstract record ClusterEvent
 {
     private ClusterEvent()

@@ -52,25 +52,25 @@ internal sealed class Conductor
     /// <summary>Whether the terms that nodes report now are current.</summary>
     public bool HasTerms => Profile.HasTerms || (StatusLag.IsAwaited && Profile.StatusLagNs > 0);
 
-    /// <summary>Whether the next sentence of the timeline tells the fault, or the test of the rule.</summary>
+    /// <summary>Whether the next sentence of the timeline describes a fault, or the decisive action of a rule.</summary>
     public bool IsAtDecisiveStep { get; set; }
 
-    /// <summary>Null unless the steps of an activity are counted.</summary>
+    /// <summary>The observer of single steps, which injects faults between them; null if there is none.</summary>
     public IStepWatcher? Watcher { get; set; }
 
-    /// <summary>The symptoms of stalls that have lasted for the whole limit before. Real time need not pass for them again.</summary>
+    /// <summary>The symptom ids of stalls that have already outlasted the limit in real time. They are not waited for again.</summary>
     public IReadOnlyCollection<string> KnownStalls { get; set; } = [];
 
     /// <summary>How many writes were sent before the scenario began.</summary>
     public int EarlierWrites { get; private set; }
 
     /// <summary>
-    /// Whether it runs episodes. They leave things unfinished, so a long wait for service ends with <see cref="HealAll"/>. And they are
-    /// many, so bursts that nobody watches are delivered together.
+    /// Whether the cluster runs episodes. An episode may leave faults in effect, so a long wait calls <see cref="HealAll"/>. To save time,
+    /// bursts that no <see cref="Watcher"/> observes are delivered in one step.
     /// </summary>
     public bool RunsEpisodes { get; set; }
 
-    /// <summary>Whether an inconclusive episode will be run again by itself, so that this trial can leave a doubt to that one.</summary>
+    /// <summary>Whether a search will replay a failed or inconclusive episode, so that this trial can skip slow confirmations.</summary>
     public bool IsSearching { get; set; }
 
     public bool IsCalibrated => Profiler.IsCalibrated;
@@ -78,29 +78,29 @@ internal sealed class Conductor
     /// <summary>Null if this cluster was seen to need exactly a majority for a write.</summary>
     public QuorumProblem? QuorumProblem { get; set; }
 
-    /// <summary>Whether a fault has happened to this cluster.</summary>
+    /// <summary>Whether any fault has been injected into this cluster.</summary>
     public bool WasDisturbed { get; set; }
 
-    /// <summary>Whether the cluster is still being set up, so that nobody may ask its nodes anything.</summary>
+    /// <summary>Whether the cluster is still being set up, so that its nodes must not be queried.</summary>
     public bool IsBootstrapping { get; set; }
 
     public bool HasBegunScenario { get; private set; }
 
-    /// <summary>Why nobody knows whether the cluster is right, although nothing has failed; null if there is no such doubt.</summary>
+    /// <summary>Why the test does not show whether the cluster is correct, although nothing has failed; otherwise null.</summary>
     public string? WhyInconclusive { get; set; }
 
     public LockstepAbilities Abilities => Cluster.Abilities;
 
-    /// <summary>How long a healthy cluster may take to serve, in the time of the nodes and also in real time.</summary>
+    /// <summary>How long a healthy cluster may take to accept a write, both on the nodes' clocks and in real time.</summary>
     public long LivenessNs { get; }
 
-    /// <summary>The same on the nodes' clocks, for a system whose election timeout may be long.</summary>
+    /// <summary>The liveness limit on the nodes' clocks, which is longer for a system with a long election timeout.</summary>
     public long StallLimitNs => Math.Max(LivenessNs, 15 * Profile.ElectionNs);
 
-    /// <summary>What the current move waits for, as in "n2 to win an election".</summary>
+    /// <summary>What the current action waits for, as in "n2 to win an election".</summary>
     public string Awaited { get; set; } = "the cluster to start";
 
-    /// <summary>Without those that are wiped.</summary>
+    /// <summary>Returns all nodes except the given ones and those that are wiped.</summary>
     public Member[] Others(params Member[] nodes) => [.. All.Except(nodes).Where(node => !node.IsWiped)];
 
     /// <summary>The other nodes. Those that never lead come last, so that they get the roles which need no election.</summary>
@@ -108,7 +108,7 @@ internal sealed class Conductor
 
     public Member Named(string name) => All.First(node => node.Name == name);
 
-    /// <summary>Adds a sentence about the actions since the last one to the timeline.</summary>
+    /// <summary>Adds a sentence to the timeline, which sums up the actions since the previous sentence.</summary>
     public void AddToTimeline(string sentence)
     {
         Record(new(MoveKind.Sentence) { Text = sentence, IsDecisive = IsAtDecisiveStep });
@@ -135,7 +135,7 @@ internal sealed class Conductor
         Record(new(MoveKind.Scenario));
     }
 
-    /// <param name="ns">Null for one tick.</param>
+    /// <param name="ns">How far to advance the node's clock; null for one tick.</param>
     /// <returns>The bursts with data that the node has sent because of it.</returns>
     public Burst[] Tick(Member node, long? ns = null)
     {
@@ -159,8 +159,8 @@ internal sealed class Conductor
         Cluster.Nodes.Jump(node.Name, ns);
     }
 
-    /// <summary>Connects the nodes that are away, and lets go of all flushes and bursts that are held back.</summary>
-    /// <returns>Whether there were any.</returns>
+    /// <summary>Reconnects isolated nodes, resumes stalled fsyncs, delivers delayed bursts and heals the links.</summary>
+    /// <returns>Whether any fault was in effect.</returns>
     public bool HealAll()
     {
         var isolated = Array.FindAll(All, node => node.IsIsolated);
@@ -175,7 +175,7 @@ internal sealed class Conductor
         return Links.Heal() || wasHeld;
     }
 
-    /// <summary>Takes a step, and notes what came of it.</summary>
+    /// <summary>Takes one step, and collects the exits, responses and messages that it has caused.</summary>
     /// <returns>The new bursts.</returns>
     public Burst[] Step(Action step)
     {
@@ -196,12 +196,12 @@ internal sealed class Conductor
         node.TickedNs += ns;
         node.CausalNs += ns;
         node.ClockNs += ns;
-        NoteSilence(node, ns);
+        NoteUnreachablePeers(node, ns);
         Checks.Publish(new ClusterEvent.TimePassed(node));
     }
 
-    /// <summary>A peer is silent if the actions have kept it from being heard, and time has passed for the node since then.</summary>
-    private void NoteSilence(Member node, long ns)
+    /// <summary>Marks a peer as unreachable once the harness has kept a node from hearing it for half an election timeout.</summary>
+    private void NoteUnreachablePeers(Member node, long ns)
     {
         foreach (var burst in Network.Held.Where(burst => burst.From == node.Name || burst.To == node.Name))
         {
@@ -218,10 +218,10 @@ internal sealed class Conductor
     }
 }
 
-/// <summary>Sees the single steps within the larger actions of a <see cref="Conductor"/>, and may make moves between them.</summary>
+/// <summary>Observes the single steps within the larger actions of a <see cref="Conductor"/>, and may act between them.</summary>
 internal interface IStepWatcher
 {
-    /// <summary>The burst is not delivered if it is lost or parked afterwards.</summary>
+    /// <summary>Is called before a burst is delivered. Losing or parking the burst cancels the delivery.</summary>
     void BeforeDelivery(Burst burst);
 
     void AfterStep();

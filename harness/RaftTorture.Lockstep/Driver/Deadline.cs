@@ -3,10 +3,10 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>Ends a wait for service. Real time counts too, because a timer that the harness does not own may be needed.</summary>
+/// <summary>Advances the nodes during a wait for progress, until its <see cref="StallCheck"/> reports a failure.</summary>
 internal sealed class Deadline(Conductor c)
 {
-    /// <summary>After this many election timeouts, what an episode has left unfinished may be the reason.</summary>
+    /// <summary>After this many election timeouts, faults that an episode has left in effect are healed.</summary>
     private const double HealAfterElections = 2 * LongestTimeout;
 
     private readonly StallCheck _stall = new(c);
@@ -17,19 +17,19 @@ internal sealed class Deadline(Conductor c)
 
     public long TickedNs { get; private set; }
 
-    /// <summary>Whether the last tick has completed another election timeout. A question that is dear is asked only then.</summary>
+    /// <summary>Whether the last tick has completed another election timeout. Expensive queries are made only then.</summary>
     public bool HasPassedElection { get; private set; }
 
-    /// <summary>The symptom if the cluster serves, and something else is awaited; otherwise null.</summary>
+    /// <summary>The symptom to report; null if the wait is for a write.</summary>
     public Symptom? Symptom { get; init; }
 
-    /// <summary>False if the stall is not about to be reported.</summary>
+    /// <summary>False skips the wait in real time, for a caller that will not report the stall.</summary>
     public bool WaitsInRealTime { get; init; } = true;
 
     /// <summary>The limit on the nodes' clocks is at least this.</summary>
     public long MinLimitNs { get; init; }
 
-    /// <summary>Ticks each node. Its messages arrive before the next one's tick, or two that time out would split the vote.</summary>
+    /// <summary>Ticks each node in turn. Its messages are delivered before the next node's tick, to avoid split votes.</summary>
     /// <param name="until">Ends the round early.</param>
     /// <exception cref="FindingException">The limit is reached.</exception>
     public void Tick(Member[] nodes, Func<string> whatFailed, Func<bool>? until = null)
@@ -67,14 +67,14 @@ internal sealed class Deadline(Conductor c)
         return c.Named(acknowledged.Node);
     }
 
-    /// <summary>No node is blamed before it was asked. An idle group may have stopped its timers until a request wakes it.</summary>
+    /// <summary>Sends a write to every node, because an idle Raft group may stop its timers until a request wakes it.</summary>
     private void WriteToAll(Member[] nodes)
     {
         c.Clients.Abandon(_writesToAll);
         (_askedAllNs, _writesToAll) = (TickedNs, [.. nodes.Where(node => node.IsPresent).Select(node => c.Clients.Write(node, UnreadKey))]);
     }
 
-    /// <summary>A sender may block on a peer that reads nothing. So buffers stay limited only while all nodes are connected.</summary>
+    /// <summary>Heals all faults and enlarges small buffers. A sender may block on an isolated peer, so the limit is then lifted.</summary>
     /// <returns>Whether anything has changed.</returns>
     private bool HealAll(Member[] nodes)
     {
@@ -103,7 +103,7 @@ internal sealed class ProbeWrite(Conductor c, Deadline deadline)
     /// <summary>The node of the last write, or the leader if another node may have forwarded the one that succeeded.</summary>
     public Member Node => _forwardedTo ?? c.Named(_write!.Node);
 
-    /// <summary>Lets the traffic of these nodes flow. Called once for each tick.</summary>
+    /// <summary>Delivers the traffic of these nodes, and returns whether a write has succeeded. Call it once per tick.</summary>
     public bool IsOkAt(Member[] nodes)
     {
         c.Deliver(nodes);
@@ -128,7 +128,7 @@ internal sealed class ProbeWrite(Conductor c, Deadline deadline)
         ? LeaderAmong(nodes) ?? InTurn([.. nodes.Where(node => node.ClaimsToLead && node.IsClaimDoubtful)])
         : InTurn(nodes);
 
-    /// <summary>Behind a held link, a node may be in a later term that the leader never hears of.</summary>
+    /// <summary>Finds the leader. A node behind a blocked link is ignored, because the leader may never learn its later term.</summary>
     private Member? LeaderAmong(Member[] nodes) =>
         c.Links.AreKept ? nodes.Where(node => node.Leads).MaxBy(node => node.Term) : ClusterActions.LeaderAmong(nodes);
 

@@ -3,11 +3,11 @@ namespace RaftTorture.Lockstep;
 /// <summary>A system call of a node that concerns its disk.</summary>
 /// <param name="Name">Such as <c>fsync</c>.</param>
 /// <param name="File">Relative to the node's data directory if it is in there; empty if the call has none.</param>
-/// <param name="IsData">Whether it is in there, or is that directory.</param>
+/// <param name="IsData">Whether the file is the data directory, or lies within it.</param>
 /// <param name="HasNewData">Whether it writes, or whether the node has written to its data since the last call that was held.</param>
 public sealed record DiskCall(string Name, DiskCallKind Kind, string File, bool IsData, bool HasNewData)
 {
-    /// <summary>Whether a broken disk would make this very call return an error.</summary>
+    /// <summary>Whether a broken disk would make this call itself return an error.</summary>
     public bool CanFail => IsData && Kind is DiskCallKind.Flush or DiskCallKind.Name or DiskCallKind.SyncWrite;
 
     public override string ToString() => File switch
@@ -18,7 +18,7 @@ public sealed record DiskCall(string Name, DiskCallKind Kind, string File, bool 
     };
 }
 
-/// <summary>The values are those of the tracer.</summary>
+/// <summary>The kinds of disk calls. The numeric values must match those of the tracer.</summary>
 public enum DiskCallKind
 {
     None,
@@ -35,7 +35,7 @@ public enum DiskCallKind
     /// <summary>A write with O_DSYNC, O_SYNC, RWF_DSYNC or RWF_SYNC.</summary>
     SyncWrite,
 
-    /// <summary>An io_submit of such a write, or of an fsync.</summary>
+    /// <summary>An io_submit of a synchronous write or of an fsync.</summary>
     AsyncFlush,
 
     /// <summary>Any other write to the node's data.</summary>
@@ -50,13 +50,13 @@ public enum DiskHold
 {
     None,
 
-    /// <summary>Those that return when data are durable: flushes and synchronous writes.</summary>
+    /// <summary>The calls that return when data is durable: fsyncs and synchronous writes.</summary>
     Flushes,
 
-    /// <summary>Also renames, unlinks, and the calls that only begin an fsync.</summary>
+    /// <summary>Like <see cref="Flushes"/>, and also renames, unlinks and calls that only start a writeback.</summary>
     AllCalls,
 
-    /// <summary>Only those that wait already.</summary>
+    /// <summary>Only the calls that are already blocked.</summary>
     WaitingCalls,
 
     /// <summary>As <see cref="AllCalls"/>, and all writes to the node's data.</summary>

@@ -2,7 +2,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>The faults of links that last: held links, silent connections and small buffers. No node sees a connection end.</summary>
+/// <summary>Tracks lasting network faults: held links, silent connections and small buffers. None closes a connection.</summary>
 internal sealed class LinkFaults(Conductor c)
 {
     /// <summary>Linux gives a new connection more than this, so no system is blamed for what it does with less.</summary>

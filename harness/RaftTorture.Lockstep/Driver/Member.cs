@@ -1,12 +1,12 @@
 namespace RaftTorture.Lockstep;
 
-/// <summary>A node as the conductor knows it. It is asked for its role only when that is needed and may have changed.</summary>
+/// <summary>The conductor's view of a node. Its status is queried only when it is needed and may have changed.</summary>
 internal sealed class Member(string name, Action<Member> askRole)
 {
     private readonly Dictionary<string, long> _received = [];
     private readonly List<(string Sender, int Bytes)> _bursts = [];
 
-    /// <summary>For each peer that it has not heard since their traffic was held or lost, its time since then.</summary>
+    /// <summary>For each peer whose traffic was held or lost, how long this node has not heard from it.</summary>
     private readonly Dictionary<string, long> _withoutContactNs = [];
 
     public string Name => name;
@@ -22,7 +22,7 @@ internal sealed class Member(string name, Action<Member> askRole)
 
     public long? Snapshot => Status.Snapshot;
 
-    /// <summary>If the system reports no roles, the conductor writes here whom it takes for the leader.</summary>
+    /// <summary>The last status that was read. If the system reports no roles, it holds the role that the harness has inferred.</summary>
     public RoleReport LastStatus { get; set; } = new(Leads: false, Term: 0, Applied: null);
 
     public bool IsStatusStale { get; set; } = true;
@@ -42,10 +42,12 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>How far its clock has moved since the cluster was bootstrapped.</summary>
     public long ClockNs { get; set; }
 
-    /// <summary>The longest chain of ticks, of any nodes, that has led to its state: so much real time must have passed.</summary>
+    /// <summary>
+    /// The longest causal chain of ticks, across all nodes, that led to its state. In reality this much time would have passed.
+    /// </summary>
     public long CausalNs { get; set; }
 
-    /// <summary>Whether it stays cut off, whatever the actions are: its traffic is held, and it gets no time.</summary>
+    /// <summary>Whether the node stays isolated during all actions: its traffic is held, and its clock is frozen.</summary>
     public bool IsIsolated { get; set; }
 
     /// <summary>Whether it was removed and is down. If the operator removed it, its disk is empty.</summary>
@@ -53,16 +55,16 @@ internal sealed class Member(string name, Action<Member> askRole)
 
     public bool IsPresent => !IsIsolated && !IsWiped;
 
-    /// <summary>Whether its removal was asked for. It may then end, and its status may say anything.</summary>
+    /// <summary>Whether the node's removal was requested. It may then exit, and its status may say anything.</summary>
     public bool IsLeaving { get; set; }
 
-    /// <summary>Whether the disk of its present process has failed. It may then end too, and its applied index may go back.</summary>
+    /// <summary>Whether the node's disk has failed since its last start. It may then exit, and its applied index may decrease.</summary>
     public bool HasDiskFailed { get; set; }
 
-    /// <summary>Whether the operator replaces it, and its addition is not yet committed. Lists need not have it then.</summary>
+    /// <summary>Whether the operator is replacing the node, and its addition is not committed yet. Member lists may omit it then.</summary>
     public bool IsBeingReplaced { get; set; }
 
-    /// <summary>Whether that has begun in this scenario. Some node may not count it as a voter then.</summary>
+    /// <summary>Whether a replacement of the node began in this scenario, so that some peer may not count it as a voter.</summary>
     public bool WasReplaced { get; set; }
 
     /// <summary>
@@ -77,24 +79,24 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>Whether the leader has listed all nodes as voters at the start. Otherwise its absence from a list means nothing.</summary>
     public bool BeganAsVoter { get; set; }
 
-    /// <summary>
-    /// Whether a node has missed it for half an election timeout, since it was last seen to be a voter that has caught up.
-    /// </summary>
+    /// <summary>Whether a peer could not hear it for half an election timeout, since it was last seen as an up-to-date voter.</summary>
     public bool WasUnreachable { get; set; }
 
     /// <summary>The <see cref="Commands"/> about it that have had no clear answer. They may take effect at any time.</summary>
     public HashSet<string> UnansweredCommands { get; } = [];
 
-    /// <summary>Whether a correct system may take its vote, or remove it, although the operator does not ask for that now.</summary>
+    /// <summary>Whether a correct system may demote or remove the node without a current request from the operator.</summary>
     public bool MayBeDropped => BeganAsVoter && !IsBeingReplaced && (WasUnreachable || UnansweredCommands.Contains(Commands.Remove));
 
-    /// <summary>As of the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.</summary>
+    /// <summary>
+    /// The node's membership at the last <see cref="Voters.Refresh"/>. It is a voter unless it <see cref="MayBeDropped"/>.
+    /// </summary>
     public Membership Membership { get; set; }
 
     /// <summary>Whether it has been the leader of a cluster that accepted a write.</summary>
     public bool HasLed { get; set; }
 
-    /// <summary>How often a hold of its fsyncs has ended with a call that waited.</summary>
+    /// <summary>How many of its disk stalls have really blocked a call.</summary>
     public int StalledCalls { get; set; }
 
     public int ReconnectTicks { get; set; }
@@ -113,7 +115,7 @@ internal sealed class Member(string name, Action<Member> askRole)
         }
     }
 
-    /// <summary><c>n1, n2 and n3</c>.</summary>
+    /// <summary>Formats nodes as in <c>n1, n2 and n3</c>.</summary>
     public static string Names(IEnumerable<Member> nodes) => nodes.ToList() is [_, .., var last] list
         ? $"{string.Join(", ", list[..^1])} and {last}"
         : string.Concat(nodes);
@@ -121,14 +123,14 @@ internal sealed class Member(string name, Action<Member> askRole)
     /// <summary>All bytes from another node that have arrived at it.</summary>
     public long ReceivedFrom(Member sender) => _received.GetValueOrDefault(sender.Name);
 
-    /// <returns>Gives the bytes from another node that have arrived since this call.</returns>
+    /// <returns>A function that counts the bytes received from the sender since this call.</returns>
     public Func<long> CountFrom(Member sender)
     {
         var before = ReceivedFrom(sender);
         return () => ReceivedFrom(sender) - before;
     }
 
-    /// <returns>Gives the size of the largest burst from another node that has arrived since this call.</returns>
+    /// <returns>A function that gives the size of the largest burst received from the sender since this call.</returns>
     public Func<int> LargestFrom(Member sender)
     {
         var before = _bursts.Count;
@@ -149,7 +151,7 @@ internal sealed class Member(string name, Action<Member> askRole)
     public void RegainContact(string peer) => _withoutContactNs.Remove(peer);
 
     /// <summary>Counts time that passes for this node.</summary>
-    /// <returns>For how long it now misses the peer; 0 if it does not.</returns>
+    /// <returns>How long it has been without contact to the peer; 0 if it has contact.</returns>
     public long AddTimeWithoutContact(string peer, long ns) => _withoutContactNs.ContainsKey(peer) ? _withoutContactNs[peer] += ns : 0;
 
     public override string ToString() => name;

@@ -21,7 +21,7 @@ internal sealed class NodeDisks(Conductor c)
     /// <summary>Whether <see cref="StallFsyncs"/> is in effect.</summary>
     public bool IsStalled(Member node) => _stalled.Contains(node);
 
-    /// <summary>Lets the flushes of all nodes go on.</summary>
+    /// <summary>Unblocks the fsyncs of all nodes, and restarts the nodes that exited during the stall.</summary>
     public void ResumeFsyncs()
     {
         while (_stalled is [var node, ..])
@@ -59,17 +59,17 @@ internal sealed class NodeDisks(Conductor c)
         c.Cluster.Nodes.FailDisk(node.Name, fault);
     }
 
-    /// <summary>Makes moves while each flush of new data fails. An fsync that is only repeated succeeds, as it does on Linux.</summary>
-    /// <param name="spared">This many flushes succeed first.</param>
-    /// <returns>The first that has failed; null if none has.</returns>
-    public DiskCall? WhileFsyncsFail(Member node, int spared, Action moves)
+    /// <summary>Runs actions while every fsync of new data fails. A merely repeated fsync succeeds, as it does on Linux.</summary>
+    /// <param name="spared">How many fsyncs succeed first.</param>
+    /// <returns>The first call that failed, or null.</returns>
+    public DiskCall? WhileFsyncsFail(Member node, int spared, Action actions)
     {
         var failing = new FailingFsyncs(c, node, spared);
         c.Step(() => c.Cluster.Nodes.HoldDisk(node.Name, DiskHold.Flushes));
         c.Watcher = failing;
         try
         {
-            moves();
+            actions();
         }
         finally
         {
@@ -95,7 +95,7 @@ internal sealed class NodeDisks(Conductor c)
 
     private sealed class FailingFsyncs(Conductor c, Member node, int spared) : IStepWatcher
     {
-        /// <summary>A correct node may write and flush again and again, until that works.</summary>
+        /// <summary>The disk works again after this many calls, because a correct node may rewrite and fsync until it succeeds.</summary>
         private const int MaxCalls = 16;
 
         private int _calls, _dataFsyncs;

@@ -8,7 +8,7 @@ internal sealed class NodeProcesses(Conductor c)
 {
     private bool _wasLastStopPowerCut;
 
-    /// <summary>Whether a restart loses what was not flushed.</summary>
+    /// <summary>Whether a restart loses unsynced data.</summary>
     public bool CutsPower => c.Abilities.WhyNoPowerCut is null && !c.Profile.FailsAfterPowerCut && WorstCrash >= CrashLimit.PowerCut;
 
     public CrashLimit WorstCrash { get; set; } = CrashLimit.Any;
@@ -18,11 +18,9 @@ internal sealed class NodeProcesses(Conductor c)
 
     public bool HasExited(Member node) => c.Cluster.Nodes.HasEnded(node.Name);
 
-    /// <summary>Restarts a node. What it has sent is still on its way.</summary>
+    /// <summary>Restarts a node. The messages that it has sent stay in flight.</summary>
     /// <param name="tail">What the power cut leaves; null for a kill. A kill also stands in if no power cut is possible.</param>
-    /// <param name="activeNodes">
-    /// The nodes that get time and traffic if it is slow to start. A new member may need its peers for that.
-    /// </param>
+    /// <param name="activeNodes">The nodes that run while it starts, because a new member may need its peers for that.</param>
     /// <exception cref="RestartFailedException">It does not start again.</exception>
     public NodeStop Restart(Member node, PowerTail? tail = PowerTail.Lost, params Member[] activeNodes)
     {
@@ -33,7 +31,7 @@ internal sealed class NodeProcesses(Conductor c)
         return stop;
     }
 
-    /// <summary>The first half of a <see cref="Restart"/> whose start is watched.</summary>
+    /// <summary>Stops a node, for a caller that will <see cref="Start"/> it and watch its disk calls.</summary>
     public NodeStop Stop(Member node, PowerTail? tail)
     {
         var (stop, how) = End(node, tail);
@@ -50,7 +48,7 @@ internal sealed class NodeProcesses(Conductor c)
         RequireStarted(node, failure);
     }
 
-    /// <summary>Ends a node that was removed from the cluster, and empties its disk. All its traffic is lost.</summary>
+    /// <summary>Stops a node that was removed from the cluster, and empties its disk. All its traffic is lost.</summary>
     public void Wipe(Member node)
     {
         c.Record(new(MoveKind.Restart, node.Name) { Text = "loses its disk" });
@@ -116,7 +114,7 @@ internal sealed class NodeProcesses(Conductor c)
         c.Deliver(activeNodes);
     }
 
-    /// <summary>Waits once more for a node that runs and is not ready, with time and traffic for all: it may only need its peers.</summary>
+    /// <summary>Whether a starting node stays unready even with the whole cluster running. It may only have needed its peers.</summary>
     private bool Hangs(Member node, string failure)
     {
         if (node.IsLeaving || !c.Cluster.IsStarting(node.Name))
@@ -143,9 +141,7 @@ internal sealed class NodeProcesses(Conductor c)
     }
 }
 
-/// <summary>
-/// The worst that may happen to a node in a test. Anything worse is replaced by this, to show whether a failure needs it.
-/// </summary>
+/// <summary>The most severe crash that a test may inject. Shrinking lowers it, to show whether a failure needs a worse one.</summary>
 internal enum CrashLimit
 {
     /// <summary>Activities and disk faults leave out their own restarts. Any other restart is a kill.</summary>

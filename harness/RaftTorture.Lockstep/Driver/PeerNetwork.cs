@@ -19,12 +19,12 @@ internal sealed class PeerNetwork(Conductor c)
 
     public bool HasParked => _parked.Count + _halfOpen.Count > 0;
 
-    /// <summary>Whether a connection was ended, and no node has opened any since. Some systems connect only when they start.</summary>
+    /// <summary>Whether a connection was closed, and no node has opened one since. Some systems connect only at startup.</summary>
     public bool NeverReconnected => _hasLostConnection && !_hasReconnected;
 
     public IReadOnlyList<Burst> Held => c.Cluster.Nodes.Held;
 
-    /// <summary>The bursts on these links that are not parked or held, oldest first, without those of a node that is away.</summary>
+    /// <summary>Returns the deliverable bursts on these links, oldest first: not parked, not blocked, and of no isolated node.</summary>
     public Burst[] Waiting(Member[] senders, Member[] receivers) =>
     [
         .. Held.Where(burst => !IsParked(burst) && !c.Links.Blocks(burst))
@@ -32,7 +32,7 @@ internal sealed class PeerNetwork(Conductor c)
             .Where(burst => receivers.Any(node => node.Name == burst.To && !node.IsIsolated)),
     ];
 
-    /// <summary>Releases bursts in their order, and stops in the very step that fulfils the condition.</summary>
+    /// <summary>Delivers bursts in order, and stops in the step that meets the condition.</summary>
     public bool Release(IEnumerable<Burst> bursts, Func<bool>? until = null)
     {
         if (c.RunsEpisodes && until is null && c.Watcher is null && c.Links.BufferBytes is null)
@@ -72,8 +72,8 @@ internal sealed class PeerNetwork(Conductor c)
         }
     }
 
-    /// <summary>Releases the first bytes of a burst, unless it has been lost meanwhile.</summary>
-    /// <returns>How many have arrived.</returns>
+    /// <summary>Delivers the first bytes of a burst, unless it has been lost meanwhile.</summary>
+    /// <returns>The number of bytes that arrived.</returns>
     public int Release(Burst burst, int bytes)
     {
         if (!Held.Contains(burst))
@@ -91,7 +91,7 @@ internal sealed class PeerNetwork(Conductor c)
         return arrived;
     }
 
-    /// <summary>Loses what waits on these links. TCP loses bytes only with their connection, so both nodes see that end.</summary>
+    /// <summary>Drops the bursts on these links. TCP loses bytes only with their connection, so both nodes see it close.</summary>
     public void Lose(Member[] senders, Member[] receivers)
     {
         foreach (var opening in Waiting(senders, receivers).Where(burst => burst is { IsOpening: true, IsControl: true }))
@@ -99,7 +99,7 @@ internal sealed class PeerNetwork(Conductor c)
         Lose(Waiting(senders, receivers));
     }
 
-    /// <summary>Loses bursts with their connections.</summary>
+    /// <summary>Drops bursts, and closes their connections.</summary>
     public void Lose(Burst[] lost)
     {
         foreach (var bursts in lost.GroupBy(burst => burst.Connection))
@@ -112,7 +112,7 @@ internal sealed class PeerNetwork(Conductor c)
         }
     }
 
-    /// <summary>Keeps what waits on a link behind all newer traffic, while its connections stay open.</summary>
+    /// <summary>Delays the bursts on a link until <see cref="Unpark"/>. Their connections stay open.</summary>
     public Burst[] Park(Member sender, Member receiver)
     {
         var bursts = Waiting([sender], [receiver]);
@@ -126,7 +126,7 @@ internal sealed class PeerNetwork(Conductor c)
         return bursts;
     }
 
-    /// <summary>Parks what waits on a link. The sender sees its connections end, and makes new ones that overtake the old.</summary>
+    /// <summary>Parks the bursts on a link, and closes their connections at the sender. Its new connections overtake them.</summary>
     public Burst[] ParkAndCut(Member sender, Member receiver)
     {
         var bursts = Park(sender, receiver);
@@ -141,7 +141,7 @@ internal sealed class PeerNetwork(Conductor c)
         return bursts;
     }
 
-    /// <summary>Releases all that was parked.</summary>
+    /// <summary>Delivers all parked bursts.</summary>
     /// <returns>The bursts with data that have arrived at a receiver that still had their connection open.</returns>
     public Burst[] Unpark()
     {
@@ -160,8 +160,8 @@ internal sealed class PeerNetwork(Conductor c)
     public void LoseParked() => Lose(TakeParked());
 
     /// <summary>
-    /// The receivers of <see cref="ParkAndCut"/> see their connections end too, as they do in TCP after the last bytes. A node that keeps
-    /// one connection for each peer would otherwise refuse all new ones.
+    /// Closes the connections of <see cref="ParkAndCut"/> at their receivers too, as TCP does after the last bytes. A node that keeps one
+    /// connection per peer would otherwise refuse all new ones.
     /// </summary>
     public void CloseHalfOpen()
     {
@@ -207,7 +207,9 @@ internal sealed class PeerNetwork(Conductor c)
             Release(reply, reply.Bytes);
     }
 
-    /// <summary>What a small buffer has kept in the sender follows at once. A small buffer is no slow link.</summary>
+    /// <summary>
+    /// Delivers a burst and whatever its sender could not fit into the buffer, because a small buffer is not a slow link.
+    /// </summary>
     private void ReleaseWithRest(Burst burst)
     {
         const int maxParts = 1000;

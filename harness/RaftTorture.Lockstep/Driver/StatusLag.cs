@@ -2,12 +2,14 @@ namespace RaftTorture.Lockstep;
 
 /// <summary>Reads a status that a timer refreshes: a node whose role may have changed gets time until its status shows that.</summary>
 /// <remarks>
-/// That time brings the node's election timeout closer, and fires timers in the middle of other moves. So only the rules of votes use it,
-/// which cannot do without terms. If the status is too slow for that, only a node that seems to have won an election gets time.
+/// That time brings the node's election timeout closer, and fires timers in the middle of other actions. Only the voting rules use it,
+/// because they need current terms. If the status is too slow even for that, only the apparent winner of an election gets time.
 /// </remarks>
 internal sealed class StatusLag(Conductor c)
 {
-    /// <summary>A pre-vote that is granted looks like a win, and the wait then spoils that election.</summary>
+    /// <summary>
+    /// Limits the waits in one election, because a granted pre-vote looks like a win, and waiting then spoils the attempt.
+    /// </summary>
     private const int MaxWaitsForWin = 3;
 
     /// <summary>The clock of each node when its role or term may last have changed unseen.</summary>
@@ -20,7 +22,7 @@ internal sealed class StatusLag(Conductor c)
 
     public bool IsAwaited => _limitNs > 0;
 
-    /// <summary>Whether that was so in a scenario.</summary>
+    /// <summary>Whether a scenario, and not only the calibration, has waited for statuses.</summary>
     public bool WasAwaited { get; private set; }
 
     /// <summary>The longest time after which a status has shown a change.</summary>
@@ -28,13 +30,13 @@ internal sealed class StatusLag(Conductor c)
 
     public long StepNs => c.Profile.ElectionNs / 32;
 
-    /// <summary>Makes moves in which each status is awaited for up to so long; 0 for not at all.</summary>
-    public void During(long limitNs, Action moves)
+    /// <summary>Runs actions during which each status is awaited for up to <paramref name="limitNs"/>.</summary>
+    public void During(long limitNs, Action actions)
     {
         (_limitNs, WasAwaited) = (limitNs, limitNs > 0 && c.HasBegunScenario);
         try
         {
-            moves();
+            actions();
         }
         finally
         {
@@ -81,8 +83,8 @@ internal sealed class StatusLag(Conductor c)
                 [.. c.Network.Waiting([candidate], voters).Where(burst => burst.HasMessage)]);
     }
 
-    /// <summary>For a scenario in which the voters must not have heard from the new leader yet.</summary>
-    /// <exception cref="SetupFailedException">They may have.</exception>
+    /// <summary>Requires that the voters have not yet heard from the new leader.</summary>
+    /// <exception cref="SetupFailedException">They may have heard from it.</exception>
     public void RequireFreshWin(Member leader) =>
         SetupFailedException.Require(!_mayHaveMissedWin, $"the status of {leader} showed its win only after it had reached its voters");
 

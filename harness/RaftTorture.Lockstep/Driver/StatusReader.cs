@@ -10,7 +10,9 @@ internal sealed class StatusReader(Conductor c)
     /// <summary>The first node that was seen to lead a term; null for none.</summary>
     public Member? LeaderOf(long term) => _leaders.GetValueOrDefault(term);
 
-    /// <summary>A write that a node has acknowledged confirms its claim to lead, unless it can have forwarded it to its rival.</summary>
+    /// <summary>
+    /// Trusts the doubtful claim of a node that has acknowledged a write, unless it could have forwarded that to a rival.
+    /// </summary>
     public void ConfirmClaim(Member node)
     {
         if (node.IsClaimDoubtful && node.ClaimsToLead && (_leaders.TryAdd(node.Term, node) || _leaders[node.Term] == node))

@@ -20,7 +20,7 @@ internal sealed class Supervisor(Conductor c)
     public long ClockDriftNs => c.All.Max(node => node.ClockNs) - c.All.Min(node => node.ClockNs);
 
     /// <summary>Lets time pass for a node. It may exit in this tick if its disk has been stalled for an election timeout.</summary>
-    /// <remarks>Only a timer may end it. A crash that a message causes during the stall is still a finding.</remarks>
+    /// <remarks>Only an exit on a timer is allowed. A crash that a message causes during the stall is still a finding.</remarks>
     public void Tick(Member node, long ns)
     {
         var stallNs = _diskStallNs[node] = c.Cluster.Nodes.HeldDiskCall(node.Name) is null ? 0 : _diskStallNs.GetValueOrDefault(node) + ns;

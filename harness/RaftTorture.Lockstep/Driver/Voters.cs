@@ -2,13 +2,11 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep;
 
-/// <summary>Who votes, in a system that demotes or removes a silent voter by itself.</summary>
-/// <remarks>
-/// The lists of the nodes decide, but only about a node that <see cref="Member.MayBeDropped"/>. To lose any other one is a bug.
-/// </remarks>
+/// <summary>Tracks the voters of a system that demotes or removes unreachable nodes by itself.</summary>
+/// <remarks>Member lists are trusted only about a node that <see cref="Member.MayBeDropped"/>. Dropping any other node is a bug.</remarks>
 internal static class Voters
 {
-    /// <summary>A system may want a node to be stable for a while before it gives the vote back.</summary>
+    /// <summary>How long a system may want a node to be stable before it promotes it again.</summary>
     private const long MaxReturnNs = 20_000 * MsNs;
 
     /// <summary>Notes whether the leader of an undisturbed cluster lists all nodes as voters.</summary>
@@ -20,7 +18,7 @@ internal static class Voters
             node.BeganAsVoter |= hasAll;
     }
 
-    /// <summary>Those of these nodes that the system has not demoted or removed.</summary>
+    /// <summary>Returns the given nodes that the system has not demoted or removed.</summary>
     public static Member[] Among(Conductor c, Member[] nodes)
     {
         Refresh(c);
@@ -43,7 +41,7 @@ internal static class Voters
         }
     }
 
-    /// <summary>Whether some node lists so few of these voters that a group of them is no majority any more.</summary>
+    /// <summary>Whether some node's member list has dropped so many voters that a group is no longer a majority.</summary>
     /// <remarks>Any node's list counts, because a leader that is cut off may be the only one to know of the change.</remarks>
     public static bool HasLostMajority(Conductor c, Member[] group, Member[] voters)
     {
@@ -54,7 +52,7 @@ internal static class Voters
             && group.Count(each => listed.Contains(each.Name)) <= listed.Count / 2);
     }
 
-    /// <summary>Gives a healthy cluster the time to make all nodes voters again. If it does, their silence is forgotten.</summary>
+    /// <summary>Gives a healthy cluster time to make all nodes voters again. If it does, none counts as unreachable any more.</summary>
     /// <returns>Whether time has passed.</returns>
     public static bool AwaitReturn(Conductor c)
     {
@@ -68,12 +66,12 @@ internal static class Voters
         }
 
         foreach (var node in c.All)
-            ForgetSilence(c, node);
+            MarkReachable(c, node);
         return waitedNs > 0;
     }
 
-    /// <summary>From now on, only a new silence allows the system to drop this node.</summary>
-    public static void ForgetSilence(Conductor c, Member node)
+    /// <summary>Forbids the system to drop this node until it becomes unreachable again.</summary>
+    public static void MarkReachable(Conductor c, Member node)
     {
         (node.WasUnreachable, node.Membership) = (false, Membership.Voter);
         foreach (var peer in c.All)

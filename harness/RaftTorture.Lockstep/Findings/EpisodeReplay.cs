@@ -8,7 +8,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// </remarks>
 internal sealed class EpisodeReplay
 {
-    /// <summary>Steps vary a little with the timeouts that nodes draw, so a fault that did not fire gets further attempts.</summary>
+    /// <summary>How often a fault that was not triggered is retried. Steps vary a little with the nodes' random timeouts.</summary>
     private const int MaxMisses = 4;
 
     private static readonly int[] Shifts = [1, -1, 2, -2];
@@ -25,7 +25,7 @@ internal sealed class EpisodeReplay
 
     private bool _hasShifted;
 
-    /// <param name="known">They have the same episodes.</param>
+    /// <param name="known">Findings that have the same episodes.</param>
     public EpisodeReplay(IReadOnlyList<Replay> known)
     {
         (Known, _episodes, _wanted) = (known, known[0].Episodes, known.Max(each => each.Passes));
@@ -43,7 +43,7 @@ internal sealed class EpisodeReplay
     /// <summary>The number of trials that it has begun.</summary>
     public int Trials { get; private set; }
 
-    /// <summary>The number of episodes that it takes to show that it is fixed.</summary>
+    /// <summary>The number of episodes that must pass to show that the findings are fixed.</summary>
     public int Cost => (_wanted + _neighbours.Count) * _episodes.Length;
 
     private bool HasFailed => _failures.Exists(each => !each.IsNeighbour || Known.Any(known => IsSame(known, each.Finding.First)));
@@ -68,7 +68,7 @@ internal sealed class EpisodeReplay
         return (isNeighbour ? _neighbours.Dequeue() : _episodes, isNeighbour);
     }
 
-    /// <param name="outcomes">Of the episodes that have ended without a failure.</param>
+    /// <param name="outcomes">The outcomes of the episodes that ended without a failure.</param>
     /// <param name="abilities">Null if the cluster did not start.</param>
     public void End(
         bool isNeighbour, IReadOnlyList<EpisodeOutcome> outcomes, IReadOnlyList<FailureShrinker> failures, LockstepAbilities? abilities)
@@ -91,7 +91,7 @@ internal sealed class EpisodeReplay
             (_episodes, _missed, _hasShifted) = (shifted, 0, true);
     }
 
-    /// <summary>Passes count only when the neighbouring steps have been tried too.</summary>
+    /// <summary>Returns a result for each finding. Passes count only when the neighbouring steps have been tried too.</summary>
     public IEnumerable<ReplayResult> Results(Triage triage) =>
         from known in Known
         let same = _failures.Select(each => each.Finding).Where(finding => IsSame(known, finding.First)).ToList()

@@ -48,13 +48,11 @@ internal static class EpisodeTriggers
         return limit == CrashLimit.Any || (classes & Triggers.Crashes) == None ? classes : (classes & ~Triggers.Crashes) | worst;
     }
 
-    /// <summary>
-    /// Without its crashes, a disk fault still cuts off the other node that has the last writes, which is mostly the leader.
-    /// </summary>
+    /// <summary>Classifies a fault. Without its crashes, a disk fault still isolates another node, which is usually the leader.</summary>
     private static TriggerClass Of(FaultAt fault, CrashLimit limit) =>
         limit == CrashLimit.None && Of(fault) is TornWrite or DiskError ? LeaderChange : Of(fault);
 
-    /// <summary>So does a recovery.</summary>
+    /// <summary>Classifies an activity. Without its crashes, a recovery still isolates the leader.</summary>
     private static TriggerClass Of(Activity activity, CrashLimit limit) => limit != CrashLimit.None ? Of(activity)
         : activity is { IsRecovery: true, IsFirstStart: false } ? LeaderChange
         : Of(activity) & ~Triggers.Crashes;

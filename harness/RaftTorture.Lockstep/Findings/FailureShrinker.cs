@@ -3,28 +3,28 @@ using System.Collections.Immutable;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>One way in which a trial of episodes has failed.</summary>
-/// <param name="Episodes">Those that it had begun. The last one has failed, unless that showed only when the cluster had ended.</param>
+/// <param name="Episodes">The episodes that had begun. The last one failed, unless only the check of the whole history did.</param>
 /// <param name="Trial">The name of the trial.</param>
 internal sealed record EpisodeFailure(ImmutableArray<Episode> Episodes, TrialFailure Observed, string Trial)
 {
     /// <summary>Equal for two trials that fail in the same way.</summary>
     public string Symptom => Observed.Id;
 
-    /// <summary>That of its trial, which its replays need too.</summary>
+    /// <summary>The snapshot threshold of the trial, which its replays need too.</summary>
     public int? SnapshotThreshold { get; init; }
 }
 
-/// <summary>A failure whose trigger is being established. It is replayed, shrunk and weakened, each time on a new cluster.</summary>
-/// <param name="passes">How often some episodes have passed on a new cluster, by their text. All findings of a search share it.</param>
+/// <summary>Finds the trigger of one failure by replaying, shrinking and weakening it, each time on a new cluster.</summary>
+/// <param name="passes">Counts the passes of episodes on new clusters, by their text. All shrinkers of a search share it.</param>
 internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, int> passes)
 {
     /// <summary>How often the shortest episodes are run, to say how reliably they fail.</summary>
     private const int Repeats = 3;
 
-    /// <summary>A longer list takes too much time to be repeated, or to have its faults removed one by one.</summary>
+    /// <summary>Longer lists of episodes are not repeated, and only this many have their faults removed one by one.</summary>
     private const int FewEpisodes = 4;
 
-    /// <summary>After this many, the trigger stays untested. A failure that seldom repeats would keep a job from the search.</summary>
+    /// <summary>After this many attempts the trigger stays untested, so that a rare failure does not starve the search.</summary>
     private const int MaxAttempts = 40;
 
     private readonly Dictionary<string, (int Runs, int Failures)> _attempts = [];
@@ -32,16 +32,16 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>The changes that have made the failure go away. Shrinking does not try them again after another change.</summary>
     private readonly HashSet<string> _needed = [];
 
-    /// <summary>For episodes whose fault had no step to happen at: the same with the nearest steps.</summary>
+    /// <summary>Maps episodes whose faults were not triggered to copies with the faults at the nearest steps.</summary>
     private readonly Dictionary<string, ImmutableArray<Episode>> _moved = [];
 
     private Candidate? _next;
     private TriggerEvidence? _known;
 
-    /// <summary>As the search has met it.</summary>
+    /// <summary>The failure as the search first hit it.</summary>
     public EpisodeFailure First { get; } = first;
 
-    /// <summary>The shortest and weakest so far.</summary>
+    /// <summary>The shortest and weakest form of the failure so far.</summary>
     public EpisodeFailure Failure { get; private set; } = first;
 
     public string Symptom => First.Symptom;
@@ -52,7 +52,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     /// <summary>Whether it has failed again on a new cluster.</summary>
     public bool IsReproduced { get; private set; }
 
-    /// <summary>Of a failure that never came back, only the episode in which it showed is worth a replay.</summary>
+    /// <summary>The episodes to replay. If the failure never reproduced, that is only the episode in which it occurred.</summary>
     public ImmutableArray<Episode> Reproducer => IsReproduced ? Failure.Episodes : Failure.Episodes[^1..];
 
     public int Attempts => _attempts.Values.Sum(each => each.Runs);
@@ -80,7 +80,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
 
     private TriggerClass Classes => EpisodeTriggers.Of(Reproducer);
 
-    /// <summary>Ends it without an experiment.</summary>
+    /// <summary>Attributes the failure to a known trigger, which ends the experiments.</summary>
     public void AssignTo(TriggerEvidence known) => (_known, IsDone) = (known, true);
 
     /// <summary>Whether it may belong to a finding with this trigger.</summary>
@@ -119,7 +119,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     public void CancelAttempt() => IsRunning = false;
 
     /// <param name="same">Null unless the attempt has failed with the same symptom.</param>
-    /// <param name="last">The outcome of its last episode; null if it has failed in any way, or has not come so far.</param>
+    /// <param name="last">The outcome of the attempt's last episode; null if the attempt failed in any way, or ended earlier.</param>
     public void EndAttempt(EpisodeFailure? same, EpisodeOutcome? last)
     {
         var (episodes, change) = _next!;
@@ -152,10 +152,10 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
     private Candidate? Without(TriggerClass single) =>
         EpisodeTriggers.Without(Reproducer, single) is { } weaker ? Create(weaker, $"{single}") : null;
 
-    /// <summary>Every test has a log catch-up or no class at all, so only shrinking can lead to those triggers.</summary>
+    /// <summary>Whether a known trigger can be left out. A log catch-up cannot, so only shrinking can lead to that trigger.</summary>
     private bool CanTestWithout(TriggerClass known) => known > TriggerClass.LogCatchUp && Classes.HasFlag(known);
 
-    /// <summary>A failure belongs to a known trigger if it has nothing else, or if it goes away without each class of that.</summary>
+    /// <summary>Whether the failure has exactly a known trigger, or passes without the classes of that trigger.</summary>
     private bool IsExplainedBy(TriggerClass known) => known == Classes
         || (CanTestWithout(known) && TestsOf(known).ToList() is var tests
             && !tests.Exists(IsUntried) && tests.Exists(each => passes.ContainsKey(KeyOf(each.Episodes))));
@@ -169,7 +169,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         return classes.Select(Without).OfType<Candidate>();
     }
 
-    /// <summary>The last episode alone, twice because nodes have random timeouts. Then with more and more of those before it.</summary>
+    /// <summary>Tries the last episode alone, twice because timeouts are random, and then with more and more earlier episodes.</summary>
     private IEnumerable<Candidate> Reproductions()
     {
         var all = Failure.Episodes;
@@ -183,7 +183,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         }
     }
 
-    /// <summary>Each fault of the last episode alone, the latest first. Without the earlier ones its step has another number.</summary>
+    /// <summary>Tries each fault of the last episode alone, latest first, at the step number that it has without the others.</summary>
     private IEnumerable<Candidate> SingleFaults(ImmutableArray<Episode> episodes) =>
         from fault in episodes[^1] is { HasTargets: true, Faults: [_, _, ..] faults } ? faults.Reverse() : []
         let alone = fault.AtTarget()
@@ -239,9 +239,7 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
         }
     }
 
-    /// <summary>
-    /// Measures how often it fails. A weaker test may have passed by chance, so it runs again, twice if this one sometimes passes.
-    /// </summary>
+    /// <summary>Measures the failure rate, and repeats each weaker test because it may have passed by chance.</summary>
     private IEnumerable<Candidate> Confirmations()
     {
         if (Failure.Episodes.Length > FewEpisodes)

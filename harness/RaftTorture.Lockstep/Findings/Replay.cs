@@ -8,7 +8,7 @@ namespace RaftTorture.Lockstep;
 /// <param name="Passes">How many replays must pass before it counts as fixed.</param>
 internal sealed record Replay(string Id, int Passes)
 {
-    /// <summary>Empty if it is replayed by a rule.</summary>
+    /// <summary>The episodes to replay; empty if the finding belongs to a rule.</summary>
     public ImmutableArray<Episode> Episodes { get; init; } = [];
 
     public Rule? Rule { get; init; }
@@ -16,18 +16,16 @@ internal sealed record Replay(string Id, int Passes)
     /// <summary>The number of the rule's trial that has failed; null if that is not known.</summary>
     public int? Trial { get; init; }
 
-    /// <summary>Null for that of the sweep.</summary>
+    /// <summary>Overrides the sweep's snapshot threshold, unless it is null.</summary>
     public int? SnapshotThreshold { get; init; }
 
     /// <summary>After this share of the sweep's time limit, episodes that have passed once are not repeated.</summary>
     public double RepeatShare { get; init; } = 1;
 
-    /// <summary>Null if it was never explained. A failure of its replay is explained then.</summary>
+    /// <summary>The tested trigger. If it is null, a failing replay is shrunk to find one.</summary>
     public TriggerEvidence? Trigger { get; init; }
 
-    /// <summary>
-    /// A kill stands in for a power cut where none is possible, and would let such a replay pass whether it is fixed or not.
-    /// </summary>
+    /// <summary>Whether a pass needs a real power cut. With kill -9 in its place, the replay would pass even without a fix.</summary>
     public bool NeedsPowerCut =>
         (Episodes.IsEmpty ? Trigger?.Classes ?? TriggerClass.None : EpisodeTriggers.Of(Episodes)).WithImplied()
             .HasFlag(TriggerClass.PowerCut);
@@ -46,6 +44,6 @@ public sealed record ReplayResult(string Id, int Passed)
     /// <summary>The ids of the other failures of its replays.</summary>
     public IReadOnlyList<string> OtherFailures { get; init; } = [];
 
-    /// <summary>Why the last replay that counts for nothing did so; null if there was none.</summary>
+    /// <summary>Why the last replay that was not triggered did not count; null if all counted.</summary>
     public string? WhyNotTriggered { get; init; }
 }

@@ -4,7 +4,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 /// <param name="knownIds">Findings that need no explanation: those that are expected, and those that were explained before.</param>
 internal sealed class Triage(IReadOnlyCollection<string> knownIds)
 {
-    /// <summary>A crash that does not reproduce gets a second chance when it shows again.</summary>
+    /// <summary>How many occurrences of a crash are shrunk, if the first does not reproduce.</summary>
     private const int MaxExplanationsOfCrash = 2;
 
     private readonly List<FailureShrinker> _all = [];
@@ -12,16 +12,16 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     private readonly ILookup<string, TriggerClass> _knownTriggers =
         knownIds.Select(Triggers.ParseId).Where(id => id is not null).ToLookup(id => id!.Value.Symptom, id => id!.Value.Trigger);
 
-    /// <summary>One for each failure.</summary>
+    /// <summary>One shrinker for each failure.</summary>
     public IReadOnlyList<FailureShrinker> All => _all;
 
     /// <summary>For each id, the failure that explains it best.</summary>
     public IReadOnlyList<FailureShrinker> Findings => [.. BestOf(_all.Where(finding => DoubtAbout(finding) is null))];
 
-    /// <summary>Those whose trials may still be needed.</summary>
+    /// <summary>The failures whose trial directories may still be needed.</summary>
     public IEnumerable<FailureShrinker> Kept => BestOf(_all.Where(finding => finding.IsDone)).Concat(Unfinished);
 
-    /// <summary>Whether a further failure would need replays before anybody knows what it is.</summary>
+    /// <summary>Whether a new failure would need replays to tell it apart from the known findings.</summary>
     public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsCrash);
 
     /// <summary>Whether a failure waits for its first or next replay.</summary>
@@ -33,7 +33,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
 
     private IEnumerable<FailureShrinker> Unfinished => _all.Where(finding => !finding.IsDone);
 
-    /// <param name="known">What is known of it because it is the replay of an explained finding; otherwise null.</param>
+    /// <param name="known">The trigger, if the failure is the replay of an explained finding; otherwise null.</param>
     public FailureShrinker Add(EpisodeFailure failure, TriggerEvidence? known = null)
     {
         var finding = new FailureShrinker(failure, _passes);
@@ -46,14 +46,14 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
         return finding;
     }
 
-    /// <summary>Lets the failures that do not run take account of what others have shown.</summary>
+    /// <summary>Plans the next attempt of each waiting shrinker, using what the others have found.</summary>
     public void Update()
     {
         foreach (var finding in Unfinished)
             finding.PlanNext(KnownTriggersOf(finding));
     }
 
-    /// <summary>The failure to replay next; null if none can be. One that may turn out to be like an earlier one waits for that.</summary>
+    /// <summary>Returns the failure to replay next, or null. One that may be a duplicate waits until the earlier one is shrunk.</summary>
     public FailureShrinker? Next() => Unfinished.Where(finding => !finding.IsRunning).FirstOrDefault(finding =>
         KnownTriggersOf(finding).Any(finding.Contains) || finding == Unfinished.First(other => other.Symptom == finding.Symptom));
 
@@ -87,8 +87,8 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
             (each.IsKnown, !each.Trigger.IsTested, each.Trigger.Classes.Count(), each.Failure.Episodes.Length))!);
 
     /// <summary>
-    /// A failure that never came back goes with a new finding whose trigger its cluster has had, in whichever episode. An expected finding
-    /// must not take it in, because a long trial contains nearly every trigger.
+    /// Finds a new finding for a failure that never reproduced: one whose trigger occurred in any episode of its cluster. Expected findings
+    /// are excluded, because a long trial contains nearly every trigger.
     /// </summary>
     private string? NewFindingThatExplains(FailureShrinker finding) => _all
         .Where(other => other is { IsKnown: false, Trigger.IsTested: true } && other.Symptom == finding.Symptom)

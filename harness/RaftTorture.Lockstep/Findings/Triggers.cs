@@ -44,9 +44,7 @@ internal static class Triggers
 
     private const string After = "-after-", And = "-and-", WithoutFault = "-without-fault";
 
-    /// <summary>
-    /// Users store ids, so the names and their order must not change. The last column says what the next weaker class is.
-    /// </summary>
+    /// <summary>Users store ids, so these names and their order must not change. The last column is the next weaker class.</summary>
     private static readonly (TriggerClass Class, string Name, string Words, string? Weaker)[] Table =
     [
         (TriggerClass.LogCatchUp, "log-catch-up", "a log catch-up", null),
@@ -88,18 +86,18 @@ internal static class Triggers
         return trigger.HasFlag(TriggerClass.SnapshotInstall) ? trigger | TriggerClass.LogCatchUp : trigger;
     }
 
-    /// <summary>Removes the classes that go without saying.</summary>
+    /// <summary>Removes the classes that others imply.</summary>
     public static TriggerClass WithoutImplied(this TriggerClass trigger)
     {
         var implied = trigger.Each().Aggregate(TriggerClass.None, (all, each) => all | (each.WithImplied() & ~each));
         return trigger & ~implied & (trigger == TriggerClass.LogCatchUp ? trigger : ~TriggerClass.LogCatchUp);
     }
 
-    /// <summary>Such as <c>wrong-data-after-snapshot-install-and-power-cut</c>.</summary>
+    /// <summary>Builds an id such as <c>wrong-data-after-snapshot-install-and-power-cut</c>.</summary>
     public static string IdOf(string symptom, TriggerClass trigger) =>
         trigger == TriggerClass.None ? symptom + WithoutFault : symptom + After + string.Join(And, trigger.Names());
 
-    /// <returns>Null if the id has no trigger, like that of a crash, of a rule, or of an earlier version.</returns>
+    /// <returns>Null if the id has no trigger, like that of a rule, of a crash with a message, or of an earlier version.</returns>
     public static (string Symptom, TriggerClass Trigger)? ParseId(string id)
     {
         if (id.StartsWith("crash-", StringComparison.Ordinal) || id.StartsWith("no-restart-", StringComparison.Ordinal))
@@ -112,7 +110,7 @@ internal static class Triggers
         return IdOf(symptom, trigger) == id ? (symptom, trigger) : null;
     }
 
-    /// <summary>Such as "a snapshot installation and a power cut".</summary>
+    /// <summary>Describes a trigger, as in "a snapshot installation and a power cut".</summary>
     public static string Words(this TriggerClass trigger) => Rows(trigger).Select(row => row.Words).ToArray() switch
     {
         [.. var first, var last] when first.Length > 0 => $"{string.Join(", ", first)} and {last}",

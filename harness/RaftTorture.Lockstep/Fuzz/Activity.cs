@@ -5,9 +5,8 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Something that a cluster does in several steps, from one starting state.</summary>
-/// <param name="Name">For <c>--activity</c>.</param>
+/// <param name="Name">The name that <c>--activity</c> takes.</param>
 /// <param name="Start">The name of the starting state.</param>
-/// <param name="Description">A sentence.</param>
 public sealed record Activity(string Name, string Start, string Description)
 {
     /// <summary>Stands for all activities.</summary>
@@ -137,7 +136,7 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>Whether a node has entries that must be replaced.</summary>
     public bool HasConflict { get; private init; }
 
-    /// <summary>Whether it has moves in the place of steps and faults.</summary>
+    /// <summary>Whether it is a random fault sequence, which has no script and no steps.</summary>
     public bool IsWalk => Name == Walk.Name;
 
     internal int MinNodes { get; private init; } = Episode.NodeCount;
@@ -161,7 +160,7 @@ public sealed record Activity(string Name, string Start, string Description)
     /// <summary>Whether it may have no leader in reach until it ends.</summary>
     internal bool IsElection { get; private init; }
 
-    /// <summary>Builds the starting state in a healthy cluster, and passes the activity to <see cref="EpisodeRun.RunActivity"/>.</summary>
+    /// <summary>Sets up the starting state in a healthy cluster, and then calls <see cref="EpisodeRun.RunActivity"/>.</summary>
     internal Action<EpisodeRun> Script { get; init; } = _ => { };
 
     /// <summary>The operator command that it needs; null for none.</summary>
@@ -173,7 +172,7 @@ public sealed record Activity(string Name, string Start, string Description)
 
     public override string ToString() => Id;
 
-    /// <summary>What is known to be missing, from the description and from earlier trials. No node is asked.</summary>
+    /// <summary>Returns a prerequisite that the target file or earlier trials show to be missing, or null.</summary>
     internal string? WhyUntestable(LockstepAbilities abilities, SystemProfile profile) =>
         !abilities.ReportsLeader ? "needs 'leader' in the target file"
         : abilities.Voters < Episode.NodeCount ? $"needs {Episode.NodeCount} voters, but 'voters' is {abilities.Voters}"

@@ -42,14 +42,16 @@ internal sealed class ClientLoad(EpisodeRun run)
         IsSending = false;
     }
 
-    /// <summary>The clients time out, so that the final checks do not wait for requests that a fault has lost.</summary>
+    /// <summary>Abandons the open requests, so that the final checks do not wait for those that a fault has lost.</summary>
     public void Stop() => _c.Clients.Abandon(_requests);
 
-    /// <summary>A node that is leaving or joining may answer anything.</summary>
+    /// <summary>Whether a node gets requests. One that is leaving or joining does not, because it may answer anything.</summary>
     private bool IsMember(Member node) =>
         node is { IsPresent: true, IsLeaving: false, IsBeingReplaced: false, Membership: Membership.Voter } && node != run.Absent;
 
-    /// <summary>The clock of a deposed leader may be behind the others, and its lease would then cause a stale read.</summary>
+    /// <summary>
+    /// Whether no deposed leader exists. Its clock may be behind the others, and its lease would then cause a stale read.
+    /// </summary>
     private bool MayRead() => _c.Others().Where(node => node.ClaimsToLead).ToList() switch
     {
         [] => true,

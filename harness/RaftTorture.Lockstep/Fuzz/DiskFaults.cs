@@ -3,11 +3,11 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The faults whose harm shows only at a later start. Each returns whether it was seen to take effect.</summary>
-/// <remarks>They spare a node that is being removed, because that need not start again.</remarks>
+/// <summary>The disk faults whose damage shows only at a later start. Each returns whether it took effect.</summary>
+/// <remarks>They spare a node that is being removed, because such a node need not restart.</remarks>
 internal static class DiskFaults
 {
-    /// <summary>A node that only skips a torn record starts once. It then appends behind that record, and loses the rest.</summary>
+    /// <summary>Tears a write, and crashes the node again later. A node that merely skips a torn record loses what follows it.</summary>
     public static bool Tear(EpisodeRun run, PowerTail tail)
     {
         if (run.Conductor.Processes.WorstCrash == CrashLimit.None)
@@ -18,7 +18,7 @@ internal static class DiskFaults
         return true;
     }
 
-    /// <summary>After a kill the node reads what it has never flushed. It gets no new entry, whose flush would store that too.</summary>
+    /// <summary>Kills a node, which then reads unsynced data, and cuts its power before the fsync of a new entry could save that.</summary>
     public static bool KillAndCutPower(EpisodeRun run)
     {
         var (c, node) = (run.Conductor, run.Node);
@@ -35,7 +35,7 @@ internal static class DiskFaults
         return true;
     }
 
-    /// <summary>The node may end, or refuse all work until it is restarted. But it must keep what it goes on to acknowledge.</summary>
+    /// <summary>Fails a node's disk. The node may exit or refuse all work, but it must not lose anything that it acknowledges.</summary>
     public static bool Fail(EpisodeRun run, DiskFault fault)
     {
         var (c, node, nodes) = (run.Conductor, run.Node, run.Conductor.Cluster.Nodes);
@@ -85,7 +85,7 @@ internal static class DiskFaults
         }
     }
 
-    /// <summary>What follows a disk fault, without that fault. This shows whether a failure needs it.</summary>
+    /// <summary>Runs the actions that follow a disk fault without the fault, to show whether a failure needs it.</summary>
     private static bool CommitAndCutOff(EpisodeRun run)
     {
         var c = run.Conductor;
@@ -94,7 +94,7 @@ internal static class DiskFaults
         return true;
     }
 
-    /// <summary>After the power cut the other copy of the last writes is cut off, so they are lost if the node lacks them.</summary>
+    /// <summary>Cuts the node's power and isolates the other copy of the last writes, so they are lost if the node lacks them.</summary>
     /// <param name="other">Null if no write was acknowledged.</param>
     private static void CutPowerAndCutOff(EpisodeRun run, PowerTail tail, Member? other)
     {

@@ -4,8 +4,8 @@ using static RaftTorture.Lockstep.SetupFailedException;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Something that a node has been through before an episode. It may have left state behind that nobody resets.</summary>
-/// <param name="Run">Takes a follower of a healthy cluster.</param>
+/// <summary>Something that happens to a node before an episode, and may leave stale state behind.</summary>
+/// <param name="Run">Makes it happen to a follower of a healthy cluster.</param>
 /// <param name="Command">The operator command that it needs; null for none.</param>
 internal sealed record EarlierEvent(string Name, TriggerClass Trigger, Action<EpisodeRun, Member> Run, string? Command = null)
 {
@@ -22,7 +22,7 @@ internal sealed record EarlierEvent(string Name, TriggerClass Trigger, Action<Ep
 
     public bool NeedsSnapshots => Trigger == TriggerClass.SnapshotInstall;
 
-    /// <summary>Gives the nodes of an episode their pasts. Afterwards each has its role again.</summary>
+    /// <summary>Runs the earlier events of an episode, and then restores the original leader.</summary>
     public static void Build(EpisodeRun run)
     {
         var (c, leader, second, third) = run;

@@ -3,15 +3,15 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>One episode on a cluster: it counts the steps of the activity, and lets the faults strike before theirs.</summary>
-/// <remarks>An activity is written in the larger actions of rules. Its steps are seen from within those.</remarks>
-/// <param name="nodes">The leader first.</param>
+/// <summary>Runs one episode on a cluster: it numbers the steps of the activity, and injects each fault before its step.</summary>
+/// <remarks>An activity is written in the driver's larger actions. This class watches the single steps within them.</remarks>
+/// <param name="nodes">All nodes, the leader first.</param>
 internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) : IStepWatcher
 {
-    /// <summary>Of each kind. A node may never stop flushing, or never fall silent.</summary>
+    /// <summary>The most steps of each kind, because a node may never stop syncing or sending.</summary>
     private const int MaxSteps = 40;
 
-    /// <summary>With those that are no steps.</summary>
+    /// <summary>The most disk calls that are intercepted, including those that are not steps.</summary>
     private const int MaxDiskCalls = 10 * MaxSteps;
 
     private static readonly StepId DiskStep = new(StepKind.Disk, 0);
@@ -20,7 +20,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     private readonly List<FaultAt> _injected = [];
     private readonly List<(FaultAt Fault, FaultConfirmation HasHit)> _confirmations = [];
 
-    /// <summary>The bursts since the last one with entries. A repetition gets no message number, or heartbeats would shift those.</summary>
+    /// <summary>The bursts since the last large one. A repetition gets no message number, so heartbeats do not shift the numbers.</summary>
     private readonly HashSet<(string From, string To, int Bytes)> _smallBursts = [];
 
     /// <summary>The links without a burst since the node's last disk call. The first may acknowledge or commit that write.</summary>
@@ -49,7 +49,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public StartingState Start => episode.Start;
 
-    /// <summary>The roles at the start of the episode.</summary>
+    /// <summary>The node that has this role at the start of the episode.</summary>
     public Member Leader => nodes[0];
 
     /// <inheritdoc cref="Leader"/>
@@ -58,16 +58,16 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <inheritdoc cref="Leader"/>
     public Member Third => nodes[2];
 
-    /// <summary>Of four or five nodes, one that no script gives a role.</summary>
+    /// <summary>In a cluster of four or five, a node that has no role in any script.</summary>
     public Member Bystander => nodes[^1];
 
     /// <summary>The node whose messages and disk calls are the steps.</summary>
     public Member Subject { get; private set; } = nodes[1];
 
-    /// <summary>The node that a fault strikes: the <see cref="Subject"/>, or the one that an action names.</summary>
+    /// <summary>The node that a fault hits: the <see cref="Subject"/>, or the one that an action names.</summary>
     public Member Node { get; private set; } = nodes[1];
 
-    /// <summary>The one with which it has most to do.</summary>
+    /// <summary>The main counterpart of <see cref="Node"/>, which is usually the leader.</summary>
     public Member Peer { get; private set; } = nodes[0];
 
     /// <summary>The node that the activity has cut off; null for none.</summary>
@@ -78,13 +78,13 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public Member? CurrentLeader => ClusterActions.LeaderAmong(Reachable);
 
-    /// <summary>Whom an operator asks: a node that is cut off or deposed and does not know it, or else the leader.</summary>
+    /// <summary>The node that gets operator commands: a stale leader if there is one, or else the current leader.</summary>
     public Member? Claimant =>
         Node.ClaimsToLead ? Node : c.All.FirstOrDefault(node => node is { IsIsolated: true, Leads: true }) ?? CurrentLeader;
 
     public MembershipChanges Members { get; } = new(c);
 
-    /// <summary>What faults do when the activity has ended. It is then not cut short after the last of them.</summary>
+    /// <summary>Actions that faults defer until the activity has ended. If there are any, the activity always runs to its end.</summary>
     public List<Action> Afterwards { get; } = [];
 
     /// <summary>What a fault does before each further step that is a message; null for nothing.</summary>
@@ -105,21 +105,23 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
 
     public bool IsDisturbed => _confirmations.Count > 0;
 
-    /// <summary>Whether a fault may have changed the course of the activity. One that follows the counting of steps has not.</summary>
+    /// <summary>Whether a fault may have changed the course of the activity. One at the end of a step count has not.</summary>
     public bool IsInterrupted => IsDisturbed && !episode.CountsSteps;
 
     /// <summary>The steps so far.</summary>
     public List<SeenStep> Steps { get; } = [];
 
-    /// <summary>Whether all faults have happened. The audit then lets the activity end, so nothing need wait for that.</summary>
+    /// <summary>
+    /// Whether all faults are injected. The script can stop then, because the activity completes during the final checks.
+    /// </summary>
     private bool IsOver =>
         IsDisturbed && (_due.IsEmpty || HasStalled) && !HasDelayed && Afterwards.Count == 0 && BeforeEachMessage is null;
 
-    /// <summary>Whether no further target has come for an election timeout. The last fault may have ended the activity.</summary>
+    /// <summary>Whether no fault's step has come for an election timeout, perhaps because the last fault ended the activity.</summary>
     private bool HasStalled => episode.HasTargets
         && c.All.Zip(_lastFaultNs).Any(each => each.First.ClockNs - each.Second > SystemProfile.LongestTimeout * c.Profile.ElectionNs);
 
-    /// <summary>Writes wait only just before a fault that hits them. A node may write to a log whenever it is asked anything.</summary>
+    /// <summary>Which disk calls block. Writes do only just before a fault that hits them, because a node may log every request.</summary>
     private DiskHold Hold => _due.HitsWriteAt(NextStep(DiskStep)) ? DiskHold.CallsAndWrites : DiskHold.AllCalls;
 
     /// <summary>The conductor, and the nodes in their roles at the start.</summary>
@@ -129,13 +131,13 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     /// <summary>Swaps the roles of two followers. They are alike until a script has used them.</summary>
     public void MakeThird(Member follower) => (nodes[Array.IndexOf(nodes, follower)], nodes[2]) = (nodes[2], follower);
 
-    /// <summary>Makes the actions of the activity, with the faults at their steps.</summary>
+    /// <summary>Runs the activity, and injects the faults at their steps.</summary>
     /// <param name="beginning">A sentence for the timeline, without its full stop.</param>
-    /// <param name="move">Makes moves until its argument says to stop, or for a limited time.</param>
-    /// <param name="countsMessages">False if the activity needs none.</param>
+    /// <param name="drive">Drives the cluster until its argument returns true, or for a limited time.</param>
+    /// <param name="countsMessages">False if only disk calls are steps.</param>
     /// <exception cref="SetupFailedException">The activity was not seen to end, although nothing has disturbed it.</exception>
     public void RunActivity(
-        Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> move, bool countsMessages = true)
+        Member node, Member peer, string beginning, Func<bool> isDone, Action<Func<bool>> drive, bool countsMessages = true)
     {
         (Subject, Node, Peer, _beginning, _countsMessages) = (node, node, peer, beginning, countsMessages);
         var earlierCommand = c.Clients.LastCommand;
@@ -144,7 +146,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         try
         {
             Load.SendRound();
-            move(() => IsOver || isDone());
+            drive(() => IsOver || isDone());
         }
         finally
         {
@@ -166,20 +168,18 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             LastingFaults.End(this);
     }
 
-    /// <summary>
-    /// Like <see cref="RunActivity"/>, for the disk calls of a node that is down: of its start, and of the actions after it.
-    /// </summary>
-    public void RunNodeStart(Member node, Member peer, string beginning, Action<Func<bool>> move)
+    /// <summary>Like <see cref="RunActivity"/>, for a node that is down. The steps are its disk calls during and after its start.</summary>
+    public void RunNodeStart(Member node, Member peer, string beginning, Action<Func<bool>> drive)
     {
         var isDone = false;
         RunActivity(node, peer, beginning, () => isDone, until =>
         {
-            // The cluster waits for one start at a time. So a fault first ends that wait, and strikes in the next step.
+            // The cluster waits for one start at a time. A fault therefore ends that wait first, and is injected in the next step.
             _isStarting = true;
             c.Processes.Start(node, new StartWatch(Hold, PassDiskCalls));
             _isStarting = false;
             c.Step(() => c.Cluster.Nodes.Tick(node.Name, 0));
-            move(until);
+            drive(until);
             isDone = true;
         }, countsMessages: false);
     }
@@ -191,15 +191,15 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public Member[] FollowersWithNode(Member leader) =>
         [.. Reachable.Except([leader]).OrderBy(each => each != Node).Take(c.Others().Length / 2)];
 
-    /// <summary>Lets an action strike.</summary>
-    public void Inject(FaultAt move, Member node, Member peer, Burst? burst)
+    /// <summary>Injects an action of a random fault sequence at the given nodes.</summary>
+    public void Inject(FaultAt action, Member node, Member peer, Burst? burst)
     {
         (Node, Peer, Burst) = (node, peer, burst);
-        Inject(move);
+        Inject(action);
     }
 
-    /// <summary>States what shows that the activity was the intended one. After a fault nothing is expected.</summary>
-    /// <exception cref="SetupFailedException">It was not seen.</exception>
+    /// <summary>Requires evidence that the activity went as intended, unless a fault has interrupted it.</summary>
+    /// <exception cref="SetupFailedException">The evidence is missing.</exception>
     public void Observe(bool isSeen, string otherwise) => SetupFailedException.Require(isSeen || IsInterrupted, otherwise);
 
     /// <inheritdoc cref="NodeProcesses.Restart"/>
@@ -209,7 +209,9 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         return c.Processes.Restart(node, tail, Members.IsOpen ? Reachable : []);
     }
 
-    /// <summary>Null if every step came, and every fault was seen to take effect. With moves or with targets, one hit is enough.</summary>
+    /// <summary>
+    /// Explains which fault had no step or no effect, or returns null. In a search or a random sequence, one hit is enough.
+    /// </summary>
     public string? WhyNotTriggered() => episode.HasTargets && Hits.Any() ? null
         : _due.First is { } due && !(episode.HasTargets && IsDisturbed) ? $"the activity had no {due.Step}"
         : episode.Faults.Any(each => each.Role is not null) ? (Hits.Any() ? null : "no action had an observed effect")
@@ -235,7 +237,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         }
     }
 
-    /// <summary>Disk calls come first, so that a node waits for its disk only during a fault.</summary>
+    /// <summary>Releases blocked disk calls at once, so that a node waits for its disk only during a fault.</summary>
     public void AfterStep() => PassDiskCalls();
 
     /// <returns>False if it has left a call of a start waiting, because a fault is due there.</returns>
@@ -271,7 +273,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         return true;
     }
 
-    /// <summary>Null if the call is no step. At its start a runtime deletes and renames temporary files of its own.</summary>
+    /// <summary>Returns null if the call is not a step. For example, a starting runtime renames its own temporary files.</summary>
     private StepId? StepOf(DiskCall call) => call.Kind switch
     {
         DiskCallKind.Name when Activity.IsRecovery && !call.IsData => null,
@@ -313,10 +315,10 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
         var atStep = (Node, Peer, Burst);
         foreach (var fault in due.Where(each => each.Role is null))
             Inject(fault);
-        foreach (var move in due.Where(each => each.Role is not null))
+        foreach (var action in due.Where(each => each.Role is not null))
         {
             HoldDisk(DiskHold.None); // The call of this step goes on, unless it was made to hang.
-            Walk.RunAction(this, move);
+            Walk.RunAction(this, action);
         }
 
         (Node, Peer, Burst) = atStep;
@@ -335,7 +337,7 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
             c.Step(() => c.Cluster.Nodes.HoldDisk(Subject.Name, hold));
     }
 
-    /// <summary>The receiver first gets newer entries, which the late bursts must not undo.</summary>
+    /// <summary>Delivers the delayed bursts after newer entries, which they must not undo.</summary>
     private void DeliverLate()
     {
         if (CurrentLeader is { } leader)

@@ -7,7 +7,7 @@ using static RaftTorture.Lockstep.TriggerClass;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>Something that goes wrong just before a step of an activity. Every Raft must survive each of them.</summary>
+/// <summary>A fault that is injected just before a step of an activity. Every Raft implementation must survive it.</summary>
 /// <param name="Steps">The kinds of steps at which it can happen.</param>
 /// <param name="Trigger">What it adds to the trigger of a finding. Client requests add nothing, because every test has them.</param>
 /// <param name="Class">Its coverage class, which it shares with the faults that have a similar effect.</param>
@@ -16,10 +16,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     internal const string CrashClass = "crash", PartialWriteClass = "partial-write", DiskErrorClass = "disk-error", StallClass = "stall",
         LossClass = "message-loss", LeaderClass = "leader-change", CompactionClass = "compaction", OperationClass = "concurrent-operation";
 
-    /// <summary>
-    /// "The node" is the one that the activity is about, and its peer is mostly the leader. The bystander is the last of four or five
-    /// nodes. An action names its node.
-    /// </summary>
+    /// <summary>All faults. <see cref="EpisodeRun"/> defines the node, the peer and the bystander that they hit.</summary>
     public static ImmutableArray<FuzzFault> All { get; } =
     [
         new("power-cut", Disk | Message | End | Move, PowerCut, CrashClass) { Inject = run => Restart(run, run.Node) },
@@ -41,7 +38,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         new("all-power-cut", Disk | End | Move, PowerCut, CrashClass) { Inject = run => Restart(run, run.Reachable), HitsAll = true },
         new("give-up", Message, NetworkFault, LossClass) { Inject = GiveUp, ComesLast = true },
 
-        // Second activities, which are begun and left to themselves.
+        // These start a second activity, and do not wait for it.
         new("snapshot", Disk | Message | Move, Snapshot, OperationClass) { Inject = StartSnapshot },
         new("transfer", Disk | Message | Move, LeadershipTransfer, OperationClass) { Inject = StartTransfer, NeedsLeader = true },
         new("compaction", Message | Move, SnapshotInstall, CompactionClass)
@@ -67,7 +64,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
             Prepare = TakeOutBystander, Inject = run => Seen(run.Members.TryContinue(run.Bystander)), NeedsLeader = true, MinNodes = 4,
         },
 
-        // At a step, these would be the same as one of the above.
+        // These occur only in random sequences. At a step they would duplicate one of the above.
         new("isolate", Move, NetworkFault, OperationClass) { Inject = LastingFaults.Isolate, Lasts = true, IsolatesNode = true },
         new("heal", Move, None, OperationClass) { Inject = LastingFaults.Heal },
         new("read", Move, None, OperationClass) { Inject = StartRead },
@@ -151,7 +148,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     /// <summary>What must happen before the activity; null for nothing.</summary>
     internal Action<EpisodeRun>? Prepare { get; private init; }
 
-    /// <summary>Makes it happen. What it returns says after the final checks whether it was seen to take effect.</summary>
+    /// <summary>Injects the fault.</summary>
     internal Func<EpisodeRun, FaultConfirmation> Inject { get; init; } = _ => () => false;
 
     /// <summary>The operator command that it needs; null for none.</summary>
@@ -177,7 +174,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
 
     internal static FuzzFault Named(string name) => All.First(fault => fault.Name == name);
 
-    /// <summary>Equal for faults with a similar effect at a step. A search tries each class before a second fault of one.</summary>
+    /// <summary>Returns its coverage class at a step. A search tries every class before a second fault of the same class.</summary>
     internal string ClassAt(SeenStep seen) => BreaksLargeMessages && seen.IsLarge ? Name : Class;
 
     /// <summary>Whether a search tries it at a step.</summary>
@@ -218,7 +215,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
 
     private static FaultConfirmation Restart(EpisodeRun run, params Member[] nodes) => Restart(run, PowerTail.Metadata, nodes);
 
-    /// <summary>A node that is being removed need not start again.</summary>
+    /// <summary>Restarts nodes, except those that are being removed, which need not start again.</summary>
     private static FaultConfirmation Restart(EpisodeRun run, PowerTail tail, params Member[] nodes)
     {
         Member[] victims = [.. nodes.Where(node => !node.IsLeaving)];
@@ -262,7 +259,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         return () => run.LateBursts.Contains(burst);
     }
 
-    /// <summary>The others must accept writes if they are a majority of voters for certain. Otherwise they only get time.</summary>
+    /// <summary>Isolates a node for a while. The others must accept a write if they are certainly a majority of the voters.</summary>
     internal static FaultConfirmation CutOff(EpisodeRun run, Member node)
     {
         var c = run.Conductor;
@@ -285,7 +282,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         }
     }
 
-    /// <summary>Other calls of the node pass the one that hangs. The second writes tell a follower that the first are committed.</summary>
+    /// <summary>Stalls one disk call during two batches of writes. The second tells a follower that the first is committed.</summary>
     private static FaultConfirmation SlowDisk(EpisodeRun run)
     {
         var c = run.Conductor;
@@ -329,7 +326,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         var (c, node) = (run.Conductor, run.Node);
         var command = c.Clients.Operate(node, Commands.Snapshot, node);
 
-        // Most nodes need nobody for it, so that the activity stays where it is.
+        // Most nodes take a snapshot without their peers, so the activity does not advance meanwhile.
         if (command.IsOpen && !c.Drive(node, [], () => !command.IsOpen, elections: 0.3))
             c.Elapse(run.Reachable, elections: 1, () => !command.IsOpen);
         if (!command.IsOk || node.IsLeaving || CommandActions.HasNoSnapshots(c))
@@ -364,7 +361,9 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         return Seen(true);
     }
 
-    /// <summary>At a disk call, the writes come while that hangs: perhaps the fsync of the term that deposes the node.</summary>
+    /// <summary>
+    /// Sends two writes. At a disk step they arrive during the call, which may be the fsync of a term that deposes the node.
+    /// </summary>
     private static FaultConfirmation StartWrites(EpisodeRun run)
     {
         run.Conductor.Write(run.Node, count: 2);
@@ -383,7 +382,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         return Seen(true);
     }
 
-    /// <summary>A follower comes back as a candidate, perhaps some terms ahead. A leader has had no majority.</summary>
+    /// <summary>Isolates a node for several election timeouts. A follower returns as a candidate, perhaps some terms ahead.</summary>
     private static FaultConfirmation TimeOut(EpisodeRun run, Member node)
     {
         var (c, wasIsolated, sent) = (run.Conductor, node.IsIsolated, 0);
@@ -392,7 +391,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         {
             sent += c.Tick(node).Length;
 
-            // A node that elects itself need send nothing. Its reports on the way show for how long it had heard nobody.
+            // A node that wrongly elects itself may send nothing. Polling its status lets the quorum check see when its term changed.
             node.IsStatusStale |= tick % c.Profile.Ticks(0.25) == 0;
             _ = node.Status;
         }
@@ -413,7 +412,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         return Seen(lost.Length > 0);
     }
 
-    /// <summary>The bystander hears no more of the activity, and learns of it from a snapshot in the audit.</summary>
+    /// <summary>Isolates the bystander until the final checks, in which it has to catch up from a snapshot.</summary>
     private static FaultConfirmation LeaveBehind(EpisodeRun run)
     {
         var (node, isCompacted) = (run.Bystander, (FaultConfirmation)(() => false));

@@ -4,7 +4,6 @@ using static RaftTorture.Lockstep.SystemProfile;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The faults that last until a <c>heal</c> or the end of their episode, so that others happen inside them.</summary>
-/// <remarks>What each returns says after the final checks whether it was seen to take effect.</remarks>
 internal static class LastingFaults
 {
     public static FaultConfirmation Hold(EpisodeRun run, Member sender, Member receiver)
@@ -33,7 +32,7 @@ internal static class LastingFaults
         return () => there() || back();
     }
 
-    /// <summary>At a disk call, that one hangs, and the node's other calls pass it. Otherwise all its fsyncs hang.</summary>
+    /// <summary>Stalls the disk call that a node is about to make, or else all its future fsyncs.</summary>
     public static FaultConfirmation Hang(EpisodeRun run, Member node)
     {
         var c = run.Conductor;
@@ -48,7 +47,7 @@ internal static class LastingFaults
         return () => node.StalledCalls > before;
     }
 
-    /// <summary>One node at a time, so that the next one is cut off before the last has caught up.</summary>
+    /// <summary>Isolates a node. Any other isolated node is reconnected first, and has had no time to catch up.</summary>
     public static FaultConfirmation Isolate(EpisodeRun run)
     {
         if (run.Conductor.All.Any(node => node.IsIsolated))
@@ -66,8 +65,8 @@ internal static class LastingFaults
         return () => wasHeld;
     }
 
-    /// <summary>What still lasts at the end of an episode does so through writes and an election timeout. Then it is healed.</summary>
-    /// <exception cref="FindingException">A majority that is connected does not serve.</exception>
+    /// <summary>Keeps the remaining faults in effect through some writes and an election timeout, and then heals them.</summary>
+    /// <exception cref="FindingException">A connected majority accepts no write.</exception>
     public static void End(EpisodeRun run)
     {
         var c = run.Conductor;

@@ -24,9 +24,7 @@ internal static class LeaderActivities
         bool IsDone() => CommandActions.HasTransferred(c, leader, successor);
     }
 
-    /// <summary>
-    /// The transfer is still open when the leader would step down. Its successor stays away, and the rest must accept writes.
-    /// </summary>
+    /// <summary>A transfer is still pending when the isolated leader would step down. It must recover without its successor.</summary>
     public static void TransferWithoutMajority(EpisodeRun run)
     {
         var (c, leader, successor, follower) = run;
@@ -49,7 +47,7 @@ internal static class LeaderActivities
         c.AddToTimeline($"{c.AwaitWrite(c.Others(successor))} acknowledges a write.");
     }
 
-    /// <summary>Only the node with the lower term can win, and it learns of the higher one only from refusals.</summary>
+    /// <summary>Holds an election that only the node with the lower term can win. It learns the higher term only from rejections.</summary>
     public static void ElectWithHigherTerm(EpisodeRun run)
     {
         run.MakeThird(RaiseTerm(run.Conductor, run.Leader, run.Third, run.Start.Ahead ?? 2));
@@ -69,7 +67,7 @@ internal static class LeaderActivities
     }
 
     /// <summary>The old leader has requests from before and after the election when the late replies of its followers come.</summary>
-    /// <param name="isReplicated">Whether the successor gets the first of them.</param>
+    /// <param name="isReplicated">Whether the requests from before the election reach the successor.</param>
     public static void Failover(EpisodeRun run, bool isReplicated)
     {
         var (c, old, successor, _) = run;
@@ -99,7 +97,7 @@ internal static class LeaderActivities
     }
 
     /// <summary>Makes a follower a candidate this many times, and loses its requests.</summary>
-    /// <returns>That follower. With pre-votes it is whichever comes first, and only once.</returns>
+    /// <returns>The candidate. With PreVote it is whichever follower times out first, and its term rises only once.</returns>
     public static Member RaiseTerm(Conductor c, Member leader, Member follower, int times)
     {
         SetupFailedException.Require(c.Profile.HasTerms, "a higher term does not show without 'term' in the target file");
@@ -114,8 +112,8 @@ internal static class LeaderActivities
         return follower;
     }
 
-    /// <summary>Commits a write, and then the lag of the starting state.</summary>
-    /// <returns>That write.</returns>
+    /// <summary>Commits one write, and then as many as the <c>lag</c> setting asks for.</summary>
+    /// <returns>The first write.</returns>
     private static Request Commit(EpisodeRun run, Member leader, Member[] followers)
     {
         var write = run.Conductor.Commit(leader, followers);
@@ -149,7 +147,7 @@ internal static class LeaderActivities
         bool IsDone() => !old.ClaimsToLead && run.CurrentLeader is { } leader && old.Term == leader.Term && !(old.Applied < leader.Applied);
     }
 
-    /// <summary>The others are a majority, so they must accept writes before the leader returns.</summary>
+    /// <summary>Isolates the leader. The others are a majority, so they must elect a new one and accept a write.</summary>
     private static void ElectWithout(EpisodeRun run, Member leader, Member node, Member peer)
     {
         var c = run.Conductor;

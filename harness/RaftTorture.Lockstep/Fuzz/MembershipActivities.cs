@@ -2,11 +2,11 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The activities that change the members. Each is one stage of a replacement, which the audit completes.</summary>
-/// <remarks>After a fault the operator asks no more, until the audit has seen the cluster as it is.</remarks>
+/// <summary>The membership activities. Each is one stage of a <see cref="Replacement"/>, which the final checks complete.</summary>
+/// <remarks>After a fault the operator sends no more requests until the final checks have examined the cluster.</remarks>
 internal static class MembershipActivities
 {
-    /// <summary>What <see cref="Shrink"/> and <see cref="Grow"/> need.</summary>
+    /// <summary>The prerequisite of <see cref="Shrink"/> and <see cref="Grow"/>.</summary>
     public const string OneVoter = "a cluster of three that shrinks to one voter and grows again without any fault";
 
     /// <param name="watchesLeader">Whether the steps are the leader's, which include all that it exchanges with the member.</param>
@@ -30,7 +30,7 @@ internal static class MembershipActivities
             until => run.Members.RequestUntil(addition, until));
     }
 
-    /// <summary>The steps are those of the leader, which is the only voter at the end.</summary>
+    /// <summary>Removes one of the last two voters. The steps are those of the leader, which remains.</summary>
     public static void Shrink(EpisodeRun run)
     {
         var (leader, removal) = BeginLastRemoval(run.Conductor, run.Members, Begin(run, run.Third));
@@ -39,7 +39,7 @@ internal static class MembershipActivities
             until => run.Members.RequestUntil(removal, until));
     }
 
-    /// <summary>The only voter commits writes. The steps are its own, while a node joins it.</summary>
+    /// <summary>Adds a node to a cluster with one voter. The steps are those of that voter.</summary>
     public static void Grow(EpisodeRun run)
     {
         var (c, addition) = (run.Conductor, Begin(run, run.Third));
@@ -55,7 +55,7 @@ internal static class MembershipActivities
     }
 
     /// <summary>Shrinks and grows a healthy cluster. A system may refuse either.</summary>
-    /// <exception cref="SetupFailedException">It does.</exception>
+    /// <exception cref="SetupFailedException">The system refuses.</exception>
     public static void LearnOneVoter(Conductor c)
     {
         var changes = new MembershipChanges(c) { MustSucceed = false };

@@ -4,7 +4,7 @@ namespace RaftTorture.Lockstep.Fuzz;
 internal static class MembershipCalibration
 {
     /// <summary>Replaces a follower twice in a cluster that nothing has disturbed, to learn whether and how that works.</summary>
-    /// <exception cref="SetupFailedException">It does not.</exception>
+    /// <exception cref="SetupFailedException">A replacement fails.</exception>
     public static void Learn(Conductor c)
     {
         var (changes, node) = (new MembershipChanges(c), c.Others(c.Stabilize())[^1]);
@@ -22,7 +22,8 @@ internal static class MembershipCalibration
     }
 
     /// <summary>
-    /// The list shows commits if the applied index has risen when the removal first shows in it, and rises no further afterwards.
+    /// Learns whether a leader lists a removal only once it is committed. If so, the applied index has already risen when the removal is
+    /// first listed, and rises no further.
     /// </summary>
     private static void LearnListing(Conductor c, MembershipChanges changes, Replacement replacement)
     {

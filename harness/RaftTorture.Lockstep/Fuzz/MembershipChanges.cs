@@ -2,10 +2,10 @@ using static RaftTorture.Lockstep.SystemProfile;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>The operator of an episode, who replaces members. Each replacement can stop at any stage, and two can overlap.</summary>
+/// <summary>Replaces members as an operator would. Each replacement can stop at any stage, and two can overlap.</summary>
 /// <remarks>
-/// A reply proves nothing. A change is committed when a leader has listed it, and has then acknowledged a write in the same term. Only then
-/// does a removed node lose its disk.
+/// The response to a command is not trusted. A change counts as committed when a leader has listed it, and has then acknowledged a write in
+/// the same term. Only then is a removed node wiped.
 /// </remarks>
 internal sealed class MembershipChanges(Conductor c)
 {
@@ -16,10 +16,10 @@ internal sealed class MembershipChanges(Conductor c)
 
     private long _lastLeaderNs;
 
-    /// <summary>Whether a member is on its way out, or back in. If an episode ends then, its cluster is of no further use.</summary>
+    /// <summary>Whether a replacement is unfinished. If an episode ends in that state, its cluster cannot be reused.</summary>
     public bool IsOpen => Open.Any();
 
-    /// <summary>False while it is not known whether these changes work without a fault.</summary>
+    /// <summary>Whether a change that never completes is a finding. It is not until such changes have worked without faults.</summary>
     public bool MustSucceed { get; set; } = true;
 
     /// <summary>The time that has passed while the operator waited.</summary>
@@ -33,13 +33,15 @@ internal sealed class MembershipChanges(Conductor c)
 
     public bool HasAny => _all.Count > 0;
 
-    /// <summary>Whether <see cref="RequestUntil"/> only waits to ask again after a refusal. What nodes send meanwhile is no step.</summary>
+    /// <summary>Whether <see cref="RequestUntil"/> is waiting to retry after a refusal. Messages are not counted as steps then.</summary>
     public bool IsWaitingToRetry { get; private set; }
 
-    /// <summary>Those that are not complete, the furthest first, because most systems make one change at a time.</summary>
+    /// <summary>The unfinished replacements, the most advanced first, because most systems make one change at a time.</summary>
     public IEnumerable<Replacement> Open => _all.Where(each => each.Stage != Stage.Done).OrderByDescending(each => each.Stage);
 
-    /// <summary>An operator shuts down a removed node, whose elections would disturb the others (thesis, section 4.2.3).</summary>
+    /// <summary>
+    /// The nodes that run. A removed node does not, because its elections would disrupt the rest (thesis, section 4.2.3).
+    /// </summary>
     public Member[] ActiveNodes =>
         [.. c.Others([.. Open.Where(each => each is { Stage: Stage.Removing, IsShown: true, Node.Leads: false }).Select(e => e.Node)])];
 
@@ -50,16 +52,16 @@ internal sealed class MembershipChanges(Conductor c)
 
     private long LimitNs => Math.Max(MaxChangeNs, 20 * c.Profile.ElectionNs);
 
-    /// <summary>After a refusal the nodes are asked only after this many ticks, because a question costs more than a tick.</summary>
+    /// <summary>The ticks between two status queries after a refusal, because a query costs more than a tick.</summary>
     private int TicksOfRetry => c.Profile.Ticks(0.25);
 
-    /// <summary>Notes that a node is to be replaced. Nothing is asked for yet.</summary>
+    /// <summary>Registers the replacement of a node, without sending a request yet.</summary>
     /// <param name="leavesOneVoter">Whether it is the second of three to go, after the first has lost its disk.</param>
     /// <returns>Null if it is being replaced already, if too many others are, or if it <see cref="Member.WasOnlyVoter"/>.</returns>
     /// <exception cref="SetupFailedException">The members cannot be read.</exception>
     public Replacement? Begin(Member node, bool leavesOneVoter = false)
     {
-        // Of five, two empty nodes and one that has missed their removal would be a majority without the data.
+        // In a cluster of five, two wiped nodes and one that missed their removal would be a majority without the data.
         if (node.WasOnlyVoter || Open.Any(each => each.Node == node) || Open.Count() >= (c.All.Length == 4 || leavesOneVoter ? 2 : 1))
             return null;
         if (!HasAny && !c.WasDisturbed && ClusterActions.LeaderAmong(c.All) is { } leader)
@@ -97,7 +99,9 @@ internal sealed class MembershipChanges(Conductor c)
         return true;
     }
 
-    /// <summary>Asks for the present change of a replacement again and again, and lets time pass. It goes on to no further stage.</summary>
+    /// <summary>
+    /// Runs the cluster and retries the current change of a replacement until a condition holds. The stage does not advance.
+    /// </summary>
     public void RequestUntil(Replacement replacement, Func<bool> until)
     {
         c.Awaited = $"'{replacement.Field}' of {replacement.Node}";
@@ -113,7 +117,7 @@ internal sealed class MembershipChanges(Conductor c)
         }
     }
 
-    /// <summary>Whether a node lists the present change. Where followers list nobody, the leader's list stands in for theirs.</summary>
+    /// <summary>Whether a node lists the current change. If followers report no members, the leader's list counts instead.</summary>
     public bool IsKnownTo(Replacement replacement, Member node)
     {
         if (c.Cluster.AskMembers(node.Name) is { } list)
@@ -121,7 +125,7 @@ internal sealed class MembershipChanges(Conductor c)
         return replacement is { Request.IsOpen: false, IsShown: true };
     }
 
-    /// <summary>Reads the leader's list. Called before each fault too, which may hide what the leader has known.</summary>
+    /// <summary>Reads the leader's member list. It is also called before each fault, which may destroy what the leader knew.</summary>
     public void Observe()
     {
         if (IsOpen && ClusterActions.LeaderAmong(ActiveNodes) is { } leader && c.Cluster.AskMembers(leader.Name) is { } list)
@@ -135,14 +139,14 @@ internal sealed class MembershipChanges(Conductor c)
             }
         }
 
-        // The removal may have been lost with its leader, and the node be needed for an election.
+        // Without a leader for this long, the removal may have been lost, and the election may need the removed node.
         foreach (var each in Open.Where(_ => NowNs - _lastLeaderNs > 2 * LongestTimeout * c.Profile.ElectionNs))
             each.IsShown = false;
     }
 
     /// <summary>Time passes for the members until a write has succeeded.</summary>
     /// <returns>The node that acknowledged it.</returns>
-    /// <exception cref="FindingException">None does.</exception>
+    /// <exception cref="FindingException">No write succeeds.</exception>
     public Member AwaitWrite()
     {
         c.Awaited = "the members to serve";
@@ -161,11 +165,11 @@ internal sealed class MembershipChanges(Conductor c)
         return write.Node;
     }
 
-    /// <summary>Completes all replacements. Once on the way, when the cluster is smallest, it is audited.</summary>
+    /// <summary>Completes all replacements, and checks the cluster after each removal, when it is smallest.</summary>
     /// <inheritdoc cref="Reach"/>
     public void Restore()
     {
-        // Of three, an empty node returns only when the other removal is decided. It would learn of voters that are no longer there.
+        // In a cluster of three, a wiped node rejoins only after the other removal. Otherwise it would learn of voters that are gone.
         foreach (var each in Open.Where(each => IsShrinking && each.Stage == Stage.Removing).ToList())
             Reach(each, Stage.Empty);
         foreach (var each in Open.ToList())
@@ -183,9 +187,9 @@ internal sealed class MembershipChanges(Conductor c)
             c.Checks.Complete(CommandCheck.Definition);
     }
 
-    /// <summary>Asks and waits until a replacement has reached a stage. Others go on meanwhile if they were begun before.</summary>
-    /// <exception cref="FindingException">A change never works, although it has before the faults.</exception>
-    /// <exception cref="SetupFailedException">A change never works, and may never have.</exception>
+    /// <summary>Drives a replacement until it reaches a stage. Other replacements that were already requested continue too.</summary>
+    /// <exception cref="FindingException">A change that worked before the faults never completes.</exception>
+    /// <exception cref="SetupFailedException">A change never completes, but the faults cannot be blamed for that.</exception>
     public void Reach(Replacement replacement, Stage stage)
     {
         while (replacement.Stage < stage)
@@ -230,7 +234,7 @@ internal sealed class MembershipChanges(Conductor c)
 
     private void Tick(Deadline deadline, Func<string> whatFailed)
     {
-        // A removed node may stop before the other has stored that the removal is committed. That one is then no majority of the two.
+        // A removed node may stop before the last voter has persisted the commit of that removal. That voter then lacks a majority.
         var before = deadline.TickedNs;
         if (IsShrinking && Math.Min(before, NowNs - _lastLeaderNs) > 4 * LongestTimeout * c.Profile.ElectionNs
             && c.Others().Any(node => !node.IsLeaving && c.Cluster.AskMembers(node.Name) is not { Voters.Count: 1 }))
@@ -242,9 +246,7 @@ internal sealed class MembershipChanges(Conductor c)
         NowNs += deadline.TickedNs - before;
     }
 
-    /// <summary>
-    /// A change may wait for a write of the leader's term, or for another change that was left half-way. A lost one is a finding.
-    /// </summary>
+    /// <summary>Supplies what a change may wait for: a write in the leader's term, or the end of another change.</summary>
     private void Unblock(Replacement waiting)
     {
         if (waiting is { Stage: Stage.Removing, Evidence: not null })
@@ -268,7 +270,7 @@ internal sealed class MembershipChanges(Conductor c)
         if (!replacement.IsShown || replacement.IsBehind || (replacement.Stage == Stage.Adding && node.IsIsolated))
             return false;
         if (replacement.Stage == Stage.Empty && c.Others() is [_])
-            return Start(replacement); // The only voter commits nothing without a second one that it has added.
+            return Start(replacement); // Once the only voter has added a second, it commits nothing without that.
         if (ClusterActions.LeaderAmong(ActiveNodes) is not { } leader || !IsCommitted(leader))
             return false;
         SetupFailedException.Require(
@@ -290,11 +292,11 @@ internal sealed class MembershipChanges(Conductor c)
         if (replacement.Stage == Stage.Empty)
             return Start(replacement);
         node.IsBeingReplaced = false;
-        Voters.ForgetSilence(c, node);
+        Voters.MarkReachable(c, node);
         replacement.Applied = c.Profile.IsAppliedComparable ? leader.Applied : null;
         replacement.Enter(list.Voters.Contains(node.Name) ? Stage.Done : Stage.Promoting);
 
-        // An operator lets a new voter catch up before the next change, or the working nodes may be no majority (thesis, section 4.2.1).
+        // A new voter catches up before the next change, or the up-to-date nodes may not be a majority (thesis, section 4.2.1).
         if (replacement.Stage == Stage.Done)
         {
             c.Elapse(ActiveNodes, (replacement.Applied is null ? 1 : 4) * LongestTimeout, () => node.Applied >= replacement.Applied);
@@ -311,7 +313,7 @@ internal sealed class MembershipChanges(Conductor c)
         }
     }
 
-    /// <returns>False if it must be added first after all.</returns>
+    /// <returns>False if the start failed, so that the node must be added first.</returns>
     private bool Start(Replacement replacement)
     {
         if (c.Processes.Join(replacement.Node) is not { } failure)
@@ -320,7 +322,7 @@ internal sealed class MembershipChanges(Conductor c)
             return true;
         }
 
-        // Its command names all nodes as members, and it may compare that with the cluster, as etcd does.
+        // The start command names all nodes as members, and the node may compare that with the cluster, as etcd does.
         if (!IsOrderUnknown && Open.Any(each => each != replacement && (each.Stage > Stage.Removing || each.Attempts > 0)))
             throw GiveUp(Waivers.CommandBlocked, "a new member did not start while another is out, which its command may name", failure);
         SetupFailedException.Require(IsOrderUnknown && replacement is { IsAddedFirst: false, Attempts: 0 }, failure);

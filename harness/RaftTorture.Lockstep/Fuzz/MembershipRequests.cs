@@ -17,7 +17,7 @@ internal sealed class MembershipRequests(Conductor c, MembershipChanges changes)
         return request;
     }
 
-    /// <summary>Asks more and more rarely. A leader that is to leave and stays for long must give way first.</summary>
+    /// <summary>Retries a change when its backoff has passed. A leader that does not complete its own removal is deposed first.</summary>
     public void AskIfDue(Replacement replacement)
     {
         var elections = replacement.Request is { IsOpen: true } ? LongestTimeout : Math.Min(0.5 * replacement.Attempts, LongestTimeout);
@@ -44,12 +44,10 @@ internal sealed class MembershipRequests(Conductor c, MembershipChanges changes)
         && replacement is not { Stage: Stage.Removing, Evidence: not null }
         && !(c.Abilities.JoinsByItself && replacement.Command == Commands.Add);
 
-    /// <summary>
-    /// Lets the requests for a committed change end before the opposite change begins. A node may go on trying one until it has answered.
-    /// </summary>
+    /// <summary>Waits for the responses to a committed change, because a node may retry it and so undo the opposite change.</summary>
     /// <remarks>
-    /// A request may also live on if it was given up or has failed late, or if it was accepted twice. No answer ends that, so the wait is
-    /// short, and the node is marked.
+    /// A request may also stay active if it was abandoned, failed late, or was accepted twice. No response will end that, so the wait is
+    /// short, and the command is added to <see cref="Member.UnansweredCommands"/>.
     /// </remarks>
     public void AwaitAnswers(Replacement replacement)
     {
@@ -69,7 +67,7 @@ internal sealed class MembershipRequests(Conductor c, MembershipChanges changes)
         taken.Clear();
     }
 
-    /// <summary>Asks the leader to hand over, or else cuts it off until another node leads.</summary>
+    /// <summary>Transfers leadership away from the node that is to be removed, or else isolates it until another node leads.</summary>
     private void Depose(Replacement replacement)
     {
         var (leader, rest) = (replacement.Node, Array.FindAll(changes.ActiveNodes, node => node != replacement.Node));

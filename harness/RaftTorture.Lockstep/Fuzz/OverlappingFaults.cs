@@ -4,7 +4,7 @@ using static RaftTorture.Lockstep.SystemProfile;
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>The faults that put an election, a snapshot or writes into the middle of an activity.</summary>
-/// <remarks>Moves can do the same, but a draw seldom has the three or four that it takes.</remarks>
+/// <remarks>A random fault sequence can do the same, but seldom has the right three or four actions.</remarks>
 internal static class OverlappingFaults
 {
     /// <summary>The leader's traffic waits during an election. Then it talks to a voter that has not yet heard of the result.</summary>
@@ -46,8 +46,7 @@ internal static class OverlappingFaults
         return received() > 0 && !(leader.Snapshot <= before);
     }
 
-    /// <summary>No time passes for these writes, so each falls between two messages.</summary>
-    /// <returns>What says after the final checks whether any was sent.</returns>
+    /// <summary>Sends a write before each further message. No time passes, so each write falls between two messages.</summary>
     public static FaultConfirmation KeepWriting(EpisodeRun run)
     {
         var (c, subject, sent) = (run.Conductor, run.Subject, 0);

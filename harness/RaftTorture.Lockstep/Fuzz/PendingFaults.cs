@@ -18,7 +18,7 @@ internal sealed class PendingFaults(Episode episode)
 
     public bool IsDueAt(SeenStep seen) => episode.HasTargets ? IndexOfMatch(seen) >= 0 : _faults.Exists(each => each.Step == seen.Step);
 
-    /// <summary>Takes the faults of a step, each with the actions after it. Moves before any fault come at the first step.</summary>
+    /// <summary>Takes the faults of a step, each with the actions after it. Actions before any fault come at the first step.</summary>
     public List<FaultAt> Take(SeenStep seen)
     {
         if (episode.HasTargets)

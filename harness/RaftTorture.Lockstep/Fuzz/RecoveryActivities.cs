@@ -12,7 +12,9 @@ internal static class RecoveryActivities
         run.RunNodeStart(node, run.Leader, $"{node} starts for the first time", _ => { });
     }
 
-    /// <summary>A follower ends before it flushes an entry that only it and the leader have. It starts, and acknowledges that.</summary>
+    /// <summary>
+    /// A follower crashes before the fsync of an entry that only it and the leader have. It restarts, and acknowledges it.
+    /// </summary>
     /// <remarks>After a fault the leader is cut off, so the entry is lost if the follower no longer has it.</remarks>
     /// <param name="tail">What the power cut leaves of the entry; null for a kill, after which the node reads it from the cache.</param>
     public static void Recover(EpisodeRun run, PowerTail? tail)

@@ -1,6 +1,6 @@
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>A member that is removed, loses its disk, joins again, and is promoted.</summary>
+/// <summary>The replacement of one member, which is removed, wiped, added again and promoted.</summary>
 internal sealed class Replacement(Member node)
 {
     public Member Node => node;
@@ -10,10 +10,10 @@ internal sealed class Replacement(Member node)
     /// <summary>The last request for the change of this stage; null before the first.</summary>
     public Request? Request { get; set; }
 
-    /// <summary>Whether that request has failed before any node could hear of it.</summary>
+    /// <summary>Whether the last request was refused at once, before any other node could learn of it.</summary>
     public bool WasRefused { get; set; }
 
-    /// <summary>The requests for its removal, or for its way back, that were not refused at once.</summary>
+    /// <summary>The requests for the current removal or addition that were not refused at once.</summary>
     public List<Request> Taken { get; } = [];
 
     /// <summary>Why a correct system may have undone its last committed change; null if none may.</summary>
@@ -33,10 +33,10 @@ internal sealed class Replacement(Member node)
     /// <summary>How the last change was seen to be committed; null if none was.</summary>
     public string? Evidence { get; set; }
 
-    /// <summary>Whether it has failed to start before it was added.</summary>
+    /// <summary>Whether the node must be added before it starts, because a start without that has failed.</summary>
     public bool IsAddedFirst { get; set; }
 
-    /// <summary>What it must have applied before it is promoted; null for nothing.</summary>
+    /// <summary>The index that the node must have applied before it is promoted; null for none.</summary>
     public long? Applied { get; set; }
 
     public bool IsBehind => Stage == Stage.Promoting && node.Applied < Applied;
@@ -77,10 +77,10 @@ internal enum Stage
 {
     Removing,
 
-    /// <summary>It is down, with an empty disk. Some systems add it now.</summary>
+    /// <summary>The node is down and wiped. Some systems add it now.</summary>
     Empty,
 
-    /// <summary>It runs again.</summary>
+    /// <summary>The node runs again, and is being added.</summary>
     Adding,
     Promoting,
     Done,

@@ -16,7 +16,7 @@ internal sealed record SeenStep(StepId Step, int Bytes = 0, DiskCall? Call = nul
     /// <summary>For a message: whether it is much larger than a heartbeat, so that it probably has a snapshot or many entries.</summary>
     public bool IsLarge { get; private init; }
 
-    /// <summary>What has led to the step, such as the previous disk call. The same call has another purpose after another one.</summary>
+    /// <summary>What led to the step, such as the previous disk call. For example, an fsync has another purpose after a rename.</summary>
     public string Context { get; private init; } = "";
 
     /// <summary>How many earlier steps of its episode have the same <see cref="Class"/>.</summary>
@@ -52,7 +52,7 @@ internal sealed record SeenStep(StepId Step, int Bytes = 0, DiskCall? Call = nul
         return seen with { Occurrence = earlier.Count(each => each.Action == seen.Action && each.Context == context) };
     }
 
-    /// <summary>File names have indexes, times and random ids, in decimal or hexadecimal digits.</summary>
+    /// <summary>Masks the decimal and hexadecimal numbers in a file name, which are indexes, times or random ids.</summary>
     private static string WithoutNumbers(string file) => string.Join('.', file.Split('.', '/', '-', '_')
         .Select(word => word.Any(char.IsAsciiDigit) || (word.Length > 3 && word.All(char.IsAsciiHexDigit)) ? "#" : word));
 }

@@ -3,8 +3,8 @@ using RaftTorture.Scenarios;
 
 namespace RaftTorture.Lockstep.Fuzz;
 
-/// <summary>An episode without a script: each move begins something, and after a few bursts the next falls into its middle.</summary>
-/// <remarks>Its moves are faults, so a walk is written, shrunk and audited like any episode.</remarks>
+/// <summary>A random fault sequence. Each action starts something, and the next one interrupts that after a few bursts.</summary>
+/// <remarks>Its actions are faults, so a walk is written, shrunk and checked like any other episode.</remarks>
 internal static class Walk
 {
     public const string Name = "walk";
@@ -13,31 +13,31 @@ internal static class Walk
 
     private const string Leader = "leader", Same = "same", Subject = "node";
 
-    /// <summary>The leader of the moment, the others in their order, the node of the move before, and that of the activity.</summary>
+    /// <summary>The targets of an action: the current leader, its followers, the previous action's node, or the activity's node.</summary>
     public static readonly ImmutableArray<string> Roles = [Leader, "second", "third", "fourth", Same, Subject];
 
-    /// <summary>Without these, most walks would end in a cluster that only waits.</summary>
+    /// <summary>The actions that every walk may use. Without them, most walks would leave the cluster stuck and idle.</summary>
     private static readonly string[] Essential = ["isolate", "heal", "writes", "rejoin"];
 
-    /// <summary>Draws moves from about half of the kinds, so that each of them comes often (swarm testing, Groce et al. 2012).</summary>
+    /// <summary>Picks actions from about half of the kinds, so that each kind is frequent (swarm testing, Groce et al. 2012).</summary>
     public static FaultAt[] CreateRandom(Activity activity, IEnumerable<FuzzFault> possible, int count, ref SeededRandom random)
     {
         var bag = new List<FuzzFault>();
-        foreach (var move in possible.Where(each => each.Steps.HasFlag(StepKind.Move)))
+        foreach (var action in possible.Where(each => each.Steps.HasFlag(StepKind.Move)))
         {
-            if (Essential.Contains(move.Name) || random.Below(2) == 0)
-                bag.Add(move);
+            if (Essential.Contains(action.Name) || random.Below(2) == 0)
+                bag.Add(action);
         }
 
         List<string> roles = [Leader, Same, activity.IsWalk ? Same : Subject, .. Roles.Take(activity.MinNodes)];
-        var moves = new FaultAt[bag is [] ? 0 : count];
-        for (var n = 0; n < moves.Length; n++)
+        var actions = new FaultAt[bag is [] ? 0 : count];
+        for (var n = 0; n < actions.Length; n++)
         {
             var deliveries = random.Below(4) == 0 ? 20 + random.Below(20) : random.Below(7);
-            moves[n] = new(random.Pick(bag), new StepId(StepKind.Move, deliveries)) { Role = random.Pick(roles) };
+            actions[n] = new(random.Pick(bag), new StepId(StepKind.Move, deliveries)) { Role = random.Pick(roles) };
         }
 
-        return moves;
+        return actions;
     }
 
     public static void Run(EpisodeRun run)
@@ -45,25 +45,25 @@ internal static class Walk
         var c = run.Conductor;
         c.Chains.Extend(run.Leader, c.Others(run.Leader), run.Start.Lag ?? Chains.Count);
         run.Steps.Add(new(StepId.End));
-        foreach (var move in run.Episode.Faults)
-            RunAction(run, move);
+        foreach (var action in run.Episode.Faults)
+            RunAction(run, action);
         if (c.Links.HasAny)
             LastingFaults.End(run);
     }
 
-    /// <summary>Makes an action, in a walk or after a fault of any other episode.</summary>
-    public static void RunAction(EpisodeRun run, FaultAt move)
+    /// <summary>Takes one action, in a walk or after a fault of any other episode.</summary>
+    public static void RunAction(EpisodeRun run, FaultAt action)
     {
         var c = run.Conductor;
         var leader = run.CurrentLeader ?? c.Others().MaxBy(node => node.Term)!;
         Member[] nodes = [leader, .. c.Others(leader)];
-        var named = move.Role == Same ? run.Node : move.Role == Subject ? run.Subject : null;
-        var node = named is { IsWiped: false } ? named : nodes[Roles.IndexOf(move.Role!) % nodes.Length];
-        var burst = move.Kind.NeedsBurst ? FindBurst(c, node, leader) : null;
-        if (burst is not null || !move.Kind.NeedsBurst)
-            run.Inject(move, node, node == leader ? nodes[1 % nodes.Length] : leader, burst);
+        var named = action.Role == Same ? run.Node : action.Role == Subject ? run.Subject : null;
+        var node = named is { IsWiped: false } ? named : nodes[Roles.IndexOf(action.Role!) % nodes.Length];
+        var burst = action.Kind.NeedsBurst ? FindBurst(c, node, leader) : null;
+        if (burst is not null || !action.Kind.NeedsBurst)
+            run.Inject(action, node, node == leader ? nodes[1 % nodes.Length] : leader, burst);
         var connected = Array.FindAll(c.All, each => each != run.Absent);
-        Deliver(c, connected, move.Step.Number, new SeededRandom(move.Step.Number).Fork(move.Kind.Name));
+        Deliver(c, connected, action.Step.Number, new SeededRandom(action.Step.Number).Fork(action.Kind.Name));
     }
 
     /// <summary>The largest burst from or to a node. If there is none, the leader gets a write.</summary>
@@ -77,7 +77,7 @@ internal static class Walk
             c.Network.Waiting([node], c.All).Concat(c.Network.Waiting(c.All, [node])).Where(e => e.Bytes > 0).MaxBy(burst => burst.Bytes);
     }
 
-    /// <summary>Delivers bursts, link by link in a drawn order. Time passes for all nodes when nothing is left to deliver.</summary>
+    /// <summary>Delivers bursts from randomly chosen connections. Time passes for all nodes when nothing is left to deliver.</summary>
     private static void Deliver(Conductor c, Member[] nodes, int count, SeededRandom random)
     {
         const int maxEmptyBursts = 200;
@@ -88,7 +88,7 @@ internal static class Walk
                 var burst = random.Pick(oldest);
                 (count, empty) = burst.Bytes > 0 ? (count - 1, empty) : (count, empty + 1);
                 if (burst.FillsBuffer)
-                    c.Network.Release(burst, burst.Bytes); // Without the rest, so that the next move may find the sender still writing.
+                    c.Network.Release(burst, burst.Bytes); // The rest stays back, so the next action may find the sender mid-write.
                 else
                     c.Network.Release([burst]);
                 continue;
