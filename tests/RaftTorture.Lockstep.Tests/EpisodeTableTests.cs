@@ -20,6 +20,12 @@ internal sealed class EpisodeTableTests
     private static IEnumerable<TestCaseData> EachAccident =>
         FuzzFault.All.Where(fault => fault.Steps != StepKind.Move).Select(fault => new TestCaseData(fault.Name));
 
+    [TestCase("lost", @"^The \d+ bytes from n\d to n\d are lost with their connection\.$")]
+    [TestCase("delayed", @"^The \d+ bytes from (n\d) to n\d are delayed, and \1 sees the connection close\.$")]
+    [TestCase("half-delivered", @"^Only \d+ of the \d+ bytes from n\d to n\d arrive before their connection closes\.$")]
+    public void The_timeline_of_a_walk_names_the_bytes_that_a_fault_hits(string fault, string sentence) =>
+        Assert.That(RunEpisodes(Operated, $"walk/three: {fault} second +3").Story[1], Does.Match(sentence));
+
     [TestCaseSource(nameof(FirstHabitQuick))]
     public void Every_activity_is_set_up_and_passes_on_each_correct_design(string habit) => AssertSound(habit, episodes: 120);
 
@@ -33,7 +39,7 @@ internal sealed class EpisodeTableTests
 
         var (verdict, _, story) = RunEpisodes(Operated, walk); // MemoryCluster.Release asserts the order.
 
-        Assert.That(story, Has.Some.Contains("of them arrive"));
+        Assert.That(story, Has.Some.Contains("arrive before their connection closes"));
         Assert.That(verdict.Validity, Is.EqualTo(Validity.Valid), verdict.Summary);
     }
 

@@ -58,7 +58,7 @@ internal static class DiskFaults
         if (fault != DiskFault.IoError)
         {
             c.Step(() => nodes.FailDisk(node.Name, DiskFault.None));
-            c.AddToTimeline("The disk works again.");
+            c.AddToTimeline($"The disk of {node} works again.");
             other = CommitWithNode(run) ?? other;
         }
 

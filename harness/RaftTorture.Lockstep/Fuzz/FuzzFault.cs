@@ -224,13 +224,16 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         return Seen(victims.Length > 0);
     }
 
+    private static string Describe(Burst burst) => $"{burst.Bytes:N0} bytes from {burst.From} to {burst.To}";
+
     private static FaultConfirmation Lose(EpisodeRun run)
     {
         // Another fault of this step may have ended the connection.
         if (!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst))
             return Seen(false);
+        var bytes = Describe(run.Burst!);
         run.Conductor.Network.Lose([run.Burst!]);
-        run.Conductor.AddToTimeline("They are lost with their connection.");
+        run.Conductor.AddToTimeline($"The {bytes} are lost with their connection.");
         return Seen(!run.Conductor.Cluster.Nodes.Held.Contains(run.Burst));
     }
 
@@ -244,9 +247,9 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         var stream = c.Cluster.Nodes.Held.Where(each => (each.Connection, each.From) == (burst.Connection, burst.From));
         foreach (var earlier in stream.TakeWhile(each => each != burst).ToList())
             c.Network.Release(earlier, earlier.Bytes);
-        var arrived = c.Network.Release(burst, burst.Bytes / 2);
+        var (bytes, arrived) = (Describe(burst), c.Network.Release(burst, burst.Bytes / 2));
         c.Network.Lose([burst]);
-        c.AddToTimeline($"{arrived:N0} of them arrive, and the connection ends.");
+        c.AddToTimeline($"Only {arrived:N0} of the {bytes} arrive before their connection closes.");
         return Seen(arrived > 0);
     }
 
@@ -254,7 +257,7 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
     {
         var (c, burst) = (run.Conductor, run.Burst!);
         c.Network.ParkAndCut(c.Named(burst.From), c.Named(burst.To));
-        c.AddToTimeline($"They are delayed, and {burst.From} sees the connection end.");
+        c.AddToTimeline($"The {Describe(burst)} are delayed, and {burst.From} sees the connection close.");
         run.HasDelayed = true;
         return () => run.LateBursts.Contains(burst);
     }
@@ -289,14 +292,14 @@ public sealed record FuzzFault(string Name, StepKind Steps, TriggerClass Trigger
         if (run.CurrentLeader is not { } leader)
         {
             c.Elapse(run.Reachable, LongestTimeout);
-            c.AddToTimeline("The call stalls for an election timeout.");
+            c.AddToTimeline($"The disk call of {run.Node} stalls for an election timeout.");
             return Seen(c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
         }
 
         var (followers, before) = (run.Reachable.Except([leader]).ToArray(), c.Clients.Writes);
         for (var part = 0; part < 2 && c.Chains.TryExtend(leader, followers, Chains.Count, elections: 0.5); part++)
             c.Elapse(run.Reachable, elections: 0.2);
-        c.AddToTimeline($"The call stalls while {leader} receives {c.Clients.Writes - before} writes.");
+        c.AddToTimeline($"The disk call of {run.Node} stalls while {leader} receives {c.Clients.Writes - before} writes.");
         return Seen(c.Clients.Writes > before && c.Cluster.Nodes.HeldDiskCall(run.Node.Name) is not null);
     }
 

@@ -43,7 +43,7 @@ internal static class LastingFaults
         c.Disks.StallFsyncs(node, isAtCall ? DiskHold.WaitingCalls : DiskHold.Flushes);
         if (call is not null && !isAtCall)
             c.Step(() => c.Cluster.Nodes.ReleaseDiskCall(node.Name)); // It only submits the write, which hangs in another call.
-        c.AddToTimeline(isAtCall ? "From now on that call is stalled." : $"From now on every fsync of {node} is stalled.");
+        c.AddToTimeline(isAtCall ? $"From now on {node} is stalled in {call}." : $"From now on every fsync of {node} is stalled.");
         return () => node.StalledCalls > before;
     }
 
@@ -75,7 +75,8 @@ internal static class LastingFaults
             if (run.LeaderWithout(run.Subject) is { } leader)
                 c.Chains.TryExtend(leader, [.. run.Reachable.Except([leader])], Chains.Count, elections: 0.3);
             c.Elapse(run.Reachable, LongestTimeout);
-            c.AddToTimeline($"That lasts while an election timeout passes for {Names(run.Reachable)}.");
+            var faults = !c.Links.HasAny ? "disk stall lasts" : c.All.Any(c.Disks.IsStalled) ? "faults last" : "network fault lasts";
+            c.AddToTimeline($"The {faults} while an election timeout passes for {Names(run.Reachable)}.");
         }
 
         if (c.Links.Ends is [_, _] ends && run is { Absent: null, Members.IsOpen: false })
