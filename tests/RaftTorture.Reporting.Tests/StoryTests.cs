@@ -30,6 +30,19 @@ public class StoryTests
             Is.EqualTo("By then n1 has answered a read of key x with null."));
     }
 
+    [TestCase(1.5, new[] { "1 earlier episode runs on this cluster (steps not shown): 'transfer/equal'.", "Second." })]
+    [TestCase(3, new[] { "First.", "Healed." }, Description = "the wrong read at 2 s is in the first episode")]
+    public void A_timeline_has_only_the_steps_of_the_episode_that_failed(double secondStart, string[] sentences)
+    {
+        var trial = Trial(
+            Say("First.", 1.1), At(new(MoveKind.Audit), 1.2), Say("Healed.", 1.3),
+            At(new(MoveKind.Scenario), secondStart), Say("Second.", secondStart), At(new(MoveKind.Audit), secondStart));
+
+        var timeline = Story.Sentences(trial with { Plan = trial.Plan with { Episodes = ["transfer/equal", "walk/three"] } });
+
+        Assert.That(timeline.SkipLast(1), Is.EqualTo(sentences));
+    }
+
     [Test]
     public void The_diagram_opens_at_the_first_fault() => Assert.That(
         HtmlReport.Render(Trial(Say("Calm.", 1), Say("Fault.", 1) with { IsDecisive = true }, Say("More.", 1) with { IsDecisive = true })),

@@ -11,8 +11,8 @@ namespace RaftTorture.Reporting.Rules;
 /// <summary>What happened in a trial, as sentences that each sum up some moves.</summary>
 public static class Story
 {
-    /// <summary>Of a trial with more episodes, the story has only the last one.</summary>
-    private const int MaxEpisodes = 3;
+    /// <summary>The timeline names up to this many earlier episodes of the cluster, and otherwise only counts them.</summary>
+    private const int MaxNamedEpisodes = 3;
 
     /// <summary>Empty for a run that is no trial. That of an invalid trial ends with the finding.</summary>
     public static IReadOnlyList<string> Sentences(RunRecord record) => [.. Steps(record).Select(step => step.Sentence)];
@@ -33,11 +33,15 @@ public static class Story
     {
         var (moves, stage, hasDecisive) = (new List<LockstepMove>(), (MoveKind?)null, false);
         var starts = record.Moves.Index().Where(each => each.Item.Kind == MoveKind.Scenario).Select(each => each.Index).ToList();
-        if (starts.Count > MaxEpisodes)
-            yield return new($"{starts.Count - 1} earlier tests pass on this cluster (their steps are not shown).", []);
         var violation = record.Verdict.Violations().FirstOrDefault();
         var late = violation is not null && WrongAnswer.Of(violation) is var wrong && IsLate(wrong, record) ? wrong : null;
-        foreach (var move in record.Moves.Skip(starts.Count > MaxEpisodes ? starts[^1] : 0))
+
+        // The check of the whole history can find a wrong response in an episode before the last one.
+        var shown = starts.FindLastIndex(start => !(violation?.FirstImpossible.TimeNs < record.Moves[start].TimeNs));
+        if (shown > 0)
+            yield return new(DescribeEarlier(record.Plan, shown, starts.Count), []);
+        var (first, end) = (shown > 0 ? starts[shown] : 0, starts.Skip(Math.Max(shown, 0) + 1).FirstOrDefault(record.Moves.Length));
+        foreach (var move in record.Moves.Take(end).Where((move, index) => index >= first || move.Kind == MoveKind.Role))
         {
             if (move.Kind == MoveKind.Audit && violation?.FirstImpossible.TimeNs < move.TimeNs)
                 break; // The wrong answer came in the scenario.
@@ -45,9 +49,7 @@ public static class Story
                 break;
             if (move.Kind is MoveKind.Scenario or MoveKind.Audit)
             {
-                if (stage == MoveKind.Audit)
-                    moves.RemoveAll(IsRead);
-                (stage, hasDecisive) = (move.Kind, hasDecisive && move.Kind == MoveKind.Audit);
+                stage = move.Kind;
             }
             else if (move.Kind == MoveKind.Sentence)
             {
@@ -94,6 +96,15 @@ public static class Story
 
         static bool IsRead(LockstepMove move) =>
             move.Kind == MoveKind.Answer && move.Text?.StartsWith("read ", StringComparison.Ordinal) is true;
+    }
+
+    /// <summary>Sums up the earlier episodes in one sentence, because their steps would look like the cause of the failure.</summary>
+    private static string DescribeEarlier(Plan plan, int earlier, int begun)
+    {
+        var names = earlier <= MaxNamedEpisodes && plan.Episodes is { } all && all.Length == begun
+            ? $": {string.Join("; ", all.Take(earlier).Select(episode => $"'{episode}'"))}"
+            : "";
+        return $"{earlier} earlier {(earlier == 1 ? "episode runs" : "episodes run")} on this cluster (steps not shown){names}.";
     }
 
     /// <summary>Whether one of the answers that contradict each other came between two moves.</summary>
