@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.Win32.SafeHandles;
 using RaftTorture.Linux.Cleanup;
 using RaftTorture.Scenarios.Faults;
@@ -36,13 +38,16 @@ internal sealed record FindLosses(string Path) : KernelRequest<DiskLosses>
 internal sealed record DiskLosses(ImmutableArray<string> Clauses, bool IsTorn);
 
 /// <summary>The files of a node before a power cut. Only the difference to those after it says what was lost.</summary>
-internal sealed class DiskSurvey
+internal sealed partial class DiskSurvey
 {
     private const int MaxClauses = 5;
 
     private readonly string _directory, _spared;
     private readonly byte[]? _sparedContent;
     private readonly List<(Entry Entry, List<UnflushedPage> Pages)> _before = [];
+
+    /// <summary>Nobody fsyncs a debug log. It loses data like any file, but reporting that would point away from the bug.</summary>
+    private readonly HashSet<string> _debugLogs = [];
 
     public DiskSurvey(string directory, DiskImage image, PowerTail tail, string spared)
     {
@@ -57,6 +62,8 @@ internal sealed class DiskSurvey
 
             var pages = entry.Bytes > 0 ? image.FindUnflushed(file) : [];
             _before.Add((entry, pages));
+            if (entry.Bytes > 0 && IsDebugLog(file))
+                _debugLogs.Add(entry.Name);
             foreach (var kept in KeptRanges(pages, tail).Where(range => range.Count > 0))
                 SystemCalls.WriteBack(file, kept[0].Offset, kept[^1].Offset - kept[0].Offset + 1);
         }
@@ -78,9 +85,11 @@ internal sealed class DiskSurvey
     /// <summary>Compares the files as they are now, and puts the spared one back.</summary>
     public DiskLosses Finish()
     {
+        var ignored = _before.Select(each => each.Entry).Where(HasOnlyDebugLogs).Select(entry => entry.Id).ToHashSet();
+        _before.RemoveAll(each => ignored.Contains(each.Entry.Id));
         var (before, after, writes) = (_before.ToLookup(each => each.Entry.Id), new List<Entry>(), new List<string?>());
         var isTorn = false;
-        foreach (var (entry, file) in OpenEach().Where(each => each.Entry.Name != _spared))
+        foreach (var (entry, file) in OpenEach().Where(each => each.Entry.Name != _spared && !ignored.Contains(each.Entry.Id)))
         {
             after.Add(entry);
             foreach (var (earlier, pages) in before[entry.Id].Take(1))
@@ -105,6 +114,20 @@ internal sealed class DiskSurvey
         PowerTail.Gap => [pages[..((pages.Count - 1) / 2)], pages[((pages.Count + 1) / 2)..]],
         _ => [],
     };
+
+    /// <summary>Recognizes a debug log by its first line, because a name such as <c>raft.log</c> may also be the Raft log.</summary>
+    private static bool IsDebugLog(SafeFileHandle file)
+    {
+        var start = new byte[256];
+        var line = Encoding.Latin1.GetString(start, 0, RandomAccess.Read(file, start, 0)).Split('\n')[0];
+        return !line.Contains('\0') && LogLine().IsMatch(line);
+    }
+
+    /// <summary>A time of day with a log level, or the first line of a log of glog, LevelDB or RocksDB.</summary>
+    [GeneratedRegex(
+        @"^(?=.*\d\d:\d\d:\d\d)(.*\b(trace|debug|dbg|info|notice|warn|warning|error)\b|[IWEF]\d{4,8} |Log file created|\d{4}/\d\d/\d\d-)",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex LogLine();
 
     private static bool HasPage(SafeFileHandle file, UnflushedPage page)
     {
@@ -147,6 +170,11 @@ internal sealed class DiskSurvey
             : lost > 0 || bytes < before.Bytes ? $"a write to '{name}' was not fsynced, and {rest}"
             : null;
     }
+
+    /// <summary>Whether an entry is a debug log, or a directory that contains nothing else.</summary>
+    private bool HasOnlyDebugLogs(Entry entry) => _debugLogs.Contains(entry.Name)
+        || (_debugLogs.Any(log => log.StartsWith($"{entry.Name}/", StringComparison.Ordinal))
+            && _before.Where(each => Path.GetDirectoryName(each.Entry.Name) == entry.Name).All(each => HasOnlyDebugLogs(each.Entry)));
 
     private IEnumerable<(Entry Entry, SafeFileHandle File)> OpenEach()
     {

@@ -64,6 +64,21 @@ public sealed partial class PowerCutStateTests
         Assert.That(effect.Evidence, Does.Contain($"a write to 'a' is torn: {loss}"));
     }
 
+    [TestCase("12:00:01.123 [main] [n1] INFO  RaftNode - started", Lost, new[] { "a" })]
+    [TestCase("12:00:01.123 [main] [n1] INFO  RaftNode - started", Torn, new[] { "a" })]
+    [TestCase("I0102 12:00:01.123 77 node.cc:10] started", Head, new[] { "a" })]
+    [TestCase("term=1 index=1 time=12:00:01 put x", Lost, new[] { "logs", "a" })]
+    [TestCase("term=1 index=1 time=12:00:01 put x", Torn, new[] { "a", "logs/raft.log" })]
+    public async Task An_unsynced_debug_log_is_not_reported_but_a_Raft_log_of_the_same_name_is(string line, PowerTail tail, string[] files)
+    {
+        await using var rig = await StartAsync($"{Append}; mkdir('logs'); write(open('logs/raft.log', O_CREAT | O_RDWR), b'{line}' * 400)");
+
+        var effect = await CutAsync(rig, tail);
+
+        Assert.That(effect.Losses.Select(loss => loss.Split('\'')[1]), Is.EqualTo(files));
+        Assert.That(effect.HasTornWrite, Is.False);
+    }
+
     [TestCase("fsync(f)", "a=100o+16000_")]
     [TestCase("pwrite(f, b'n' * 16000, 100); fsync(f)", "a=100o+16000n")]
     public async Task After_a_failed_flush_a_second_one_stores_only_what_was_written_again(string retry, string files)
