@@ -220,22 +220,22 @@ internal sealed class TriageTests
     }
 
     [Test]
-    public void A_crash_is_explained_once_and_keeps_its_id()
+    public void A_crash_with_a_message_is_explained_once_and_keeps_its_id()
     {
-        var crash = TrialFailure.AllIn(Verdict.Compose("run", [ProcessesVerdict.Of([new("n1", 139, "")])]), episode: null).Single();
+        var crash = Segfault with { Id = "crash-panic-nil" };
         var triage = new Triage([]);
 
         var first = Explain(triage, Needs(Restart), Failure(Guilty) with { Observed = crash });
         var second = Explain(triage, Needs(Restart), Failure("members/join") with { Observed = crash });
 
-        Assert.That(triage.All.Select(triage.IdOf), Is.All.EqualTo("crash-sigsegv"));
+        Assert.That(triage.All.Select(triage.IdOf), Is.All.EqualTo("crash-panic-nil"));
         Assert.That((first.Trigger.Classes, second.Attempts, triage.Findings.Single()), Is.EqualTo((Restart, 0, first)));
     }
 
     [Test]
     public void A_second_crash_does_not_stop_a_search_before_the_first_is_explained()
     {
-        var crash = TrialFailure.AllIn(Verdict.Compose("run", [ProcessesVerdict.Of([new("n1", 139, "")])]), episode: null).Single();
+        var crash = Segfault with { Id = "crash-panic-nil" };
         var (triage, failure) = (new Triage([]), Failure(Guilty) with { Observed = crash });
         triage.Add(failure);
         triage.Add(failure);
@@ -245,6 +245,23 @@ internal sealed class TriageTests
 
         Assert.That((wasSettled, triage.HasSettledFinding), Is.EqualTo((false, true)));
     }
+
+    [TestCase("other", "crash-sigsegv-after-restart", "crash-sigsegv-after-membership-change")]
+    [TestCase("crash-sigsegv-after-restart", "crash-sigsegv-after-restart", "crash-sigsegv-after-membership-change")]
+    [TestCase("crash-sigsegv", "crash-sigsegv", "crash-sigsegv")]
+    public void Crashes_without_a_message_get_their_trigger_unless_the_bare_id_is_expected(string expected, string first, string second)
+    {
+        var triage = new Triage([expected]);
+
+        Explain(triage, Needs(Restart), Failure(Guilty) with { Observed = Segfault });
+        Explain(triage, Needs(MembershipChange), Failure("members/join: power-cut at end") with { Observed = Segfault });
+
+        Assert.That(triage.All.Select(triage.IdOf), Is.EqualTo([first, second]));
+        Assert.That(triage.All[0].IsKnown, Is.EqualTo(expected == first));
+    }
+
+    private static TrialFailure Segfault =>
+        TrialFailure.AllIn(Verdict.Compose("run", [ProcessesVerdict.Of([new("n1", 139, "")])]), episode: null).Single();
 
     private static Predicate<string[]> Needs(TriggerClass bug) => texts =>
         EpisodeTriggers.Of(texts.Select(Episode.Parse)).WithImplied().HasFlag(bug);

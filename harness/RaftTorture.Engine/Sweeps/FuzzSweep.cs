@@ -37,7 +37,7 @@ internal sealed class FuzzSweep : Sweep
         $"{ValidationAnswer.Count(Episodes.Episodes, "test")}, "
         + $"{ValidationAnswer.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";
 
-    internal override IEnumerable<string> SettledIds => Triage.Findings.Where(each => each.IsDone || each.IsCrash).Select(Triage.IdOf);
+    internal override IEnumerable<string> SettledIds => Triage.Findings.Where(each => each.IsDone || each.IsNamedCrash).Select(Triage.IdOf);
 
     private protected override IEnumerable<Sighting> Failures => Triage.Findings.Select(SightingOf);
 

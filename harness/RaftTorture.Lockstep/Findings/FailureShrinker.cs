@@ -46,8 +46,8 @@ internal sealed class FailureShrinker(EpisodeFailure first, Dictionary<string, i
 
     public string Symptom => First.Symptom;
 
-    /// <summary>A crash is identified by its error, so its trigger is not part of its id.</summary>
-    public bool IsCrash => First.Observed.Crash is not null;
+    /// <summary>Whether it is a crash whose symptom is its whole id. All other ids include the trigger.</summary>
+    public bool IsNamedCrash { get; init; }
 
     /// <summary>Whether it has failed again on a new cluster.</summary>
     public bool IsReproduced { get; private set; }

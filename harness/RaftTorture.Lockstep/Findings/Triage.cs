@@ -1,3 +1,5 @@
+using RaftTorture.Scenarios.Faults;
+
 namespace RaftTorture.Lockstep.Fuzz;
 
 /// <summary>Decides which failures of a search are one finding, gives each its id, and chooses the failure to work on next.</summary>
@@ -22,24 +24,27 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     public IEnumerable<FailureShrinker> Kept => BestOf(_all.Where(finding => finding.IsDone)).Concat(Unfinished);
 
     /// <summary>Whether a new failure would need replays to tell it apart from the known findings.</summary>
-    public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsCrash);
+    public bool HasTriggers => _knownTriggers.Count > 0 || _all.Exists(finding => !finding.IsNamedCrash);
 
     /// <summary>Whether a failure waits for its first or next replay.</summary>
     public bool HasBacklog => Unfinished.Any(finding => !finding.IsRunning);
 
     /// <summary>Whether a failure needs no further replay. A second crash with the same error waits for those of the first.</summary>
     public bool HasSettledFinding =>
-        _all.Exists(finding => finding.IsDone && !(finding.IsCrash && Unfinished.Any(other => other.Symptom == finding.Symptom)));
+        _all.Exists(finding => finding.IsDone && !(finding.IsNamedCrash && Unfinished.Any(other => other.Symptom == finding.Symptom)));
 
     private IEnumerable<FailureShrinker> Unfinished => _all.Where(finding => !finding.IsDone);
 
     /// <param name="known">The trigger, if the failure is the replay of an explained finding; otherwise null.</param>
     public FailureShrinker Add(EpisodeFailure failure, TriggerEvidence? known = null)
     {
-        var finding = new FailureShrinker(failure, _passes);
+        // A crash without a message needs its trigger to be told from others, unless the target file expects all such crashes.
+        var isNamedCrash =
+            failure.Observed.Crash is not null && (!LoggedError.IsBareId(failure.Symptom) || knownIds.Contains(failure.Symptom));
+        var finding = new FailureShrinker(failure, _passes) { IsNamedCrash = isNamedCrash };
         if (known is not null)
             finding.AssignTo(known);
-        else if (finding.IsCrash && !WantsExplanationOfCrash(failure.Symptom))
+        else if (finding.IsNamedCrash && !WantsExplanationOfCrash(failure.Symptom))
             finding.AssignTo(finding.Trigger);
         _all.Add(finding);
         Update();
@@ -59,7 +64,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
 
     public string IdOf(FailureShrinker finding)
     {
-        if (finding.IsCrash)
+        if (finding.IsNamedCrash)
             return finding.Symptom;
         if (finding is { IsDone: true, IsReproduced: false, IsKnown: false } && NewFindingThatExplains(finding) is { } id)
             return id;
@@ -74,7 +79,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
     /// <summary>The id of a finding that a failure may belong to, while that has not been tested; null if there is no such doubt.</summary>
     public string? DoubtAbout(FailureShrinker finding)
     {
-        if (finding.IsDone || finding.IsCrash)
+        if (finding.IsDone || finding.IsNamedCrash)
             return null;
         if (KnownTriggersOf(finding).Where(finding.Contains).ToList() is [var known, ..])
             return Triggers.IdOf(finding.Symptom, known);
@@ -102,7 +107,7 @@ internal sealed class Triage(IReadOnlyCollection<string> knownIds)
             && earlier.Count(finding => !finding.IsKnown) < MaxExplanationsOfCrash;
     }
 
-    private List<TriggerClass> KnownTriggersOf(FailureShrinker finding) => finding.IsCrash ? [] :
+    private List<TriggerClass> KnownTriggersOf(FailureShrinker finding) => finding.IsNamedCrash ? [] :
     [
         .. _knownTriggers[finding.Symptom].Union(
             from other in _all

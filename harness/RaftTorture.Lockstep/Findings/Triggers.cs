@@ -1,4 +1,5 @@
 using System.Numerics;
+using RaftTorture.Scenarios.Faults;
 
 namespace RaftTorture.Lockstep;
 
@@ -100,7 +101,8 @@ internal static class Triggers
     /// <returns>Null if the id has no trigger, like that of a rule, of a crash with a message, or of an earlier version.</returns>
     public static (string Symptom, TriggerClass Trigger)? ParseId(string id)
     {
-        if (id.StartsWith("crash-", StringComparison.Ordinal) || id.StartsWith("no-restart-", StringComparison.Ordinal))
+        var isCrash = id.StartsWith("crash-", StringComparison.Ordinal) || id.StartsWith("no-restart-", StringComparison.Ordinal);
+        if (isCrash && !LoggedError.IsBareId(id.Split([After, WithoutFault], StringSplitOptions.None)[0]))
             return null;
         if (id.EndsWith(WithoutFault, StringComparison.Ordinal))
             return (id[..^WithoutFault.Length], TriggerClass.None);
