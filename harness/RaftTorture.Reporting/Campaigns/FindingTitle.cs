@@ -3,6 +3,7 @@ using RaftTorture.Checking.Results;
 using RaftTorture.Lockstep;
 using RaftTorture.Reporting.Violations;
 using RaftTorture.Scenarios.Faults;
+using RaftTorture.Scenarios.Nodes;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Scenarios.Workloads;
 
@@ -58,7 +59,8 @@ internal static class FindingTitle
         ({ } symptom, _) => symptom.Title,
         _ => Symptoms.HarmOf(part) switch
         {
-            Harm.TwoLeaders => "Nodes report contradictory terms",
+            Harm.TwoLeaders when part.Facts is [{ Key: StatusVerdict.RisingTerms }, ..] => "Former leader returns to an earlier term",
+            Harm.TwoLeaders => OneLeaderCheck.TwoLeaders.Title,
             Harm.Stall when part.Checker == LivenessVerdict.Name => "Cluster does not recover when the faults are healed",
             Harm.Stall => "Healthy majority stops accepting requests",
             _ => $"The check '{part.Checker}' fails",
