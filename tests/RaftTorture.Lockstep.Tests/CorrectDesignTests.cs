@@ -13,7 +13,7 @@ internal sealed class CorrectDesignTests
 
     private static readonly MemorySystem Operated = MemorySystem.Plain with { HasOperator = true };
 
-    /// <summary>Nodes draw their timeouts from it.</summary>
+    /// <summary>The seed of the nodes' random timeouts.</summary>
     private static IEnumerable<ulong> Seeds => Enumerable.Range(1, 20).Select(seed => (ulong)seed);
 
     [Test]
@@ -149,7 +149,7 @@ internal sealed class CorrectDesignTests
         return RuleOutcome.From(cluster.Run(new RuleTrial(rule, plan, cluster, system.Measure())), rule);
     }
 
-    /// <summary>The habits of a sweep in which the command has worked before.</summary>
+    /// <summary>The profile of a sweep in which the command has worked before.</summary>
     private static SystemProfile Learned(string command) =>
         Operated.Measure() with { CommandNs = Operated.Measure().CommandNs.Add(command, SystemProfile.MsNs) };
 

@@ -177,7 +177,7 @@ internal sealed class EpisodeOrderTests
         return trial.Outcomes.Single();
     }
 
-    /// <summary>The episodes of a search in which every accident hits. Only the undisturbed ones are run.</summary>
+    /// <summary>The episodes of a search in which every fault takes effect. Only the undisturbed ones are run.</summary>
     private static List<Episode> Give(string activity, int episodes, string[]? tried = null, string? slow = null)
     {
         var (search, given) = (new EpisodeSearch(Activity.Select([activity]), seed: 1, tried), new List<Episode>());

@@ -7,7 +7,7 @@ using static RaftTorture.Lockstep.Tests.MemorySystem;
 
 namespace RaftTorture.Lockstep.Tests;
 
-/// <summary>Episodes and their search in memory: no habit of a correct Raft fails, and each part of the audit finds a bug.</summary>
+/// <summary>Episodes and their search in memory: no correct design fails, and each of the final checks finds a bug.</summary>
 [Parallelizable(ParallelScope.All)]
 internal sealed class EpisodeTableTests
 {
@@ -397,7 +397,7 @@ internal sealed class EpisodeTableTests
         return (cluster.Run(trial), trial, cluster.Story);
     }
 
-    /// <summary>Runs the trials of a sweep, until a finding is shrunk or so many episodes have ended.</summary>
+    /// <summary>Runs the trials of a sweep, until a finding is shrunk or this many episodes have ended.</summary>
     /// <param name="measured">The same system without its bug.</param>
     internal static FuzzSearch Search(MemorySystem system, MemorySystem measured, string activity, int episodes)
     {

@@ -6,11 +6,11 @@ using static RaftTorture.Lockstep.Tests.MemorySystem;
 
 namespace RaftTorture.Lockstep.Tests;
 
-/// <summary>Accidents that last and overlap, starting states, and the checks that watch each step of an episode.</summary>
+/// <summary>Faults that last and overlap, starting states, and the checks that watch each step of an episode.</summary>
 [Parallelizable(ParallelScope.All)]
 internal sealed class LastingFaultTests
 {
-    /// <summary>Together they have each lasting and overlapping accident, each setting of a starting state, and each past.</summary>
+    /// <summary>Together they have each lasting and overlapping fault, each setting of a starting state, and each earlier event.</summary>
     private static readonly string[] Rows =
     [
         "catch-up/behind lag=1 terms=1: hold-in at message 1, timeouts node +3",

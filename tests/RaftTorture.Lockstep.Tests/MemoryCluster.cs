@@ -80,7 +80,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     /// <summary>Gives a search its trials one after the other, each on a new cluster, as a sweep does.</summary>
     /// <param name="systemOf">The system of the n-th trial, from 0.</param>
-    /// <param name="elapsedShare">By default the time is nearly up, so nothing is built twice or attempted many times.</param>
+    /// <param name="elapsedShare">By default the time is nearly up, so nothing is repeated or attempted many times.</param>
     /// <param name="isOver">Takes each trial when it has ended; null to go on for as long as the search has any.</param>
     public static void Sweep(
         TrialSearch search, Func<int, MemorySystem> systemOf, SystemProfile profile, Func<SweepTrial, Verdict, bool>? isOver = null,
@@ -125,7 +125,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void Jump(string node, long ns) => _nodes[node].Jump(ns);
 
-    /// <remarks>A replica has one thread, so no flush can pass another.</remarks>
+    /// <remarks>A replica has one thread, so no fsync can overtake another.</remarks>
     public void HoldDisk(string node, DiskHold hold)
     {
         var holds = hold == DiskHold.WaitingCalls ? HeldDiskCall(node) is not null : hold != DiskHold.None;
@@ -172,7 +172,7 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
 
     public void ReleaseDiskCall(string node) => Step(_nodes[node].ReleaseFlush);
 
-    /// <remarks>Fails the test if the burst overtakes another of its connection: a sound system may rely on the order of TCP.</remarks>
+    /// <remarks>Fails the test if the burst overtakes another of its connection: a correct system may rely on the order of TCP.</remarks>
     public bool Release(Burst burst, int bytes)
     {
         var (held, connection) = ((MemoryBurst)burst, _connections[burst.Connection]);

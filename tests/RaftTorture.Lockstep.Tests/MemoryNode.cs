@@ -99,7 +99,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
 
     public void Start() => Run(Open);
 
-    /// <remarks>Only flushes are held here, so each fault hits that. A short write is completed at once.</remarks>
+    /// <remarks>Only fsyncs block here, so every disk fault hits one. A short write is completed at once.</remarks>
     public void FailDisk(DiskFault fault)
     {
         if (system.WedgesAfterDiskError && Leads && fault != DiskFault.None)
@@ -411,7 +411,7 @@ internal sealed class MemoryNode(NodeId id, ImmutableArray<NodeId> members, Memo
         _committed = !_holdsFlushes && Replica.CommitIndex == Replica.LastIndex ? Replica.Configuration : _committed;
     }
 
-    /// <summary>While flushes are held, work runs on another thread, which can wait in a flush. Only one of the two ever runs.</summary>
+    /// <summary>While fsyncs stall, work runs on another thread, which can wait in an fsync. Only one of the two ever runs.</summary>
     private void Run(Action work)
     {
         if (_holdsFlushes)

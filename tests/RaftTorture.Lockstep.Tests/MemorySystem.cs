@@ -6,7 +6,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Lockstep.Tests;
 
-/// <summary>The reference replica with the habits of real systems as switches, and perhaps with a bug.</summary>
+/// <summary>The reference replica with the behaviours of real systems as switches, and perhaps with a bug.</summary>
 internal sealed record MemorySystem(string Name)
 {
     /// <summary>Figure 2 of the paper, with no-op entries and snapshots.</summary>
@@ -42,7 +42,7 @@ internal sealed record MemorySystem(string Name)
         new("timeouts of many seconds") { Slowdown = 30 },
     ];
 
-    /// <summary>Correct Rafts whose habits only the operator, or the audit of an episode, meets.</summary>
+    /// <summary>Correct designs that differ only in operator commands, or in the final checks of an episode.</summary>
     public static readonly ImmutableArray<MemorySystem> CorrectForEpisodes =
     [
         .. Correct,
@@ -96,7 +96,7 @@ internal sealed record MemorySystem(string Name)
 
     public bool ClosesOldConnections { get; init; }
 
-    /// <summary>A node writes so many messages to a connection that has ended, before it makes a new one.</summary>
+    /// <summary>A node writes this many messages to a connection that has ended, before it makes a new one.</summary>
     public int MessagesLostAfterEnd { get; init; }
 
     public bool HasLease { get; init; }
@@ -104,7 +104,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A node tells a client "unknown" after this time; null for never.</summary>
     public int? ClientTimeoutMs { get; init; }
 
-    /// <summary>All its times are so many times as long.</summary>
+    /// <summary>All its times are this many times as long.</summary>
     public int Slowdown { get; init; } = 1;
 
     /// <summary>The status says "leader" until the node knows another one.</summary>
@@ -135,7 +135,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>What every node reports in place of a working digest, given its name; null if it works.</summary>
     public Func<string, string>? FalseDigest { get; init; }
 
-    /// <summary>Whether a flush can be held. One by io_uring cannot.</summary>
+    /// <summary>Whether an fsync can be held. One by io_uring cannot.</summary>
     public bool HasVisibleFlushes { get; init; } = true;
 
     /// <summary>A new member does not start if the cluster lacks one of the other nodes.</summary>
@@ -149,7 +149,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>Bytes that come first on each new connection, as those of TLS do.</summary>
     public int GreetingBytes { get; init; }
 
-    /// <summary>Whether the operator can ask for snapshots, transfers and changes of members. Rules then use them in their audit.</summary>
+    /// <summary>
+    /// Whether the operator can ask for snapshots, transfers and membership changes. Rules then use them in their final checks.
+    /// </summary>
     public bool HasOperator { get; init; }
 
     public bool HasCas { get; init; } = true;
@@ -167,10 +169,12 @@ internal sealed record MemorySystem(string Name)
     /// <summary>The same for the removal of a member.</summary>
     public int RemovalDelayMs { get; init; }
 
-    /// <summary>A node refuses so many requests for a removal before it takes one.</summary>
+    /// <summary>A node refuses this many requests for a removal before it takes one.</summary>
     public int RefusedRemovals { get; init; }
 
-    /// <summary>The leader also promotes them by itself. So a listed voter is of use only after the others have served.</summary>
+    /// <summary>
+    /// The leader also promotes them by itself. So a listed voter is of use only after the others have committed a write.
+    /// </summary>
     public bool ListsLearnersAsVoters { get; init; }
 
     /// <summary>After a snapshot or a transfer, that node refuses another of the same kind for so long.</summary>
@@ -182,7 +186,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>A leader makes a voter a learner that is silent for so long, and a voter again when it has answered for 5 s.</summary>
     public int? DemotesAfterMs { get; init; }
 
-    /// <summary>A node lists a change of members only when it knows that its whole log is committed.</summary>
+    /// <summary>A node lists a membership change only when it knows that its whole log is committed.</summary>
     public bool ListsAtCommit { get; init; }
 
     /// <summary>A node leaves itself out of its list of voters.</summary>
@@ -270,7 +274,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>Another one: a node exits at every start once a start was cut short.</summary>
     public bool FailsAfterInterruptedStart { get; init; }
 
-    /// <summary>Another one: a node does not flush the log that it reads at its start.</summary>
+    /// <summary>A bug: a node does not fsync the log that it reads at its start.</summary>
     public bool TrustsCacheAtStart { get; init; }
 
     /// <summary>No bug: after a power cut, a node becomes ready only when it hears its peers.</summary>
@@ -279,7 +283,7 @@ internal sealed record MemorySystem(string Name)
     /// <summary>Another one: a node that starts from a snapshot lists only the members that founded the cluster.</summary>
     public bool ForgetsJoinedMembers { get; init; }
 
-    /// <summary>Another one: once any node has lost power, all refuse this one of <see cref="Commands"/> for ever.</summary>
+    /// <summary>Another one: once any node has lost power, all refuse this one of <see cref="Commands"/> forever.</summary>
     public string? RefusesAfterPowerCut { get; init; }
 
     /// <summary>Another one: a node that has lost power takes no part in elections.</summary>

@@ -6,7 +6,7 @@ using static RaftTorture.Lockstep.Tests.MemorySystem;
 
 namespace RaftTorture.Lockstep.Tests;
 
-/// <summary>Every rule against every habit of correct Rafts: without a bug it holds, and with its own bug it never does.</summary>
+/// <summary>Every rule against every correct design: without a bug it passes, and with its own bug it never does.</summary>
 [Parallelizable(ParallelScope.All)]
 internal sealed class RuleTableTests
 {
@@ -40,7 +40,7 @@ internal sealed class RuleTableTests
         ("snapshot-conflict", "a longer log is kept", system => system with { IgnoresSnapshotWithinLog = true }),
     ];
 
-    /// <summary>Where a habit rules out the situation of a rule.</summary>
+    /// <summary>Where a design rules out the situation of a rule.</summary>
     private static readonly (string Rule, string Habit)[] NotTested =
     [
         ("late-request", "one connection for each peer"),
@@ -436,11 +436,11 @@ internal sealed class RuleTableTests
     private static (string, string, Func<MemorySystem, MemorySystem>) Mutant(string rule, string id) =>
         (rule, id, system => system.With(id));
 
-    /// <param name="measured">The same system without its bug, whose habits are known; null to measure this one.</param>
+    /// <param name="measured">The same system without its bug, whose profile is known; null to measure this one.</param>
     private static RuleOutcome Test(string rule, MemorySystem system, MemorySystem? measured = null) =>
         Test(Rule.Find(rule)!, system, (measured ?? system).Measure(), _ => { });
 
-    /// <summary>Runs the trials of a sweep, until the rule is held or wants no more.</summary>
+    /// <summary>Runs the trials of a sweep, until the rule has passed or wants no more.</summary>
     private static RuleOutcome Test(Rule rule, MemorySystem system, SystemProfile profile, Action<Verdict> ended)
     {
         var search = new RuleSearch(new Plan { Seed = 1, LivenessSeconds = 1 }, [rule]);

@@ -18,7 +18,7 @@ internal sealed class SweepLedgerTests
         Plain with { HangsAfterPowerCut = true }, Plain with { SkipsElectionsAfterPowerCut = true },
     ];
 
-    /// <summary>Each trial has a drawn bug or none, so a rule or an activity fails in several ways, and also passes.</summary>
+    /// <summary>Each trial has a random bug or none, so a rule or an activity fails in several ways, and also passes.</summary>
     [Test, Slow]
     public void Each_failure_of_any_trial_is_in_the_ledger_and_keeps_a_trial([Range(1, 6)] int seed, [Values] bool isFuzz)
     {

@@ -73,7 +73,7 @@ internal sealed class WaiverTests
 
     private static IEnumerable<string> EachWaiver => Waivers.All.Select(waiver => waiver.Id);
 
-    /// <remarks>Some waivers depend on the timeouts that the nodes draw, so seeds are tried until one has it. None may fail.</remarks>
+    /// <remarks>Some waivers depend on the nodes' random timeouts, so seeds are tried until one has it. None may fail.</remarks>
     [TestCaseSource(nameof(EachWaiver))]
     public void A_correct_system_needs_the_waiver(string id)
     {

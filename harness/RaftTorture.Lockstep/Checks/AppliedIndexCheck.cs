@@ -7,7 +7,7 @@ internal sealed class AppliedIndexCheck(Conductor c) : IClusterCheck
         new("applied-falls", "Applied index goes backwards", RuleOutcome.Replicas, "an applied index goes back");
 
     public static readonly CheckDefinition Definition =
-        new("rising-applied", "whether an applied index goes back", Decrease) { Create = c => new AppliedIndexCheck(c) };
+        new("rising-applied", "whether the applied index decreases", Decrease) { Create = c => new AppliedIndexCheck(c) };
 
     /// <summary>For each node, the highest index that it has reported, and the server process that reported it.</summary>
     private readonly Dictionary<Member, (long Index, long ServerId)> _highest = [];

@@ -7,7 +7,7 @@ internal static class DigestCheck
 
     public static readonly Symptom Divergence = new("replicas", "Replicas have different data", RuleOutcome.Replicas, StoredText: null);
 
-    public static readonly CheckDefinition Definition = new("digests", "whether the digests of the nodes agree", Divergence);
+    public static readonly CheckDefinition Definition = new("digests", "whether the digest is the same on all nodes", Divergence);
 
     /// <returns>Whether all nodes that hold state have reported a digest of the same position.</returns>
     /// <exception cref="FindingException">Two digests of one position differ.</exception>

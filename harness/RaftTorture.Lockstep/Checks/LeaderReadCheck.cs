@@ -5,7 +5,7 @@ namespace RaftTorture.Lockstep;
 /// <summary>Makes each node the leader and reads the keys there, so that a wrong state of any replica gets into the history.</summary>
 internal static class LeaderReadCheck
 {
-    public static readonly CheckDefinition Definition = new("leader-reads", "what each node answers as the leader");
+    public static readonly CheckDefinition Definition = new("leader-reads", "what each node returns for reads as the leader");
 
     /// <param name="readers">The current leader comes first.</param>
     /// <param name="areDigestsEnough">Whether equal digests stand in for a follower that cannot be read.</param>

@@ -11,7 +11,7 @@ internal sealed class QuorumCheck(Conductor c) : IClusterCheck
         new("minority-leader", "Leader elected before a majority had heard from it", RuleOutcome.Elections, "a leader without a majority");
 
     public static readonly CheckDefinition Definition =
-        new("quorum", "whether each new leader and each write has bytes from a majority", MinorityCommit, MinorityLeader)
+        new("quorum", "whether every election and every commit involves a majority", MinorityCommit, MinorityLeader)
         {
             Create = c => new QuorumCheck(c),
         };

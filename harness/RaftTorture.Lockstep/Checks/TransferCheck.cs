@@ -13,7 +13,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         "false-transfer", "Failed leadership transfer reported as a success", LivenessVerdict.Name, "a failed transfer reports success");
 
     public static readonly CheckDefinition Definition =
-        new("named-successor", "whether a transfer that reports success has its successor lead", FalseSuccess)
+        new("named-successor", "whether a successful leadership transfer elects the named node", FalseSuccess)
         {
             Create = c => new TransferCheck(c),
         };

@@ -34,11 +34,12 @@ internal static class Waivers
         }),
         QuorumShrank = Add(new("quorum-shrank", QuorumCheck.Definition, "the system may have removed unreachable voters by itself")),
 
-        AppliedMayFall = Add(new("applied-may-fall", AppliedIndexCheck.Definition, "it rises before a commit, or 'rising-applied' is off")
+        AppliedMayFall =
+            Add(new("applied-may-fall", AppliedIndexCheck.Definition, "it counts uncommitted entries, or 'rising-applied' is off")
         {
             Applies = c => c.RunsEpisodes && c.Profile is { IsAppliedComparable: true, AppliedOnlyRises: false },
         }),
-        AppliedDips = Add(new("applied-dips", AppliedIndexCheck.Definition, "it went back, but only for a moment") { Abandons = true }),
+        AppliedDips = Add(new("applied-dips", AppliedIndexCheck.Definition, "it decreased, but only for a moment") { Abandons = true }),
         AppliedReset = Add(new("applied-reset", AppliedIndexCheck.Definition,
             "a supervisor had restarted the node, or its disk had failed")),
 
@@ -54,7 +55,7 @@ internal static class Waivers
         }),
         SuccessorIgnored = Add(new(
             "successor-ignored", TransferCheck.Definition,
-            "transfers miss their successor without any fault too "
+            "transfers elect another node even without faults "
             + "(set 'named-successor: false' under 'status-checks' if the system picks it)")),
 
         NonVoters = Add(new("non-voters", AvailabilityCheck.Definition, "'voters' in the target file is below the number of nodes")
@@ -94,7 +95,7 @@ internal static class Waivers
             Question = "the state of a witness",
         }),
 
-        NoMemberLists = Add(new("no-member-lists", MemberListCheck.Definition, "at most one node lists them")
+        NoMemberLists = Add(new("no-member-lists", MemberListCheck.Definition, "at most one node reports its members")
         {
             Applies = c => c.Profile is { AreMembersComparable: false, DoMembersDiffer: false },
         }),
@@ -109,7 +110,7 @@ internal static class Waivers
         }),
 
         NeverLeads = Add(new("never-leads", LeaderReadCheck.Definition, "a node does not stay the leader even without faults")),
-        NotElected = Add(new("not-elected", LeaderReadCheck.Definition, "a node had lost its vote, or was not elected")
+        NotElected = Add(new("not-elected", LeaderReadCheck.Definition, "a node had been demoted, or was not elected")
         {
             Abandons = true,
         }),
@@ -126,7 +127,7 @@ internal static class Waivers
             Applies = c => c.Cluster.Nodes.UsesIoUring,
             Question = "the timers and disk calls that go through io_uring",
         }),
-        DiskFaultMissed = Add(new("disk-fault-missed", DiskFaults, "it could not be set up"));
+        DiskFaultMissed = Add(new("disk-fault-missed", DiskFaults, "the fault could not be injected"));
 
     public static ImmutableArray<Waiver> All { get; } = [.. Table];
 
