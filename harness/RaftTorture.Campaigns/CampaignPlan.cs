@@ -60,7 +60,7 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
 
-    /// <summary>Of a <see cref="Validation"/>: the <see cref="TriedPairs"/> of earlier ones; null for none.</summary>
+    /// <summary>Of a <see cref="Validation"/>: the <see cref="TriedFaults"/> of earlier ones; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Tried { get => field ?? Defaults?.Tried; init; }

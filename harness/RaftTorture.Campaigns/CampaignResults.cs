@@ -61,14 +61,14 @@ public sealed record CaseResult(int Case, Validity Validity)
 
     /// <summary>Of a result in a finding of a validation; otherwise null.</summary>
     [JsonIgnore]
-    public Sighting? Sighting => Details?.Sightings is [var only] ? only : null;
+    public Occurrence? Occurrence => Details?.Occurrences is [var only] ? only : null;
 
     /// <summary>The same with all its paths changed.</summary>
     public CaseResult WithPaths(Func<string, string> change) => this with
     {
         Directory = Directory is null ? null : change(Directory),
         Details = Details is null ? null
-            : Details with { Sightings = [.. Details.Sightings.Select(seen => seen with { Directory = change(seen.Directory) })] },
+            : Details with { Occurrences = [.. Details.Occurrences.Select(seen => seen with { Directory = change(seen.Directory) })] },
     };
 }
 

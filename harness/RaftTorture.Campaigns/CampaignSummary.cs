@@ -6,10 +6,10 @@ namespace RaftTorture.Campaigns;
 /// <param name="Plan">The campaign's plan.</param>
 /// <param name="Shard">The shard that was to run.</param>
 /// <param name="Systems">One entry a world and system, in the plan's order.</param>
-/// <param name="Mistakes">Each bug that was found, once.</param>
+/// <param name="Findings">Each bug that was found, once.</param>
 /// <param name="MissingShards">Shards that are missing or incomplete, as far as is known.</param>
 public sealed record CampaignSummary(
-    CampaignPlan Plan, Shard Shard, IReadOnlyList<SystemCount> Systems, IReadOnlyList<FoundBug> Mistakes, IReadOnlyList<string> MissingShards)
+    CampaignPlan Plan, Shard Shard, IReadOnlyList<SystemCount> Systems, IReadOnlyList<Finding> Findings, IReadOnlyList<string> MissingShards)
 {
     /// <param name="plan">The campaign's plan.</param>
     /// <param name="shard">The shard that was to run.</param>
@@ -26,12 +26,12 @@ public sealed record CampaignSummary(
             .OrderBy(system => plan.Worlds.IndexOf(system.Key.World))
             .ThenBy(system => plan.Systems.AddRange(plan.Controls).IndexOf(system.Key.System))
             .ToArray();
-        var answer = plan.Methods is null ? null : new ValidationAnswer(plan, shard, all, journal);
+        var answer = plan.Methods is null ? null : new ValidationSummary(plan, shard, all, journal);
         return new CampaignSummary(
             plan,
             shard,
             [.. systems.Select(system => SystemCount.Of(system.Key.World, system.Key.System, plan.IsControl(system.Key.System), [.. system]))],
-            answer?.Findings ?? [.. systems.SelectMany(system => FoundBug.Among([.. system], journal, plan.IsControl(system.Key.System)))],
+            answer?.Findings ?? [.. systems.SelectMany(system => Finding.Among([.. system], journal, plan.IsControl(system.Key.System)))],
             missingShards)
         {
             Cases = all,
@@ -43,7 +43,7 @@ public sealed record CampaignSummary(
     public IReadOnlyList<(CampaignCase Case, CaseResult? Result)> Cases { get; private init; } = [];
 
     /// <summary>Null unless the campaign is a <see cref="Validation"/>.</summary>
-    public ValidationAnswer? Answer { get; private init; }
+    public ValidationSummary? Answer { get; private init; }
 
     /// <summary>
     /// Invalid if a system that should be correct has an invalid run. Otherwise unknown if a run is unknown, a control was not found, a shard is
@@ -70,8 +70,8 @@ public sealed record CampaignSummary(
             if (Answer is not null)
                 return Answer.Summary;
             var played = Systems.Where(system => !system.IsControl).Sum(system => system.Played);
-            var found = Mistakes.Count(foundBug => !foundBug.IsControl) switch { 0 => "nothing", 1 => "1 bug", var many => $"{many} bugs" };
-            var controls = Mistakes.Where(foundBug => foundBug.IsControl).Select(foundBug => foundBug.First.System).Distinct().Count();
+            var found = Findings.Count(finding => !finding.IsControl) switch { 0 => "nothing", 1 => "1 bug", var many => $"{many} bugs" };
+            var controls = Findings.Where(finding => finding.IsControl).Select(finding => finding.First.System).Distinct().Count();
             var failures = Systems.Sum(system => system.HarnessFailures) switch { 0 => "", var many => $"; the harness failed in {Runs(many)}" };
             return $"{found} found in {Runs(played)}{(Plan.Controls.IsEmpty ? "" : $", and {controls} of {Plan.Controls.Length} controls")}{failures}";
         }

@@ -20,6 +20,6 @@ public sealed record ClassCoverage(int Covered, int NotTriggered, int All)
             Earlier = parts.Sum(each => each.Earlier),
         };
 
-    public override string ToString() => $"{Covered:N0} of {ValidationAnswer.Count(All, "fault class", "fault classes")} covered"
+    public override string ToString() => $"{Covered:N0} of {English.Count(All, "fault class", "fault classes")} covered"
         + (Earlier > 0 ? $", {Earlier:N0} more by earlier searches" : "") + (NotTriggered > 0 ? $", {NotTriggered:N0} not triggered" : "");
 }

@@ -6,7 +6,7 @@ using RaftTorture.Lockstep.Fuzz;
 namespace RaftTorture.Campaigns;
 
 /// <summary>How to run a finding again: the case that first showed it, and the shrunk plan of a real run.</summary>
-/// <param name="Signature">See <see cref="FoundBug.Id"/>.</param>
+/// <param name="Signature">See <see cref="Finding.Id"/>.</param>
 public sealed record KnownFinding(string World, string System, string Signature, long Seed)
 {
     /// <summary>A run takes a minute, and a trial seconds. What is left of the replays comes in the next nights.</summary>
@@ -22,7 +22,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>The text of the shrunk plan; null if the case itself runs again.</summary>
     public string? Plan { get; init; }
 
-    /// <summary>See <see cref="Sighting.ReplayFlags"/>. Those of a shrunk plan are ignored, because the campaign has today's.</summary>
+    /// <summary>See <see cref="Occurrence.ReplayFlags"/>. Those of a shrunk plan are ignored, because the campaign has today's.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 
     /// <summary>See <see cref="CampaignCase.Method"/>.</summary>
@@ -33,11 +33,11 @@ public sealed record KnownFinding(string World, string System, string Signature,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FailureRate? Rate { get; init; }
 
-    /// <summary>See <see cref="Sighting.Title"/>.</summary>
+    /// <summary>See <see cref="Occurrence.Title"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Title { get; init; }
 
-    /// <summary>See <see cref="Sighting.Trigger"/>.</summary>
+    /// <summary>See <see cref="Occurrence.Trigger"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TriggerEvidence? Trigger { get; init; }
 
@@ -85,7 +85,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>The <see cref="Flags"/> of a finding in the scenario of a rule.</summary>
     public static string[] FlagsOf(Rule rule, int? trial) => ["--rule", rule.Name, .. Flag("--trial", trial)];
 
-    public static KnownFinding Create(FoundBug bug, CampaignSummary outcome)
+    public static KnownFinding Create(Finding bug, CampaignSummary outcome)
     {
         var (plan, first, shrunk) = (outcome.Plan, bug.First, bug.Story is { Rate: not null } story ? story : null);
         var before = plan.Known?.FirstOrDefault(each => (each.SystemName, each.Signature) == (bug.SystemName, bug.Id));
@@ -94,17 +94,17 @@ public sealed record KnownFinding(string World, string System, string Signature,
         {
             Rate = before is not null && outcome.ReplaysOf(before) is { Failed: > 0 } replays
                 ? new(replays.Failed + (before.Rate?.Failed ?? 0), replays.Runs + (before.Rate?.Runs ?? 0))
-                : shrunk?.Rate ?? bug.Result.Sighting?.Rate ?? reruns ?? before?.Rate ?? ShareOfRuns(bug, outcome),
-            Title = bug.Result.Sighting?.Title,
+                : shrunk?.Rate ?? bug.Result.Occurrence?.Rate ?? reruns ?? before?.Rate ?? ShareOfRuns(bug, outcome),
+            Title = bug.Result.Occurrence?.Title,
             Trigger = bug.Trigger,
             TimeLimitSeconds = first.Method != Campaigns.Method.Run ? null
                 : first.Known?.TimeLimitSeconds ?? Validation.TimeLimitSeconds(plan, Campaigns.Method.Run),
             Workload = first.Workload,
             Nemesis = first.Nemesis,
             Nodes = first.NodesIn(plan),
-            Plan = shrunk?.Plan ?? bug.Result.Sighting?.ReplayPlan ?? first.Known?.Plan,
-            Flags = bug.Result.Sighting?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
-            Method = bug.Result.Sighting?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
+            Plan = shrunk?.Plan ?? bug.Result.Occurrence?.ReplayPlan ?? first.Known?.Plan,
+            Flags = bug.Result.Occurrence?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
+            Method = bug.Result.Occurrence?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
         };
     }
 
@@ -135,7 +135,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
         : [];
 
     /// <summary>A finding that most runs of a validation had needs fewer replays than one whose rate is unknown.</summary>
-    private static FailureRate? ShareOfRuns(FoundBug bug, CampaignSummary outcome)
+    private static FailureRate? ShareOfRuns(Finding bug, CampaignSummary outcome)
     {
         var failed = bug.Seen.SelectMany(seen => seen.Runs).Where(run => run.Case is { Method: Campaigns.Method.Run, Known: null });
         var share =

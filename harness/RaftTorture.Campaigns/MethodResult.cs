@@ -30,7 +30,8 @@ public sealed record MethodResult
     public IReadOnlyList<LedgerEntry>? Ledger { get; init; }
 
     /// <summary>At least one for each different failure.</summary>
-    public IReadOnlyList<Sighting> Sightings { get; init; } = [];
+    [JsonPropertyName("sightings")]
+    public IReadOnlyList<Occurrence> Occurrences { get; init; } = [];
 
     /// <summary>Of a sweep that replays known findings: one for each. Null for any other case.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -39,7 +40,7 @@ public sealed record MethodResult
     /// <summary>Its rules, activities or strikes; of the check of a description, the lines of its steps if one was wrong.</summary>
     public IReadOnlyList<TestedItem> Items { get; init; } = [];
 
-    /// <summary>What the system, its description or the machine lacks, by the ids of <see cref="Unlock"/>.</summary>
+    /// <summary>What the system, its description or the machine lacks, by the ids of <see cref="Prerequisite"/>.</summary>
     public IReadOnlyList<string> Lacks { get; init; } = [];
 
     /// <summary>What its world has ignored of the system's description, such as the settings of a container.</summary>
@@ -86,9 +87,9 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
 /// <param name="Story">Its last sentence is the failure.</param>
 /// <param name="Directory">Its run or trial, relative to the campaign's directory.</param>
 /// <param name="Repeat">The command that shows it again.</param>
-public sealed record Sighting(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
+public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
 {
-    /// <summary>Made from what was observed. Sightings with the same id are one finding.</summary>
+    /// <summary>Made from what was observed. Occurrences with the same id are one finding.</summary>
     public string Id { get => field ?? Cause.Id; init; }
 
     /// <summary>The symptom that was observed, and the trigger if that was tested.</summary>
@@ -146,6 +147,6 @@ public sealed record Sighting(string Where, LikelyCause Cause, IReadOnlyList<str
     /// <summary>The text of the plan by which it tries a strike again; otherwise null.</summary>
     public string? ReplayPlan { get; init; }
 
-    /// <summary>Only the place of a sighting, which the failures of one trial or run share.</summary>
-    public static Sighting At(string where, string directory, string repeat) => new(where, new("", "", "", ""), [], directory, repeat);
+    /// <summary>Only the place of an occurrence, which the failures of one trial or run share.</summary>
+    public static Occurrence At(string where, string directory, string repeat) => new(where, new("", "", "", ""), [], directory, repeat);
 }

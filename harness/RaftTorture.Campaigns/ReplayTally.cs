@@ -47,7 +47,7 @@ internal sealed class ReplayTally(IReadOnlyList<(CampaignCase Case, CaseResult R
     {
         var isComplete = check.Validity != Validity.Unknown
             && check.Details is null or { IsUnusable: false, IsInterrupted: false, FailedStep: null }
-            && check.Details?.Sightings.Any(seen => seen.Harm == Harm.NodeEnds) is not true;
+            && check.Details?.Occurrences.Any(seen => seen.Harm == Harm.NodeEnds) is not true;
         return isComplete ? new(known.Signature, Passed: 1)
             : OfCase(known, check) with { Passed = 0, WhyNotTriggered = check.Details?.FailedStep ?? check.Sentence };
     }
@@ -55,7 +55,7 @@ internal sealed class ReplayTally(IReadOnlyList<(CampaignCase Case, CaseResult R
     private static ReplayResult OfCase(KnownFinding known, CaseResult result)
     {
         string[] failures = result.Validity != Validity.Invalid ? []
-            : [.. result.Details?.Sightings.Select(seen => seen.Id).Distinct().DefaultIfEmpty("failure") ?? ["failure"]];
+            : [.. result.Details?.Occurrences.Select(seen => seen.Id).Distinct().DefaultIfEmpty("failure") ?? ["failure"]];
         return new(known.Signature, result.Validity == Validity.Valid ? 1 : 0)
         {
             FailedAgainAs = failures.Contains(known.Signature) ? known.Signature : null,

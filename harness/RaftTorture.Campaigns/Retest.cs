@@ -74,14 +74,14 @@ public static class Retest
         select $"{same.Count()} {same.Key.Word}{(same.Key.IsExpected ? " as expected" : "")}");
 
     /// <param name="seen">The finding that it is in this campaign, under its own id or a newer one; null if it did not show.</param>
-    internal static RetestResult Decide(KnownFinding known, ReplayResult replays, FoundBug? seen)
+    internal static RetestResult Decide(KnownFinding known, ReplayResult replays, Finding? seen)
     {
         var needed = known.PassesLeft ?? 1;
         if (seen is not null || replays.FailedAgainAs is not null)
         {
-            var failure = seen?.Result.Sighting!.Observation ?? "It failed again.";
+            var failure = seen?.Result.Occurrence!.Observation ?? "It failed again.";
             var renamed = seen is null || seen.Id == known.Signature ? "" : $" Its id is now {seen.Id}.";
-            return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Result.Sighting!.Title ?? known.Title };
+            return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Result.Occurrence!.Title ?? known.Title };
         }
 
         if (replays.OtherFailures.Count > 0)
@@ -95,8 +95,8 @@ public static class Retest
         if (replays.Passed >= needed)
         {
             var before = known.Rate is { Runs: > 0 } rate
-                ? $" Previously it failed in {rate.Failed} of {ValidationAnswer.Count(rate.Runs, "run")}." : "";
-            return new(known, RetestStatus.Fixed, $"It passed {ValidationAnswer.Count(replays.Passed, "replay")}.{before}");
+                ? $" Previously it failed in {rate.Failed} of {English.Count(rate.Runs, "run")}." : "";
+            return new(known, RetestStatus.Fixed, $"It passed {English.Count(replays.Passed, "replay")}.{before}");
         }
 
         var passed = replays.Passed == 0 ? "No replay was conclusive" : $"Only {replays.Passed} of the {needed} required replays passed";

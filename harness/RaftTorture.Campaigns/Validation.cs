@@ -130,7 +130,7 @@ public sealed record RunLoad(string? Workload, string? Nemesis);
 /// The pairs of a step and an accident that the nights so far have tried, in one text for each activity:
 /// <c>catch-up/behind: lost m1 m4, power-cut d2 e</c>.
 /// </summary>
-public static class TriedPairs
+public static class TriedFaults
 {
     /// <summary>Those of a validation and of the ones before it.</summary>
     /// <returns>Null if all have had their turn, so that the next one begins again.</returns>

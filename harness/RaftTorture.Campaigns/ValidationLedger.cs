@@ -25,17 +25,17 @@ internal sealed class ValidationLedger
         _ledgers = Enum.GetValues<Method>().ToDictionary(method => method, method => new Ledger(
             lines.Where(each => each.Case.Method == method)
                 .SelectMany(each => EntriesOf(each.Case, each.Result, isLastAttempt: !repeated.Contains(each.Result)))));
-        Sightings =
+        Occurrences =
         [
             .. lines.OrderBy(each => each.Case.Number)
-                .SelectMany(each => SightingsOf(each.Case, each.Result).Select(seen => (each.Case, each.Result, Seen: seen)))
+                .SelectMany(each => OccurrencesOf(each.Case, each.Result).Select(seen => (each.Case, each.Result, Seen: seen)))
                 .DistinctBy(
                 each => (each.Case.Number, each.Seen.Where, each.Seen.Id, string.Join(' ', each.Seen.FormerIds), each.Seen.Directory)),
         ];
 
         // A former id may have stood for several of today's. It keeps one: that of its own replay, or else the least harmful.
         var guessed =
-            from each in Sightings
+            from each in Occurrences
             from former in each.Seen.FormerIds
             where former != each.Seen.Id && !replayed.ContainsKey(former)
             orderby each.Seen.Harm descending
@@ -47,7 +47,7 @@ internal sealed class ValidationLedger
     }
 
     /// <summary>At least one for each id that has failed, in the order of the cases.</summary>
-    public IReadOnlyList<(CampaignCase Case, CaseResult Result, Sighting Seen)> Sightings { get; }
+    public IReadOnlyList<(CampaignCase Case, CaseResult Result, Occurrence Seen)> Occurrences { get; }
 
     public bool HasUnexpected => _ledgers.Values.SelectMany(each => each.Failures).Any(failure => WhyExpected(failure.Id) is null);
 
@@ -82,7 +82,7 @@ internal sealed class ValidationLedger
     private static IEnumerable<LedgerEntry> EntriesFromFields(CampaignCase each, CaseResult result, MethodResult details)
     {
         var isSweep = each.Method is Method.Rules or Method.Fuzz;
-        foreach (var seen in SightingsOf(each, result))
+        foreach (var seen in OccurrencesOf(each, result))
         {
             var subject = isSweep && each.Known is null ? seen.Where.Split(':')[0] : Ledger.WholeMethod;
             var decides = each.Known is null && (!isSweep || seen.Id == subject);
@@ -108,9 +108,9 @@ internal sealed class ValidationLedger
             yield return new(Ledger.WholeMethod, new TrialOutcome.Passed(CountsForSubject: each.Known is null));
     }
 
-    /// <summary>An invalid result that has named no failure gets a sighting too.</summary>
-    private static IReadOnlyList<Sighting> SightingsOf(CampaignCase each, CaseResult result) =>
-        result is { Validity: Validity.Invalid, Details: null or { Sightings: [] } }
+    /// <summary>An invalid result that has named no failure gets an occurrence too.</summary>
+    private static IReadOnlyList<Occurrence> OccurrencesOf(CampaignCase each, CaseResult result) =>
+        result is { Validity: Validity.Invalid, Details: null or { Occurrences: [] } }
             ? [new($"seed {each.Seed}", new("failure", result.Sentence, "", ""), [result.Sentence], result.Directory ?? "", "")]
-            : result.Details?.Sightings ?? [];
+            : result.Details?.Occurrences ?? [];
 }

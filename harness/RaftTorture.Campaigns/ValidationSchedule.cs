@@ -86,7 +86,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     }
 
     /// <summary>Of the cases that have ended.</summary>
-    public ValidationAnswer Answer => _summary.Answer!;
+    public ValidationSummary Answer => _summary.Answer!;
 
     /// <summary>How much of the budget is used, also before an interruption.</summary>
     public TimeSpan Elapsed => _before + _clock();
@@ -101,11 +101,11 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>Explained findings are fixed first, and may be the cause. So the sweeps keep their time while there are any.</summary>
     private bool KeepsTimeToShrink => !_plan.IsRetest && ShrinkShare * BudgetSeconds >= MinShrinkSeconds
         && Answer.Findings.Any(NeedsShrinking)
-        && !Answer.Findings.Any(each => each is { Expected: null, Result.Sighting.IsExplained: true });
+        && !Answer.Findings.Any(each => each is { Expected: null, Result.Occurrence.IsExplained: true });
 
     /// <summary>Whether only paced runs have met a finding, and it is news.</summary>
-    public static bool NeedsShrinking(FoundBug finding) =>
-        finding is { First: { Method: Method.Run, Known: null }, Expected: null, Story: null, Result.Sighting.IsSecondary: false }
+    public static bool NeedsShrinking(Finding finding) =>
+        finding is { First: { Method: Method.Run, Known: null }, Expected: null, Story: null, Result.Occurrence.IsSecondary: false }
         && finding.GroupedUnder is null;
 
     public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
@@ -147,12 +147,12 @@ public sealed class ValidationSchedule : ICaseSchedule
         var earlier = _results.FindLast(line => line.Case == result.Case)?.Details ?? new();
         details = details with
         {
-            Sightings = [.. details.Sightings.UnionBy(earlier.Sightings, seen => (seen.Where, seen.Id, seen.Cause.Id))],
+            Occurrences = [.. details.Occurrences.UnionBy(earlier.Occurrences, seen => (seen.Where, seen.Id, seen.Cause.Id))],
             Items = IsSweep(each) ? [.. details.Items, .. earlier.Items] : details.Items,
             IsInterrupted = isRetried || (details.IsInterrupted && !MustEnd(each)),
             SpentSeconds = Elapsed.TotalSeconds,
         };
-        _results.Add(result with { Validity = details.Sightings.Count > 0 ? Validity.Invalid : result.Validity, Details = details });
+        _results.Add(result with { Validity = details.Occurrences.Count > 0 ? Validity.Invalid : result.Validity, Details = details });
         _summary = Summarize();
         int[] limits = [.. _repeats.Select(repeat => repeat.TimeLimitSeconds!.Value).DefaultIfEmpty(Answer.LacksRun ? RunSeconds : 0)];
         _secondsForRuns = limits.Where(seconds => seconds > 0).Sum(seconds => seconds + (int)_runOverheadSeconds);
@@ -239,7 +239,7 @@ public sealed class ValidationSchedule : ICaseSchedule
             Method.Rules when !isFirst => WithOpenRules(each),
             Method.Fuzz => each with
             {
-                Tried = [.. TriedPairs.Episodes(_plan.Tried), .. Answer.Activities.SelectMany(activity => activity.Tried)],
+                Tried = [.. TriedFaults.Episodes(_plan.Tried), .. Answer.Activities.SelectMany(activity => activity.Tried)],
                 Explained = [.. Answer.ExplainedIds],
             },
             _ => each,

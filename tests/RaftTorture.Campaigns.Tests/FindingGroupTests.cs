@@ -79,15 +79,15 @@ public class FindingGroupTests : ValidationFixture
         Assert.That((outcome.Validity, Entries(outcome)[0]), Is.EqualTo((Validity.Invalid, "wrong-data-after-power-cut")));
     }
 
-    private static Sighting Broken(string rule, TriggerClass trigger) =>
+    private static Occurrence Broken(string rule, TriggerClass trigger) =>
         Broken(rule, "seen") with { Trigger = new(trigger, IsTested: true) };
 
-    private static Sighting Unexplained(string id, TriggerClass contains) =>
+    private static Occurrence Unexplained(string id, TriggerClass contains) =>
         Seen(id) with { Harm = Harm.WrongData, Trigger = new(contains, IsTested: false) };
 
     private static string[] Entries(CampaignSummary outcome) =>
         [.. outcome.Answer!.Entries.Select(entry => string.Join(' ', entry.Select(finding => finding.Id)))];
 
-    private async Task<string[]> EntriesAsync(params Sighting[] sightings) =>
-        Entries(await PlayAsync(each => each.Method == Method.Rules ? Found(each, sightings) : null));
+    private async Task<string[]> EntriesAsync(params Occurrence[] occurrences) =>
+        Entries(await PlayAsync(each => each.Method == Method.Rules ? Found(each, occurrences) : null));
 }

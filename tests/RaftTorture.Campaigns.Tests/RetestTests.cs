@@ -11,8 +11,8 @@ public class RetestTests : ValidationFixture
 {
     private const string Broad = "diverged-since-restart";
 
-    private static readonly Sighting Lost = Explained("wrong-data", TriggerClass.PowerCut) with { Rate = new(3, 3), FormerIds = [Broad] };
-    private static readonly Sighting Other = Explained("wrong-data", TriggerClass.Snapshot) with { FormerIds = [Broad] };
+    private static readonly Occurrence Lost = Explained("wrong-data", TriggerClass.PowerCut) with { Rate = new(3, 3), FormerIds = [Broad] };
+    private static readonly Occurrence Other = Explained("wrong-data", TriggerClass.Snapshot) with { FormerIds = [Broad] };
 
     private int _campaigns;
 
@@ -75,7 +75,7 @@ public class RetestTests : ValidationFixture
     [Test]
     public async Task A_run_counts_for_every_id_that_it_had()
     {
-        Sighting[] both = [Seen("lost-write") with { Rate = new(3, 10) }, Seen("progress") with { Rate = new(3, 3) }];
+        Occurrence[] both = [Seen("lost-write") with { Rate = new(3, 10) }, Seen("progress") with { Rate = new(3, 3) }];
         await ValidateAsync(each => each is { Method: Method.Run, Seed: 1 } ? Found(each, both) : null);
 
         var outcome = await RetestAsync(_ => null);
@@ -100,7 +100,7 @@ public class RetestTests : ValidationFixture
     {
         var item = Hit with { LackedTime = true };
         await ValidateAsync(
-            e => e.Method == Method.Fuzz ? Found(e, Lost) with { Details = new() { Sightings = [Lost], Items = [item] } } : null);
+            e => e.Method == Method.Fuzz ? Found(e, Lost) with { Details = new() { Occurrences = [Lost], Items = [item] } } : null);
         var next = TrendFile.Continue(Trend, Campaign);
 
         await RetestAsync(_ => null);
@@ -120,7 +120,7 @@ public class RetestTests : ValidationFixture
         var outcome = await ValidateAsync(each => each.Method != Method.Fuzz ? null
             : each.Known is null ? Found(each, Lost) : Replayed(each, new(Broad, 0) { FailedAgainAs = Other.Id }, Other));
 
-        Assert.That(outcome.Mistakes.Select(each => (each.Id, each.Expected)), Is.EqualTo([(Lost.Id, null), (Other.Id, "ticket 7")]));
+        Assert.That(outcome.Findings.Select(each => (each.Id, each.Expected)), Is.EqualTo([(Lost.Id, null), (Other.Id, "ticket 7")]));
         Assert.That((outcome.Validity, LifeOf(Other.Id).Stage), Is.EqualTo((Validity.Invalid, FindingTrend.Ongoing)));
         Assert.That(TrendFile.Continue(Trend, Campaign).Known!.Select(each => each.Signature), Is.EquivalentTo([Lost.Id, Other.Id]));
     }
@@ -184,10 +184,10 @@ public class RetestTests : ValidationFixture
         Assert.That((Played[1].Replays.Single(), outcome.Validity), Is.EqualTo((saved, Validity.Invalid)));
     }
 
-    private static CaseResult Replayed(CampaignCase each, ReplayResult result, params Sighting[] sightings) =>
-        new(each.Number, sightings is [] ? Validity.Unknown : Validity.Invalid)
+    private static CaseResult Replayed(CampaignCase each, ReplayResult result, params Occurrence[] occurrences) =>
+        new(each.Number, occurrences is [] ? Validity.Unknown : Validity.Invalid)
         {
-            Details = new() { Sightings = sightings, Replays = [result] },
+            Details = new() { Occurrences = occurrences, Replays = [result] },
         };
 
     private FindingLife LifeOf(string id) =>

@@ -48,7 +48,7 @@ public class ValidationAdviceTests : ValidationFixture
     }
 
     [TestCase("digest", true)]
-    [TestCase(Unlock.PointsId, false)]
+    [TestCase(Prerequisite.PointsId, false)]
     public async Task Points_are_advised_only_on_a_machine_that_can_run_them(string lacks, bool isAdvised)
     {
         var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null

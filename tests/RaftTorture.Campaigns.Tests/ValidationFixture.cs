@@ -37,25 +37,25 @@ public abstract class ValidationFixture
     private protected static string FileOf(CampaignSummary outcome, string name) =>
         CampaignFiles.Of(outcome, []).Single(file => file.Name == name).Text;
 
-    private protected static Sighting Broken(string rule, params string[] story) =>
+    private protected static Occurrence Broken(string rule, params string[] story) =>
         new(rule, new LikelyCause(rule, Rule.Find(rule)!.Violation, "", ""), story, rule, "again")
         {
             BrokenRule = rule,
             ReplayFlags = ["--rule", rule],
         };
 
-    private protected static Sighting Seen(string id) => new("seed 1", new LikelyCause(id, "It fails.", "", ""), ["seen"], id, "again");
+    private protected static Occurrence Seen(string id) => new("seed 1", new LikelyCause(id, "It fails.", "", ""), ["seen"], id, "again");
 
     /// <summary>A finding of <c>fuzz</c> whose trigger was tested.</summary>
-    private protected static Sighting Explained(string symptom, TriggerClass trigger)
+    private protected static Occurrence Explained(string symptom, TriggerClass trigger)
     {
         var isCrash = symptom.StartsWith("crash", StringComparison.Ordinal);
         var seen = Seen(isCrash ? symptom : Triggers.IdOf(symptom, trigger));
         return seen with { Harm = isCrash ? Harm.NodeEnds : Harm.WrongData, Trigger = new(trigger, IsTested: true) };
     }
 
-    private protected static CaseResult Found(CampaignCase each, params Sighting[] sightings) =>
-        new(each.Number, Validity.Invalid) { Details = new() { Sightings = sightings } };
+    private protected static CaseResult Found(CampaignCase each, params Occurrence[] occurrences) =>
+        new(each.Number, Validity.Invalid) { Details = new() { Occurrences = occurrences } };
 
     private protected static CaseResult Tested(CampaignCase each, params TestedItem[] items) =>
         new(each.Number, items.Max(item => item.Validity)) { Details = new() { Items = items } };

@@ -45,7 +45,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(
             each => each.Method == Method.Check ? null : Found(each, Seen("crash") with { Story = stories[(int)each.Method!] }));
 
-        Assert.That(outcome.Mistakes.Single().Result.Sighting!.Story, Is.EqualTo(["d", "e"]));
+        Assert.That(outcome.Findings.Single().Result.Occurrence!.Story, Is.EqualTo(["d", "e"]));
         Assert.That(FileOf(outcome, "report.html"), Does.Contain("seen by rules, fuzz, run"));
     }
 
@@ -60,20 +60,20 @@ public class ValidationTests : ValidationFixture
             _ => null,
         });
 
-        Assert.That(outcome.Mistakes.Select(finding => finding.Id), Is.EqualTo(["lost", "leaders", "crash", "stall"]));
+        Assert.That(outcome.Findings.Select(finding => finding.Id), Is.EqualTo(["lost", "leaders", "crash", "stall"]));
     }
 
     [Test]
-    public async Task Every_sighting_is_in_exactly_one_finding([Range(1, 20)] int seed)
+    public async Task Every_occurrence_is_in_exactly_one_finding([Range(1, 20)] int seed)
     {
         var (random, given) = (new Random(seed), new List<string>());
 
         var outcome = await PlayAsync(each => Found(each, [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Draw())]));
 
-        var shown = outcome.Mistakes.SelectMany(finding => finding.Seen).SelectMany(seen => seen.Runs);
-        Assert.That(shown.Select(run => run.Result.Sighting!.Where), Is.EquivalentTo(given));
+        var shown = outcome.Findings.SelectMany(finding => finding.Seen).SelectMany(seen => seen.Runs);
+        Assert.That(shown.Select(run => run.Result.Occurrence!.Where), Is.EquivalentTo(given));
 
-        Sighting Draw()
+        Occurrence Draw()
         {
             given.Add($"place {given.Count}");
             return Seen($"cause-{random.Next(5)}") with { Where = given[^1], Directory = $"run-{random.Next(8)}" };
@@ -86,7 +86,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method == Method.Check ? Found(each, Seen("follower-read")) : null);
 
         Assert.That(Played.Select(each => each.Method).Distinct(), Is.EqualTo([Method.Check, Method.Rules, Method.Fuzz, Method.Run]));
-        Assert.That((outcome.Validity, outcome.Mistakes.Single().Id), Is.EqualTo((Validity.Invalid, "follower-read")));
+        Assert.That((outcome.Validity, outcome.Findings.Single().Id), Is.EqualTo((Validity.Invalid, "follower-read")));
     }
 
     [TestCase(1, Validity.Valid)]
@@ -259,7 +259,7 @@ public class ValidationTests : ValidationFixture
             _ => null,
         });
 
-        Assert.That((outcome.Validity, outcome.Mistakes[^1].Id), Is.EqualTo((validity, "durable-vote")));
+        Assert.That((outcome.Validity, outcome.Findings[^1].Id), Is.EqualTo((validity, "durable-vote")));
         Assert.That(FileOf(outcome, "summary.md"), Does.Contain("expected: ticket 7"));
         var failures = XDocument.Parse(FileOf(outcome, "junit.xml")).Descendants("failure");
         Assert.That(failures.Count(), Is.EqualTo(validity == Validity.Valid ? 0 : 1));

@@ -45,7 +45,7 @@ public class ValidationVerdictTests : ValidationFixture
                 : failure is null || isLost ? Validity.Unknown
                 : Validity.Valid;
             Assert.That(outcome.Validity, Is.EqualTo(wanted), $"case {number}: {failure?.Id} in {target}");
-            Assert.That(failure is null || outcome.Mistakes.Any(finding => finding.Id == failure.Id), $"case {number}");
+            Assert.That(failure is null || outcome.Findings.Any(finding => finding.Id == failure.Id), $"case {number}");
             verdicts.Add(outcome.Validity);
 
             // The first attempt has the trial, and ends well, with a failure of the harness, or interrupted. A repeat does not decide it.
@@ -65,7 +65,7 @@ public class ValidationVerdictTests : ValidationFixture
 
         Assert.That(verdicts, Is.EquivalentTo(Enum.GetValues<Validity>()));
 
-        static Sighting Draw(string id, Random random) =>
+        static Occurrence Draw(string id, Random random) =>
             Seen(id) with { Harm = (Harm)random.Next(5), Directory = $"run-{random.Next(3)}" };
     }
 
@@ -232,9 +232,9 @@ public class ValidationVerdictTests : ValidationFixture
 
         var outcome = await PlayAsync(each => Passing(each, [.. places.Select(CrashIn)]));
 
-        Assert.That((outcome.Validity, outcome.Mistakes.Count(each => each.Expected is not null)), Is.EqualTo((validity, 1)));
-        Assert.That(outcome.Answer!.ExpectationNotes.Single(), Does.StartWith($"{NilPointer} is now called {outcome.Mistakes[^1].Id}"));
-        Assert.That(outcome.Answer.ToExpect?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Mistakes.Select(each => each.Id)));
+        Assert.That((outcome.Validity, outcome.Findings.Count(each => each.Expected is not null)), Is.EqualTo((validity, 1)));
+        Assert.That(outcome.Answer!.ExpectationNotes.Single(), Does.StartWith($"{NilPointer} is now called {outcome.Findings[^1].Id}"));
+        Assert.That(outcome.Answer.ToExpect?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Findings.Select(each => each.Id)));
     }
 
     [Test]
@@ -261,20 +261,20 @@ public class ValidationVerdictTests : ValidationFixture
         Assert.That(lives, Is.EqualTo(["NotTried (3, 10)", "NotTried (6, 10)", "NotTried (9, 10)", "Gone (10, 10)"]));
     }
 
-    private static Sighting CrashIn(string function) => Seen($"{NilPointer}-in-{function}") with { FormerId = NilPointer };
+    private static Occurrence CrashIn(string function) => Seen($"{NilPointer}-in-{function}") with { FormerId = NilPointer };
 
     private static string SubjectOf(CampaignCase each) =>
         each.Method switch { Method.Rules => Held.Name, Method.Fuzz => Hit.Name, _ => Ledger.WholeMethod };
 
     /// <summary>A case that passes a trial, and has these failures in others. Null for the check.</summary>
-    private static CaseResult? Passing(CampaignCase each, Sighting[] failures) => each.Method == Method.Check ? null : With(
+    private static CaseResult? Passing(CampaignCase each, Occurrence[] failures) => each.Method == Method.Check ? null : With(
         each, failures,
         [new(SubjectOf(each), new Passed()), .. failures.Select(e => new LedgerEntry(SubjectOf(each), new Failed(e.Id, e.Harm)))]);
 
-    private static CaseResult With(CampaignCase each, Sighting[] sightings, params LedgerEntry[] ledger) =>
-        new(each.Number, sightings.Length > 0 ? Validity.Invalid : Validity.Valid)
+    private static CaseResult With(CampaignCase each, Occurrence[] occurrences, params LedgerEntry[] ledger) =>
+        new(each.Number, occurrences.Length > 0 ? Validity.Invalid : Validity.Valid)
         {
-            Details = new() { Ledger = ledger, Sightings = sightings },
+            Details = new() { Ledger = ledger, Occurrences = occurrences },
         };
 
     /// <returns>The only finding of the trend after it.</returns>

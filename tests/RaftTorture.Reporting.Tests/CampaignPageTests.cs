@@ -56,7 +56,7 @@ public partial class CampaignPageTests
 
         var summary = CampaignSummary.Of(Plan, Shard.Whole, new(results, [], []));
 
-        Assert.That(summary.Mistakes.Select(bug => $"{bug.Id}: {bug.Seeds.Count}"), Is.EqualTo(new[]
+        Assert.That(summary.Findings.Select(bug => $"{bug.Id}: {bug.Seeds.Count}"), Is.EqualTo(new[]
         {
             "likely cause deposed-read: 1", "likely cause missing-flush: 3", "logs: 1",
         }));

@@ -95,7 +95,7 @@ internal sealed class CampaignOptions
             + (plan.Known?.Count ?? 0) switch { 0 => "", 1 => ", with 1 known finding", var many => $", with {many} known findings" };
         error.WriteLine(plan.Methods is null
             ? $"campaign {plan.Name}{seeds}{resumed}, files in {directory.Path}"
-            : plan.IsRetest ? VisibleText.Of($"Retesting {ValidationAnswer.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
+            : plan.IsRetest ? VisibleText.Of($"Retesting {English.Count(plan.Known!.Count, "known finding")} of {plan.Systems[0]}")
             : VisibleText.Of($"validating {plan.Systems[0]} for {plan.BudgetMinutes} min{seeds}{(before > 0 ? ", resumed" : "")}"));
         using var interrupt = new Interrupt(
             $"Stopping.{(plan.IsRetest ? "" : " Run the same command again to resume.")} Press Ctrl-C again to quit at once.");

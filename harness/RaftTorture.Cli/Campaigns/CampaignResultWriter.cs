@@ -65,11 +65,11 @@ internal static class CampaignResultWriter
 
     private static void PrintDetails(CampaignSummary outcome, string directory, TextWriter output)
     {
-        foreach (var mistake in outcome.Mistakes.Where(mistake => !mistake.IsControl))
+        foreach (var mistake in outcome.Findings.Where(mistake => !mistake.IsControl))
         {
             output.WriteLine();
             output.WriteLine(VisibleText.Of($"✗ {mistake.SystemName}: {mistake.Result.Sentence}"));
-            foreach (var line in FoundBugText.Of(mistake, directory))
+            foreach (var line in FindingText.Of(mistake, directory))
                 output.WriteLine(VisibleText.Of($"  {line}"));
         }
 

@@ -10,6 +10,7 @@ using RaftTorture.Replica;
 using RaftTorture.Scenarios.Plans;
 using RaftTorture.Simulation.Runs;
 using RaftTorture.Simulation.Shrinking;
+using Finding = RaftTorture.Campaigns.Finding;
 
 namespace RaftTorture.Cli.Campaigns;
 
@@ -45,7 +46,7 @@ internal sealed class SimulatedCases(int? jobs) : ICaseRunner
         Operations = run.History.Count(e => e.Type == EventType.Invoke),
     };
 
-    public Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
+    public Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         deadline.CancelAfter(budget > TimeSpan.Zero ? budget : TimeSpan.Zero);

@@ -109,7 +109,7 @@ internal sealed class ValidationOptions
 
     private static string Describe(CampaignCase each) => each switch
     {
-        { Replays.Count: > 0 and var count } => $"retesting {ValidationAnswer.Count(count, "known finding")}",
+        { Replays.Count: > 0 and var count } => $"retesting {English.Count(count, "known finding")}",
         { Known: { } known } => $"retesting {known.Signature}",
         { Method: Method.Run } => $"real-time test (seed {each.Seed})",
         _ => each.Method!.Value.Word(),

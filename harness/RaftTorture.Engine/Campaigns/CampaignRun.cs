@@ -159,8 +159,8 @@ internal sealed class FailureTriage(
         using var reruns = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.RerunsFile));
         var journal = directory.Journal();
         var shrunk = journal.Stories.Select(story => story.Case).ToHashSet();
-        var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Mistakes; // Without shrunk runs, each signature is a bug of its own.
-        FoundBug[] open =
+        var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Findings; // Without shrunk runs, each signature is a bug of its own.
+        Finding[] open =
         [
             .. bugs.Where(bug => !shrunk.Contains(bug.First.Number) && (bug.First.Method is null || ValidationSchedule.NeedsShrinking(bug)))
                 .OrderBy(bug => bug.IsControl),
@@ -184,7 +184,7 @@ internal sealed class FailureTriage(
 
     /// <summary>A validation repeats nothing: its answer has no rates.</summary>
     private Task RerunAsync(
-        ICaseRunner runner, FoundBug bug, JsonLineWriter<CaseResult> journal, Func<TimeSpan> timeLeft, CancellationToken interrupt) =>
+        ICaseRunner runner, Finding bug, JsonLineWriter<CaseResult> journal, Func<TimeSpan> timeLeft, CancellationToken interrupt) =>
         runner.Jobs.ForEachAsync(
             Enumerable.Repeat(bug.First, bug.First.Method is null ? plan.Reruns : 0).Skip(bug.Seen[0].Reruns.Count)
                 .TakeWhile(_ => timeLeft() > TimeSpan.Zero && !interrupt.IsCancellationRequested),

@@ -22,7 +22,7 @@ public interface ICaseRunner
     /// <param name="report">Receives progress messages, one line each.</param>
     /// <param name="interrupt">Ends it at once.</param>
     /// <returns>Null if no plan was found that repeats the failure.</returns>
-    Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt);
+    Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt);
 }
 
 /// <summary>Turns unexpected exceptions of a runner into unknown results, so that one broken case does not end the campaign.</summary>
@@ -44,7 +44,7 @@ internal sealed class SafeCaseRunner(ICaseRunner runner) : ICaseRunner
         }
     }
 
-    public async Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
+    public async Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
         try
         {

@@ -66,7 +66,7 @@ public sealed class RealCases(
             : ChildRun.RunAsync([.. program, .. Arguments(each)], plan: null, files, interrupt);
 
     /// <summary>That takes minutes, so controls are not shrunk, and nothing is if the plan asks for no reruns.</summary>
-    public async Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
+    public async Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
         if (bug.IsControl || plan.Reruns == 0 || bug.Result.Directory is not { } run)
             return null;

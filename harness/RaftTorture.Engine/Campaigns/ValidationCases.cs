@@ -84,6 +84,6 @@ public sealed class ValidationCases(
         return (result, report?.Overload is null or Overload.None ? Overload.None : Overload.Harmless);
     }
 
-    public Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>
+    public Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>
         Shrinker?.ShrinkAsync(bug, budget, report, interrupt) ?? Task.FromResult<ShrunkFailure?>(null);
 }

@@ -29,7 +29,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
 
     private readonly Lazy<RunDirectory> _directory = new(template.CreateDirectory);
     private readonly List<SmokeTestStep> _steps = [];
-    private readonly List<Sighting> _sightings = [];
+    private readonly List<Occurrence> _occurrences = [];
     private readonly HashSet<string> _remedies = [];
 
     /// <summary>The plan with the defaults of a check.</summary>
@@ -44,7 +44,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
     public bool HasProposal { get; private set; }
 
     /// <summary>The failures of the system, with paths relative to the directory of the check.</summary>
-    public IReadOnlyList<Sighting> Failures => _sightings;
+    public IReadOnlyList<Occurrence> Failures => _occurrences;
 
     /// <summary>The directory of the last short run that was not valid; null if there is none.</summary>
     public string? FailedRun { get; private set; }
@@ -182,7 +182,7 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         var validity = record.Verdict.Validity;
         FailedRun = validity == Validity.Valid ? FailedRun : files.Path;
         if (validity == Validity.Invalid)
-            _sightings.AddRange(Sightings.FromRun(record, what, Path.GetRelativePath(_directory.Value.Path, files.Path)));
+            _occurrences.AddRange(Occurrences.FromRun(record, what, Path.GetRelativePath(_directory.Value.Path, files.Path)));
         var error = record.History.FirstOrDefault(e => !e.Process.IsNemesis && e.Error is not null);
         var hint = validity == Validity.Valid || error is null ? "" : $"; the first error, of a {error.F}: {error.Error}";
         return new SmokeTestStep(validity == Validity.Valid, what, record.Verdict.Summary + hint)
@@ -199,38 +199,38 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         if (step.Remedy is { } remedy && _remedies.Add(remedy))
             print($"       -> {VisibleText.Of(remedy)}");
         _steps.Add(step);
-        if (!step.IsRight && SightingOf(step) is { } seen)
-            _sightings.Add(seen);
+        if (!step.IsRight && OccurrenceOf(step) is { } seen)
+            _occurrences.Add(seen);
     }
 
-    /// <returns>Null if the step is no failure of the system, or has sightings of its own.</returns>
-    private Sighting? SightingOf(SmokeTestStep step)
+    /// <returns>Null if the step is no failure of the system, or has occurrences of its own.</returns>
+    private Occurrence? OccurrenceOf(SmokeTestStep step)
     {
         const string written = "The cluster acknowledges a write.", restart = "All nodes are killed and restarted with their data.";
         var repeat = template.Program is { } program
             ? $"{program} target check {RepeatCommand.Quoted(template.Plan.System)}"
             : template.Repeat;
-        var place = Sighting.At($"step {_steps.Count}", ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
+        var place = Occurrence.At($"step {_steps.Count}", ".", repeat) with { Report = Path.GetFileName(_directory.Value.Log) };
         string[] answers = step.Answers.Count == 0 ? [] : [$"Queried one by one, the nodes return: {string.Join("; ", step.Answers)}."];
         var finding = $"Finding: the {step.What}: {step.Words}.";
         return step.Meaning switch
         {
-            StepMeaning.Crash => Sightings.FromCrash(
+            StepMeaning.Crash => Occurrences.FromCrash(
                 ProcessesVerdict.Of([step.Exit!]).NodeFailures![0], step.Exit!.IsAtStart ? [written, restart] : [$"{step.What}."], place),
-            StepMeaning.StaleNode => Sightings.FromCheck(
+            StepMeaning.StaleNode => Occurrences.FromCheck(
                 "follower-read", "Stale read without any fault", TriggerClass.None,
                 [written, .. answers, finding], place),
-            StepMeaning.StaleAfterRestart => Sightings.FromCheck(
+            StepMeaning.StaleAfterRestart => Occurrences.FromCheck(
                 "early-read", "Stale read after all nodes restart, until the next write",
                     TriggerClass.Restart | TriggerClass.LeaderChange,
                 [written, restart, "Reads return the value only after another write.", finding], place),
-            StepMeaning.LostAfterRestart => Sightings.FromCheck(
+            StepMeaning.LostAfterRestart => Occurrences.FromCheck(
                 "lost-in-restart", "Acknowledged write lost after all nodes restart (kill -9 is enough)", TriggerClass.Restart,
                 [written, restart, "It acknowledges another write.", finding], place with { SecondReading = step.Remedy }),
-            StepMeaning.ValueCameBack => Sightings.FromCheck(
+            StepMeaning.ValueCameBack => Occurrences.FromCheck(
                 "applied-twice", "An overwritten value comes back without any fault", TriggerClass.None,
                 ["The cluster acknowledges two writes of one key, one after the other.", finding], place),
-            StepMeaning.WrongLargeValue => Sightings.FromCheck(
+            StepMeaning.WrongLargeValue => Occurrences.FromCheck(
                 "wrong-large-value", "A large value is acknowledged but not read back", TriggerClass.LargeWrites,
                 [written, finding], place with { SecondReading = step.Remedy }),
             _ => null,

@@ -82,12 +82,12 @@ public sealed class MethodRun
         new(each.Number, Validity.Unknown) { Sentence = why, Details = new() { IsLeftOut = true, IsUnusable = isUnusable } };
 
     /// <summary>The result of a real-time run. A stall on an overloaded machine is unresolved until it is repeated alone.</summary>
-    internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Sighting[] sightings, bool isCutShort)
+    internal static CaseResult ResultOf(CampaignCase each, RunRecord record, Occurrence[] occurrences, bool isCutShort)
     {
         var (verdict, result) = (record.Verdict, RealCases.ResultOf(each, record, "."));
         var isLate = record.ToOverload() != Overload.None;
-        Sighting[] doubtful = [.. sightings.Where(seen => isLate && !each.IsRepeat && seen.Harm == Harm.Stall)];
-        Sighting[] certain = [.. sightings.Except(doubtful)];
+        Occurrence[] doubtful = [.. occurrences.Where(seen => isLate && !each.IsRepeat && seen.Harm == Harm.Stall)];
+        Occurrence[] certain = [.. occurrences.Except(doubtful)];
         var doubt = doubtful is [_, ..] ? LivenessVerdict.Overloaded(verdict.Parts.First(IsStall).Summary)
             : RuleOutcome.WhyInconclusive(verdict, result: null, isCutShort) ?? (isLate && !isCutShort ? WhyNoProgress(verdict) : null);
         var isComplete = each.Known is null && !isCutShort && verdict.Parts.All(part => part.Validity != Validity.Unknown);
@@ -106,7 +106,7 @@ public sealed class MethodRun
             {
                 Ledger = outcomes is [] ? null
                     : [.. outcomes.Select(outcome => new LedgerEntry(Ledger.WholeMethod, outcome) { Trial = $"case {each.Number}" })],
-                Sightings = certain,
+                Occurrences = certain,
                 Nodes = record.Plan.Nodes.Length,
             },
         };
@@ -138,7 +138,7 @@ public sealed class MethodRun
             Write(new(new(Case.Number, Validity.Unknown) { Details = soFar }) { Progress = counts, SettledIds = [.. sweep.SettledIds] });
         var (record, _, startFailure) = await sweep.RunAsync(interrupt);
         var warnings = record.Environment.Where(entry => entry.Key == TestRun.WarningsName).SelectMany(entry => entry.Value.Split('\n'));
-        string[] machineLacks = WatchedProgram.WhyMissing is null ? [] : [Unlock.PointsId];
+        string[] machineLacks = WatchedProgram.WhyMissing is null ? [] : [Prerequisite.PointsId];
         var result = startFailure is null
             ? RealCases.ResultOf(Case, record, ".") with { Details = Complete(sweep.Result) }
             : NoStart(record.Verdict);
@@ -153,8 +153,8 @@ public sealed class MethodRun
         var (record, _, startFailure) = await template.RunAsync(interrupt);
         if (startFailure is not null)
             return new(RealCases.ResultOf(Case, record, ".") with { IsHarnessFailure = true });
-        var sightings = record.Verdict.Validity == Validity.Invalid ? Sightings.FromRun(record, $"seed {Case.Seed}", ".") : [];
-        return new(ResultOf(Case, record, [.. sightings], isCutShort: interrupt.IsCancellationRequested))
+        var occurrences = record.Verdict.Validity == Validity.Invalid ? Occurrences.FromRun(record, $"seed {Case.Seed}", ".") : [];
+        return new(ResultOf(Case, record, [.. occurrences], isCutShort: interrupt.IsCancellationRequested))
         {
             Overload = record.ToOverload(),
         };
@@ -193,7 +193,7 @@ public sealed class MethodRun
             {
                 IsUnusable = whyUnusable is not null,
                 FailedStep = doubt is null ? null : $"{doubt.What}: {doubt.Words}",
-                Sightings = check.Failures,
+                Occurrences = check.Failures,
                 Items = [.. shown.Select(line => new TestedItem("", Validity.Unknown, line))],
             },
         };
@@ -216,22 +216,22 @@ public sealed class MethodRun
         {
             Details = new()
             {
-                Sightings = [.. strikes.Where(strike => strike.Validity == Validity.Invalid).SelectMany(SightingsOf)],
+                Occurrences = [.. strikes.Where(strike => strike.Validity == Validity.Invalid).SelectMany(OccurrencesOf)],
                 Items = [.. strikes.Select(strike => new TestedItem(strike.Trigger, strike.Validity, strike.Sentence))],
             },
         };
     }
 
-    private IEnumerable<Sighting> SightingsOf(PointResult strike)
+    private IEnumerable<Occurrence> OccurrencesOf(PointResult strike)
     {
         var (record, directory) = (RunDirectory.Load(strike.Directory), Path.GetRelativePath(_files.Path, strike.Directory));
-        IEnumerable<Sighting> sightings = !RunVerdict.IsFailedStart(record.Verdict) ? Sightings.FromRun(record, strike.Trigger, directory) :
+        IEnumerable<Occurrence> occurrences = !RunVerdict.IsFailedStart(record.Verdict) ? Occurrences.FromRun(record, strike.Trigger, directory) :
         [
-            Sightings.FromCrash(
+            Occurrences.FromCrash(
                 record.Verdict.Parts[0].NodeFailures?[0] ?? new("a node", 0, IsAtStart: true) { HasEnded = true },
-                [$"The strike: {strike.Trigger}."], Sighting.At(strike.Trigger, directory, strike.Repeat)),
+                [$"The strike: {strike.Trigger}."], Occurrence.At(strike.Trigger, directory, strike.Repeat)),
         ];
-        return sightings.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) });
+        return occurrences.Select(seen => seen with { ReplayPlan = PlanYaml.Write(record.Plan) });
     }
 }
 

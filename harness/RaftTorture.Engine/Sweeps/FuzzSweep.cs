@@ -34,14 +34,14 @@ internal sealed class FuzzSweep : Sweep
     private protected override string Tally => $"{Counts}, {Episodes.Tallies.Sum(each => each.Failures)} failed";
 
     private string Counts =>
-        $"{ValidationAnswer.Count(Episodes.Episodes, "test")}, "
-        + $"{ValidationAnswer.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";
+        $"{English.Count(Episodes.Episodes, "test")}, "
+        + $"{English.Count(Episodes.Tallies.Sum(each => each.Tried.Count()), "distinct fault")}, {CoverageOf(Episodes.Tallies)}";
 
     internal override IEnumerable<string> SettledIds => Triage.Findings.Where(each => each.IsDone || each.IsNamedCrash).Select(Triage.IdOf);
 
-    private protected override IEnumerable<Sighting> Failures => Triage.Findings.Select(SightingOf);
+    private protected override IEnumerable<Occurrence> Failures => Triage.Findings.Select(OccurrenceOf);
 
-    private protected override IEnumerable<Unlock> Lacks
+    private protected override IEnumerable<Prerequisite> Lacks
     {
         get
         {
@@ -49,23 +49,23 @@ internal sealed class FuzzSweep : Sweep
                 return [];
             var system = Template.System ?? SystemCatalog.Find(Plan);
             var (isDescribed, restarts) = (system?.Title is not null, has.WhyNoRestart is null);
-            (Unlock Unlock, bool IsMissing)[] all =
+            (Prerequisite Prerequisite, bool IsMissing)[] all =
             [
-                (Unlock.Leader, !has.ReportsLeader),
-                (Unlock.Root, restarts && NetnsReexec.IsWithoutRoot),
-                (Unlock.Data, restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
-                (Unlock.WorkingDigest, isDescribed && Profile.DigestProblem is not null),
-                (Unlock.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
-                (Unlock.Term, has.ReportsLeader && has.ChecksOneLeader
+                (Prerequisite.Leader, !has.ReportsLeader),
+                (Prerequisite.Root, restarts && NetnsReexec.IsWithoutRoot),
+                (Prerequisite.Data, restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
+                (Prerequisite.WorkingDigest, isDescribed && Profile.DigestProblem is not null),
+                (Prerequisite.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
+                (Prerequisite.Term, has.ReportsLeader && has.ChecksOneLeader
                     && Profile is { IsMeasured: true, HasTerms: false, TermProblem: null }),
-                (Unlock.Applied, isDescribed && Profile.LacksApplied),
-                (Unlock.Members, !has.CanChangeMembers && system?.ComposeNodes is null),
-                (Unlock.Threshold, Profile.SnapshotEntries == 0),
-                (Unlock.Snapshot, !has.CanSnapshot),
-                (Unlock.Transfer, !has.CanTransfer),
-                (Unlock.Cas, !has.HasCas),
+                (Prerequisite.Applied, isDescribed && Profile.LacksApplied),
+                (Prerequisite.Members, !has.CanChangeMembers && system?.ComposeNodes is null),
+                (Prerequisite.Threshold, Profile.SnapshotEntries == 0),
+                (Prerequisite.Snapshot, !has.CanSnapshot),
+                (Prerequisite.Transfer, !has.CanTransfer),
+                (Prerequisite.Cas, !has.HasCas),
             ];
-            return all.Where(each => each.IsMissing).Select(each => each.Unlock);
+            return all.Where(each => each.IsMissing).Select(each => each.Prerequisite);
         }
     }
 
@@ -94,23 +94,23 @@ internal sealed class FuzzSweep : Sweep
     private protected override Verdict Conclude(Ledger ledger)
     {
         FuzzRow[] findings = [.. Triage.Findings.Select(RowOf)];
-        var counts = $"{Counts}, {ValidationAnswer.Count(findings.Length, "finding")}";
+        var counts = $"{Counts}, {English.Count(findings.Length, "finding")}";
         var verdict = FuzzRow.Compose(findings, [.. Episodes.Tallies.Select(tally => RowOf(tally, ledger))], counts);
         return Gaps().ToList() is [_, ..] gaps ? verdict with { Facts = [new("untested", string.Join("; ", gaps))] } : verdict;
     }
 
-    private Sighting SightingOf(FailureShrinker finding)
+    private Occurrence OccurrenceOf(FailureShrinker finding)
     {
         var (failure, reproducer, (runs, failures)) = (finding.Failure, finding.Reproducer, finding.Repeated);
         var plan = Search.PlanOf(reproducer, failure.SnapshotThreshold) with { TimeLimitSeconds = PlanDefaults.TimeLimitSeconds(Plan) };
-        var place = Sighting.At($"{reproducer[^1]}", FolderOf(failure.Trial), (Template with { Plan = plan }).Repeat) with
+        var place = Occurrence.At($"{reproducer[^1]}", FolderOf(failure.Trial), (Template with { Plan = plan }).Repeat) with
         {
             Id = Triage.IdOf(finding),
             FormerIds = [.. AllOf(finding).SelectMany(each => each.First.Observed.FormerIds).Distinct()],
             ReplayFlags = KnownFinding.FlagsOf(plan.Episodes!.Value, plan.SnapshotThreshold),
             Rate = runs > 0 ? new(failures, runs) : null,
         };
-        return Sightings.FromEpisodes(Kept(failure.Trial), failure.Observed, finding.Trigger, place);
+        return Occurrences.FromEpisodes(Kept(failure.Trial), failure.Observed, finding.Trigger, place);
     }
 
     /// <summary>All failures with the id of this one.</summary>
@@ -119,7 +119,7 @@ internal sealed class FuzzSweep : Sweep
 
     private FuzzRow RowOf(FailureShrinker finding)
     {
-        var (seen, kept, episodes, all) = (SightingOf(finding), Kept(finding.Failure.Trial), finding.Reproducer, AllOf(finding));
+        var (seen, kept, episodes, all) = (OccurrenceOf(finding), Kept(finding.Failure.Trial), finding.Reproducer, AllOf(finding));
         var others = TrialFailure.AllIn(kept.Verdict, episodes[^1]).Where(each => each.Id != finding.Symptom).Select(Story.Describe)
             .ToList();
         var activities = string.Join(", ", all.Select(each => each.First.Episodes[^1].Activity).Distinct());
@@ -131,7 +131,7 @@ internal sealed class FuzzSweep : Sweep
             Cause = seen.Title,
             PassingTests = string.Join('\n', FindingTitle.PassingTests(seen.Trigger)),
             OtherFailures = others is [] ? null : string.Join("; ", others),
-            Repeated = $"{repeated} The search hit it in {ValidationAnswer.Count(all.Count, "episode")} of {activities}.",
+            Repeated = $"{repeated} The search hit it in {English.Count(all.Count, "episode")} of {activities}.",
             Directory = seen.Directory,
             Repeat = seen.Repeat,
             FoundBy = [.. kept.Verdict.Parts.Where(part => part.Validity == Validity.Invalid).Select(part => part.Checker)],
@@ -141,9 +141,9 @@ internal sealed class FuzzSweep : Sweep
 
     private FuzzRow RowOf(ActivityTally tally, Ledger ledger)
     {
-        var sequences = ValidationAnswer.Count(tally.Combinations, "random sequence");
+        var sequences = English.Count(tally.Combinations, "random sequence");
         var counts = tally.Activity.IsWalk ? sequences
-            : $"{ValidationAnswer.Count(tally.Steps.Length, "step")}, {CoverageOf([tally])}"
+            : $"{English.Count(tally.Steps.Length, "step")}, {CoverageOf([tally])}"
             + (tally.Combinations > 0 ? $", {sequences}" : "");
         var (state, why) =
             tally is { Failures: > 0, Steps.IsEmpty: true } ? (FuzzState.Failed, "it failed before faults could be tried at its steps")

@@ -33,7 +33,7 @@ internal sealed class RuleSweep : Sweep
 
     internal override IEnumerable<string> SettledIds => Search.Failures.Where(Search.IsSettled).Select(each => each.Failure.Id);
 
-    private protected override IEnumerable<Sighting> Failures => Search.Failures.Select(SightingOf);
+    private protected override IEnumerable<Occurrence> Failures => Search.Failures.Select(OccurrenceOf);
 
     private protected override IEnumerable<TestedItem> Items(Ledger ledger) =>
         from tally in Search.Tallies
@@ -60,7 +60,7 @@ internal sealed class RuleSweep : Sweep
             {
                 Rule = earlier == 0 ? kind : kind with { Name = $"{kind.Name}-{earlier + 1}" },
                 Trials = 1,
-                Story = SightingOf(each).Story,
+                Story = OccurrenceOf(each).Story,
             };
         }
     }
@@ -74,15 +74,15 @@ internal sealed class RuleSweep : Sweep
         : tally.Outcome is { } outcome ? outcome with { Why = RuleOutcome.WithBlocker(outcome.Why, outcome.Blocker) }
         : new(RuleState.NotTested, WhyNotRun);
 
-    private Sighting SightingOf(RuleFailure each)
+    private Occurrence OccurrenceOf(RuleFailure each)
     {
         var tally = Search.Tallies.First(tally => tally.Rule == each.Rule);
-        var place = Sighting.At(each.Rule.Name, FolderOf(each.Trial), RepeatOf(each.Rule)) with
+        var place = Occurrence.At(each.Rule.Name, FolderOf(each.Trial), RepeatOf(each.Rule)) with
         {
             ReplayFlags = KnownFinding.FlagsOf(each.Rule, each.Number % each.Rule.Variants),
             Rate = new(1, 1 + tally.PassesOf(each.Number)),
         };
-        return Sightings.FromRule(Kept(each.Trial), each, tally.Trigger, place);
+        return Occurrences.FromRule(Kept(each.Trial), each, tally.Trigger, place);
     }
 
     private string RepeatOf(Rule rule) => (Template with { Plan = Plan with { Rules = [rule.Name], StopAtViolation = false } }).Repeat;

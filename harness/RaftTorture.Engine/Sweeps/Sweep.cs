@@ -76,7 +76,7 @@ public abstract class Sweep
             return new()
             {
                 Ledger = ledger.Entries,
-                Sightings = [.. Failures],
+                Occurrences = [.. Failures],
                 Items = [.. Items(ledger)],
                 Lacks = lacks,
                 Replays = replays,
@@ -103,7 +103,7 @@ public abstract class Sweep
     private protected abstract string Tally { get; }
 
     /// <summary>The failures of the trials that were kept, which have each id at least once.</summary>
-    private protected abstract IEnumerable<Sighting> Failures { get; }
+    private protected abstract IEnumerable<Occurrence> Failures { get; }
 
     /// <summary>Why something has had no trial, if the sweep ends now.</summary>
     private protected string WhyNotRun { get; private set; } = "interrupted";
@@ -112,7 +112,7 @@ public abstract class Sweep
     private protected bool IsCutShort { get; private set; } = true;
 
     /// <summary>What would let the system be tested further, as far as this sweep can tell.</summary>
-    private protected virtual IEnumerable<Unlock> Lacks => [];
+    private protected virtual IEnumerable<Prerequisite> Lacks => [];
 
     private double ElapsedShare => _watch.Elapsed.TotalSeconds / Plan.TimeLimitSeconds;
 
@@ -200,7 +200,7 @@ public abstract class Sweep
         var ledger = Search.Ledger;
         var verdict = Conclude(ledger);
         var skipped = ledger.SkippedChecks()
-            .Select(each => $"{ValidationAnswer.Count(each.Count, "test")} did not check {each.Check.Check}, because {each.Check.Why}");
+            .Select(each => $"{English.Count(each.Count, "test")} did not check {each.Check.Check}, because {each.Check.Why}");
         KeyValuePair<string, string>[] facts =
         [
             .. skipped.Any() ? [new(RuleOutcome.NotChecked, string.Join("; ", skipped))] : Array.Empty<KeyValuePair<string, string>>(),
@@ -310,8 +310,8 @@ public abstract class Sweep
     {
         var environment = (_first?.Record.Environment ?? [])
             .Where(entry => entry.Key is not (RepeatCommand.EnvironmentName or RunRecord.ClockStart or RunRecord.Lateness));
-        if (string.Join(',', Lacks.Select(unlock => unlock.Id)) is { Length: > 0 } lacks)
-            environment = environment.Append(new(Unlock.EnvironmentName, lacks));
+        if (string.Join(',', Lacks.Select(prerequisite => prerequisite.Id)) is { Length: > 0 } lacks)
+            environment = environment.Append(new(Prerequisite.EnvironmentName, lacks));
         KeyValuePair<string, string>[] digest = Profile.DigestProblem is { } why ? [new("digest", $"ignored, because {why}")] : [];
         var record = new RunRecord(
             Plan, [], [], [], [new(Phase.SetUp, 0), new(Phase.Done, (long)_watch.Elapsed.TotalNanoseconds)],

@@ -26,7 +26,7 @@ public static class CampaignFiles
             return [(CampaignPage.FileName, CampaignPage.Render(outcome, trend, isComplete))];
         return
         [
-            .. outcome.Mistakes.Where(foundBug => foundBug.Story is not null).Select(foundBug => ($"{Stories}/{foundBug.FileName}.yaml", foundBug.Story!.Plan)),
+            .. outcome.Findings.Where(finding => finding.Story is not null).Select(finding => ($"{Stories}/{finding.FileName}.yaml", finding.Story!.Plan)),
             ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, [])),
             ("results.sarif", SarifLog.Render(trials, outcome.Plan.Systems)),
             .. lives.Count == 0 ? Array.Empty<(string, string)>() : [(FindingLife.FileName, FindingLife.Json(lives))],
@@ -53,11 +53,11 @@ public static class CampaignMarkdown
             .Append("\n| system | played | valid | invalid | unknown | harness failures | first found |\n|---|---|---|---|---|---|---|\n")
             .AppendJoin("", outcome.Systems.Select(Row))
             .Append(FindingLife.Markdown(lives));
-        foreach (var mistake in outcome.Mistakes.Where(mistake => !mistake.IsControl))
+        foreach (var mistake in outcome.Findings.Where(mistake => !mistake.IsControl))
         {
             text.Append($"\n#### {MarkdownText.Of($"{mistake.SystemName}: {mistake.Id}")}\n\n")
                 .Append($"{MarkdownText.Of(mistake.Result.Sentence)}\n\n")
-                .Append(MarkdownText.Fenced("", string.Join('\n', FoundBugText.Of(mistake))));
+                .Append(MarkdownText.Fenced("", string.Join('\n', FindingText.Of(mistake))));
         }
 
         return text.ToString();
@@ -77,7 +77,7 @@ public static class CampaignTrials
     private static IReadOnlyList<Trial> OfRuns(CampaignSummary outcome) =>
     [
         .. outcome.Systems.Select(system => OfSystem(system, outcome.Plan.Name)),
-        .. outcome.Mistakes.Where(foundBug => !foundBug.IsControl).Select(foundBug => OfMistake(foundBug, outcome.Plan.Name)),
+        .. outcome.Findings.Where(finding => !finding.IsControl).Select(finding => OfMistake(finding, outcome.Plan.Name)),
         .. outcome.MissingShards.Select(shard =>
             new Trial(outcome.Plan.Name, $"shard {shard}", Validity.Unknown, "missing", "its results are missing") { File = CampaignFiles.Results }),
     ];
@@ -94,10 +94,10 @@ public static class CampaignTrials
         };
     }
 
-    private static Trial OfMistake(FoundBug foundBug, string campaign) =>
-        new(campaign, $"{foundBug.SystemName}: {foundBug.Id}", Validity.Invalid, foundBug.Signature, foundBug.Result.Sentence)
+    private static Trial OfMistake(Finding finding, string campaign) =>
+        new(campaign, $"{finding.SystemName}: {finding.Id}", Validity.Invalid, finding.Signature, finding.Result.Sentence)
         {
-            Details = string.Join('\n', FoundBugText.Of(foundBug)),
-            File = foundBug.Story is null ? $"{foundBug.Result.Directory}/history.jsonl" : $"{CampaignFiles.Stories}/{foundBug.FileName}.yaml",
+            Details = string.Join('\n', FindingText.Of(finding)),
+            File = finding.Story is null ? $"{finding.Result.Directory}/history.jsonl" : $"{CampaignFiles.Stories}/{finding.FileName}.yaml",
         };
 }

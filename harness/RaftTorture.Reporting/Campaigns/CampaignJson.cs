@@ -27,33 +27,33 @@ public static class CampaignJson
             [.. outcome.Reservations],
             [.. outcome.Systems.Select(system =>
                 new SystemEntry(system.World, system.System, system.IsControl, system.Asked, system.Played, system.Valid, system.Invalid, system.Unknown, system.HarnessFailures))],
-            [.. outcome.Mistakes.Select(EntryOf)],
+            [.. outcome.Findings.Select(EntryOf)],
             outcome.Answer is null ? null : [.. ValidationText.Tested(outcome.Answer).Select(each => $"{each.Method.Word()}: {each.Text}")],
             outcome.Answer?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
             outcome.Answer?.Retests is [_, ..] known ? [.. known.Select(e => new RetestEntry(e.Finding.Signature, e.Status, e.Evidence))]
                 : null),
         Options) + "\n";
 
-    private static MistakeEntry EntryOf(FoundBug foundBug) => new(
-        foundBug.First.World,
-        foundBug.First.System,
-        foundBug.Signature,
-        [.. foundBug.Seen.Skip(1).Select(failureGroup => failureGroup.Signature)],
-        foundBug.Result.Sentence,
-        foundBug.Seeds,
-        foundBug.Seen[0].Reruns.Count == 0 ? null : $"{foundBug.Seen[0].Repeated} of {foundBug.Seen[0].Reruns.Count}",
-        foundBug.Result.Directory,
-        foundBug.Story is null ? null : $"{CampaignFiles.Stories}/{foundBug.FileName}.yaml",
-        foundBug.Story?.Size,
-        foundBug.Story?.IsSmallest,
-        foundBug.Story?.Rate?.ToString(),
-        foundBug.Cause,
-        foundBug.Result.Sighting is null ? null : EntryText.CommandOf(foundBug),
-        foundBug.Result.Sighting is null ? null : foundBug.Harm,
-        foundBug.Expected,
-        foundBug.GroupedUnder,
-        foundBug.Result.Sighting?.Title,
-        foundBug.Trigger is { IsTested: true } tested ? [.. tested.Classes.Names()] : null);
+    private static MistakeEntry EntryOf(Finding finding) => new(
+        finding.First.World,
+        finding.First.System,
+        finding.Signature,
+        [.. finding.Seen.Skip(1).Select(failureGroup => failureGroup.Signature)],
+        finding.Result.Sentence,
+        finding.Seeds,
+        finding.Seen[0].Reruns.Count == 0 ? null : $"{finding.Seen[0].Repeated} of {finding.Seen[0].Reruns.Count}",
+        finding.Result.Directory,
+        finding.Story is null ? null : $"{CampaignFiles.Stories}/{finding.FileName}.yaml",
+        finding.Story?.Size,
+        finding.Story?.IsSmallest,
+        finding.Story?.Rate?.ToString(),
+        finding.Cause,
+        finding.Result.Occurrence is null ? null : EntryText.CommandOf(finding),
+        finding.Result.Occurrence is null ? null : finding.Harm,
+        finding.Expected,
+        finding.GroupedUnder,
+        finding.Result.Occurrence?.Title,
+        finding.Trigger is { IsTested: true } tested ? [.. tested.Classes.Names()] : null);
 
     private sealed record Document(
         string Name, Validity Validity, string Summary, string[] Reservations, SystemEntry[] Systems, MistakeEntry[] Mistakes,

@@ -10,31 +10,31 @@ internal static class EntryText
 {
     private const int MaxPlaces = 3, MaxTitleLength = 200;
 
-    public static string Title(FoundBug finding) => VisibleText.Of(finding.Result.Sighting!.Title, MaxTitleLength);
+    public static string Title(Finding finding) => VisibleText.Of(finding.Result.Occurrence!.Title, MaxTitleLength);
 
     /// <summary>Such as "rules (durable-vote, own-vote); run (seed 3)".</summary>
-    public static string Places(FoundBug finding) => string.Join("; ",
+    public static string Places(Finding finding) => string.Join("; ",
         from each in finding.Seen.SelectMany(seen => seen.Runs)
-        group each.Result.Sighting!.Where by each.Case.Method!.Value into method
+        group each.Result.Occurrence!.Where by each.Case.Method!.Value into method
         orderby method.Key
         let places = method.Distinct().ToList()
         let more = places.Count > MaxPlaces ? $", {places.Count - MaxPlaces} more" : ""
         select $"{method.Key.Word()} ({string.Join(", ", places.Take(MaxPlaces))}{more})");
 
-    /// <inheritdoc cref="FoundBugText.CommandOf"/>
-    public static string CommandOf(FoundBug finding, string? directory = null) =>
-        finding.Story is null ? finding.Result.Sighting!.Repeat : FoundBugText.CommandOf(finding, directory);
+    /// <inheritdoc cref="FindingText.CommandOf"/>
+    public static string CommandOf(Finding finding, string? directory = null) =>
+        finding.Story is null ? finding.Result.Occurrence!.Repeat : FindingText.CommandOf(finding, directory);
 
     /// <summary>What is shown below the timeline of a finding, by name.</summary>
-    public static IEnumerable<(string Name, string Text)> Notes(FoundBug finding)
+    public static IEnumerable<(string Name, string Text)> Notes(Finding finding)
     {
-        var seen = finding.Result.Sighting!;
+        var seen = finding.Result.Occurrence!;
         if (finding.Expected is { } reason)
             yield return ("expected", reason);
         foreach (var test in FindingTitle.PassingTests(seen.Trigger))
             yield return ("passes", test);
         if (seen is { BrokenRule: null, Rate: { } rate, Trigger.IsTested: false } && rate.Failed == 0)
-            yield return ("replays", $"It did not reproduce in {ValidationAnswer.Count(rate.Runs, "replay")}.");
+            yield return ("replays", $"It did not reproduce in {English.Count(rate.Runs, "replay")}.");
         if (seen.Guess is { } guess)
             yield return ("a guess", guess);
         if (seen.SecondReading is { } advice)
@@ -43,16 +43,16 @@ internal static class EntryText
     }
 
     /// <summary>The timeline, the notes and the command of a finding as plain text.</summary>
-    public static string Details(FoundBug finding) => string.Join('\n', [
-        .. finding.Result.Sighting!.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
+    public static string Details(Finding finding) => string.Join('\n', [
+        .. finding.Result.Occurrence!.Story.Select((sentence, n) => $"{n + 1}. {sentence}"),
         "", .. Notes(finding).Select(note => $"{note.Name}: {note.Text}"), $"seen by: {Places(finding)}", $"repeat: {CommandOf(finding)}",
     ]);
 
     /// <summary>A further finding of an entry in one paragraph.</summary>
-    public static string AsSymptom(FoundBug finding) => $"{Title(finding)} ({finding.Id}). {finding.Result.Sighting!.Observation}";
+    public static string AsSymptom(Finding finding) => $"{Title(finding)} ({finding.Id}). {finding.Result.Occurrence!.Observation}";
 
     /// <summary>Such as " [new]"; empty without a trend.</summary>
-    public static string Status(FoundBug finding, IReadOnlyList<FindingLife> lives) =>
+    public static string Status(Finding finding, IReadOnlyList<FindingLife> lives) =>
         finding.Expected is not null ? " [expected]"
         : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? $" [{life.Status}]"
         : "";
@@ -60,7 +60,7 @@ internal static class EntryText
     /// <summary>
     /// The entries that a report shows in full. A retest has a line for each known finding, so it shows only new ids.
     /// </summary>
-    public static IReadOnlyList<IReadOnlyList<FoundBug>> EntriesOf(ValidationAnswer answer) =>
+    public static IReadOnlyList<IReadOnlyList<Finding>> EntriesOf(ValidationSummary answer) =>
         answer.IsRetest ? [.. answer.EntriesWithNewIds] : answer.Entries;
 
     /// <summary>The one thing to do next, and its command if it has one; null if there is nothing to advise.</summary>
@@ -73,7 +73,7 @@ internal static class EntryText
         {
             // The time was up before its first replay, or during the experiments. A retest has the time for them.
             if (!answer.IsRetest && retestFlags is not null && first.First.Method == Method.Fuzz
-                && first.Result.Sighting is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
+                && first.Result.Occurrence is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
             {
                 return ("The trigger of the first finding is not known yet. To shrink the test and isolate the trigger, run:",
                     Command("retest", first.Id));
@@ -96,5 +96,5 @@ internal static class EntryText
                 ' ', new[] { RepeatCommand.Installed, name, plan.Systems[0] }.Concat(ids).Concat(flags).Select(RepeatCommand.Quoted));
     }
 
-    public static string GapLine(Gap gap) => gap.Sentence;
+    public static string GapLine(CoverageGap gap) => gap.Sentence;
 }

@@ -63,7 +63,7 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
             ? ViolationWords.Name(Enum.Parse<ViolationClass>(name)) + (checker == "linearizable" ? "" : $" in {checker}")
             : InWords(signature);
 
-    internal bool IsOf(FoundBug bug) => System == bug.SystemName && Signature == bug.Id;
+    internal bool IsOf(Finding bug) => System == bug.SystemName && Signature == bug.Id;
 
     private static string InWords(string signature) => signature switch
     {
@@ -79,8 +79,8 @@ public sealed record FindingLife(string System, string Signature, FindingTrend S
         + (Stage == FindingTrend.NotTried ? $", {ReplayWords}" : "");
 
     /// <summary>Why it is gone, or not yet.</summary>
-    internal string ReplayWords => Stage == FindingTrend.Gone ? $"passed {ValidationAnswer.Count(Replays.Passed, "replay")}"
-        : $"has passed {Replays.Passed} of the {ValidationAnswer.Count(Replays.Needed, "replay")} needed to count as fixed";
+    internal string ReplayWords => Stage == FindingTrend.Gone ? $"passed {English.Count(Replays.Passed, "replay")}"
+        : $"has passed {Replays.Passed} of the {English.Count(Replays.Needed, "replay")} needed to count as fixed";
 
     /// <param name="campaigns">In the order of time. Lines of earlier versions have no findings, and are skipped.</param>
     public static IReadOnlyList<FindingLife> Of(IReadOnlyList<TrendPoint> campaigns)

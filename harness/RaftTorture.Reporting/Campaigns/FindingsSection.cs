@@ -12,13 +12,13 @@ internal static class FindingsSection
     {
         Html[] findings =
         [
-            .. outcome.Mistakes.Where(bug => !bug.IsControl)
+            .. outcome.Findings.Where(bug => !bug.IsControl)
                 .Select(bug => (Bug: bug, Life: lives.FirstOrDefault(life => life.IsOf(bug))))
                 .OrderBy(finding => finding.Life?.Stage)
-                .Select(finding => Finding(outcome.Plan, finding.Bug, finding.Life)),
+                .Select(finding => RenderFinding(outcome.Plan, finding.Bug, finding.Life)),
             .. Current(outcome, lives).Where(life => life.Stage >= FindingTrend.NotTried).Select(NotFound),
         ];
-        Html[] controls = [.. outcome.Mistakes.Where(bug => bug.IsControl).Select(bug => Finding(outcome.Plan, bug, life: null))];
+        Html[] controls = [.. outcome.Findings.Where(bug => bug.IsControl).Select(bug => RenderFinding(outcome.Plan, bug, life: null))];
         return findings.Length + controls.Length == 0 ? Html.Empty : Html.Of(
             $"""
             <section id="findings">
@@ -43,7 +43,7 @@ internal static class FindingsSection
         {controls}</details>
         """);
 
-    private static Html Finding(CampaignPlan plan, FoundBug bug, FindingLife? life) => Html.Of(
+    private static Html RenderFinding(CampaignPlan plan, Finding bug, FindingLife? life) => Html.Of(
         $"""
         <article class="finding">
           <h3>{(life is null ? Html.Empty : Status(life))} {FindingLife.TitleOf(bug.Id)} <small>{bug.SystemName}</small></h3>
@@ -53,17 +53,17 @@ internal static class FindingsSection
           </tbody></table>
           {(bug.Story is { } story ? PlanText(story) : Html.Empty)}
           <p class="hint">To repeat it, in the directory of this page:</p>
-          <pre class="command" tabindex="0"><code>{FoundBugText.CommandOf(bug)}</code></pre>
+          <pre class="command" tabindex="0"><code>{FindingText.CommandOf(bug)}</code></pre>
         </article>
 
         """);
 
     /// <summary>Without the signature, which the heading has.</summary>
-    private static string Sentence(FoundBug bug) => bug.Result.Sentence.Split(": ", 2) is [var name, var rest] && name == bug.Signature
+    private static string Sentence(Finding bug) => bug.Result.Sentence.Split(": ", 2) is [var name, var rest] && name == bug.Signature
         ? rest
         : bug.Result.Sentence;
 
-    private static IEnumerable<(string Name, Html Value)> Facts(CampaignPlan plan, FoundBug bug, FindingLife? life)
+    private static IEnumerable<(string Name, Html Value)> Facts(CampaignPlan plan, Finding bug, FindingLife? life)
     {
         if (bug.Cause is { } cause)
         {
@@ -71,7 +71,7 @@ internal static class FindingsSection
             yield return ("rule", Html.Of($"{cause.Rule}"));
         }
 
-        yield return ("rate", Html.Of($"{FoundBugText.Rate(bug)}"));
+        yield return ("rate", Html.Of($"{FindingText.Rate(bug)}"));
         var (first, others) = (bug.First, bug.Seen.Skip(1).Select(seen => FindingLife.TitleOf(seen.Signature)));
         if (bug.Seen.Count > 1)
             yield return ("also seen as", Html.Of($"{string.Join(", ", others)}"));
@@ -86,9 +86,9 @@ internal static class FindingsSection
         yield return ("smallest plan", bug.Story is { } story ? Smallest(bug, story) : Html.Of($"not shrunk"));
     }
 
-    private static Html Smallest(FoundBug bug, ShrunkFailure story) => Html.Of(
+    private static Html Smallest(Finding bug, ShrunkFailure story) => Html.Of(
         $"""
-        <a href="{PageTemplate.Address($"{CampaignFiles.Stories}/{bug.FileName}.yaml")}">{story.Size}</a>{FoundBugText.Remarks(story)}
+        <a href="{PageTemplate.Address($"{CampaignFiles.Stories}/{bug.FileName}.yaml")}">{story.Size}</a>{FindingText.Remarks(story)}
         <div class="steps{(story.Lines.Count > 1 ? " detail" : "")}">{story.Lines.Select(line => Html.Of($"{line}\n"))}</div>
         """);
 

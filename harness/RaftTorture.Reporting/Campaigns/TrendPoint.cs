@@ -34,7 +34,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CampaignFinding>? Merged { get; init; }
 
-    /// <summary>Of a validation: the <see cref="TriedPairs"/> that the next one leaves out; null for none.</summary>
+    /// <summary>Of a validation: the <see cref="TriedFaults"/> that the next one leaves out; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Tried { get; init; }
 
@@ -48,12 +48,12 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     public static TrendPoint Of(CampaignSummary outcome, DateTimeOffset now) =>
         new(now, outcome.Plan.Name, [.. outcome.Systems.Where(system => system.Played > 0).Select(SystemTrendPoint.Of)])
         {
-            Findings = [.. outcome.Mistakes.Where(mistake => !mistake.IsControl)
+            Findings = [.. outcome.Findings.Where(mistake => !mistake.IsControl)
                 .Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
             NextSeed = outcome.Answer is { IsRetest: true } ? null
                 : outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
-            Replays = [.. outcome.Mistakes.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome))],
-            Tried = outcome.Answer is { IsRetest: true } ? null : TriedPairs.After(outcome),
+            Replays = [.. outcome.Findings.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome))],
+            Tried = outcome.Answer is { IsRetest: true } ? null : TriedFaults.After(outcome),
             Passed = outcome.Answer?.Passed.Select(id => new CampaignFinding(outcome.Systems[0].Name, id)).ToList(),
             Merged = outcome.Answer is null ? null : [],
             Passes = outcome.Plan.Known?.Select(known => new PassedReplays(
@@ -78,7 +78,7 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
 }
 
 /// <summary>A bug that a campaign found.</summary>
-/// <param name="Signature">Its <see cref="FoundBug.Id"/>.</param>
+/// <param name="Signature">Its <see cref="Finding.Id"/>.</param>
 public sealed record CampaignFinding(string System, string Signature);
 
 public sealed record PassedReplays(CampaignFinding Finding, int Count);

@@ -75,30 +75,30 @@ internal static class ValidationPage
         null => [],
     };
 
-    private static Html Entry(int number, IReadOnlyList<FoundBug> entry, IReadOnlyList<FindingLife> lives)
+    private static Html Entry(int number, IReadOnlyList<Finding> entry, IReadOnlyList<FindingLife> lives)
     {
         var symptoms = entry.Count == 1 ? Html.Empty : Html.Of(
             $"""
             <p class="hint">These may be the same bug. They have the same trigger, come from the same test, or follow from this rule:</p>
-            {entry.Skip(1).Select(finding => Finding("", finding, lives, Html.Empty, 0))}
+            {entry.Skip(1).Select(finding => RenderFinding("", finding, lives, Html.Empty, 0))}
             """);
-        return Finding($"{number}. ", entry[0], lives, symptoms, entry.Count - 1);
+        return RenderFinding($"{number}. ", entry[0], lives, symptoms, entry.Count - 1);
     }
 
-    private static Html Finding(string number, FoundBug finding, IReadOnlyList<FindingLife> lives, Html symptoms, int symptomCount)
+    private static Html RenderFinding(string number, Finding finding, IReadOnlyList<FindingLife> lives, Html symptoms, int symptomCount)
     {
-        var (seen, all) = (finding.Result.Sighting!, finding.Seen.SelectMany(group => group.Runs).ToList());
+        var (seen, all) = (finding.Result.Occurrence!, finding.Seen.SelectMany(group => group.Runs).ToList());
         var status = finding.Expected is not null ? Html.Of($"<span class=\"status\">expected</span>")
             : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? FindingsSection.Status(life)
             : Html.Empty;
         var methods = string.Join(", ", all.Select(each => each.Case.Method!.Value).Distinct().Order().Select(Validation.Word));
         var places =
-            from each in all.DistinctBy(each => (each.Result.Sighting!.Where, each.Result.Signature))
-            let place = each.Result.Sighting!
+            from each in all.DistinctBy(each => (each.Result.Occurrence!.Where, each.Result.Signature))
+            let place = each.Result.Occurrence!
             let other = place.Guess is null || place.Guess == seen.Guess ? "" : $" Possible cause: {place.Guess}"
             let anchor = each.Case.Method is Method.Rules or Method.Fuzz ? StorySection.DecisiveAnchor : ""
             select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report, anchor)}{other}</li>");
-        var more = symptomCount == 0 ? "" : $"; {ValidationAnswer.Count(symptomCount, "further symptom")}";
+        var more = symptomCount == 0 ? "" : $"; {English.Count(symptomCount, "further symptom")}";
         var about = Html.Of($"<small>{finding.Id}, seen by {methods}{more}</small>");
         return Fold(Html.Of($"{status} <b class=\"invalid\">{number}{EntryText.Title(finding)}</b> {about}"), Html.Of(
             $"""
@@ -106,7 +106,7 @@ internal static class ValidationPage
             {Listing(seen.Log)}
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
-            {(finding.Story is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FoundBugText.Remarks(story)}.</p>") : Html.Empty)}
+            {(finding.Story is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
             <p class="hint">To reproduce it{(finding.Story is null ? "" : ", in the directory of this page")}:</p>
             <pre class="command" tabindex="0"><code>{EntryText.CommandOf(finding)}</code></pre>
             <p class="hint">Diagrams, histories and logs:</p>
@@ -122,7 +122,7 @@ internal static class ValidationPage
             from each in outcome.Cases
             where each.Case.Method == method && each is { Case.Known: null, Result.Directory: not null }
             select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} seed {each.Case.Seed}");
-        var items = method == Method.Rules ? answer.Rules : answer.Strikes;
+        var items = method == Method.Rules ? answer.Rules : answer.CrashPoints;
         var table = method switch
         {
             Method.Fuzz => Matrix(answer.Activities),
@@ -166,7 +166,7 @@ internal static class ValidationPage
             item.Accidents.TryGetValue(accident, out var hits) ? Html.Of($"<td>{hits}</td>") : Html.Of($"<td></td>");
     }
 
-    private static Html[] Gaps(ValidationAnswer answer)
+    private static Html[] Gaps(ValidationSummary answer)
     {
         var rest = answer.Gaps.Where(gap => !gap.IsMajor).ToList();
         var rows = rest.Select(gap => Html.Of($"<tr><td>{(gap.Names.Count == 0 ? gap.Gain : Names(gap))}</td><td>{gap.Title}</td></tr>\n"));
@@ -182,12 +182,12 @@ internal static class ValidationPage
             .. rest.Count == 0 ? Array.Empty<Html>() : [Fold(more, table)],
         ];
 
-        static Html Major(Gap gap)
+        static Html Major(CoverageGap gap)
         {
             var line = Html.Of($"{gap.Sentence}");
             return gap.Names.Count == 0 ? Html.Of($"<p class=\"line\">{line}</p>\n") : Fold(line, Html.Of($"<p>{Names(gap)}</p>"));
         }
 
-        static string Names(Gap gap) => string.Join(", ", gap.Names);
+        static string Names(CoverageGap gap) => string.Join(", ", gap.Names);
     }
 }

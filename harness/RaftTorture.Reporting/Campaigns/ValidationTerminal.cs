@@ -78,9 +78,9 @@ public static class ValidationTerminal
             console.Profile.Out.Writer.WriteLine($"     {VisibleText.Of(command)}"); // A wrapped line could not be pasted.
     }
 
-    private static void WriteEntry(IAnsiConsole console, int number, IReadOnlyList<FoundBug> entry, string directory)
+    private static void WriteEntry(IAnsiConsole console, int number, IReadOnlyList<Finding> entry, string directory)
     {
-        var (finding, story) = (entry[0], entry[0].Result.Sighting!.Story);
+        var (finding, story) = (entry[0], entry[0].Result.Occurrence!.Story);
         var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
         console.Write(new Text($"\n✗ {number}. {EntryText.Title(finding)}\n", style));
         if (number <= MaxTimelines && finding.Expected is null)
@@ -95,12 +95,12 @@ public static class ValidationTerminal
     }
 
     /// <summary>The first gap, unless there is a next step already. The page has the others.</summary>
-    private static List<string> Untested(ValidationAnswer answer, bool showsFirst)
+    private static List<string> Untested(ValidationSummary answer, bool showsFirst)
     {
         var shown = answer.Gaps.Where(gap => gap.IsMajor).Take(showsFirst ? 1 : 0).Select(EntryText.GapLine).ToList();
         var rest = answer.Gaps.Count - shown.Count;
         return rest == 0 ? shown
-            : [.. shown, $"The report lists {ValidationAnswer.Count(rest, shown is [] ? "gap" : "more gap")} in coverage."];
+            : [.. shown, $"The report lists {English.Count(rest, shown is [] ? "gap" : "more gap")} in coverage."];
     }
 
     private static void WriteHeading(IAnsiConsole console, string heading) =>

@@ -5,7 +5,7 @@ using RaftTorture.Campaigns;
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Summaries;
-using static RaftTorture.Campaigns.ValidationAnswer;
+using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Reporting.Campaigns;
 
@@ -26,7 +26,7 @@ public static class ValidationText
     private static readonly JsonSerializerOptions QuotedYaml = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>A line for each method that has run.</summary>
-    public static IEnumerable<(Method Method, string Text)> Tested(ValidationAnswer answer)
+    public static IEnumerable<(Method Method, string Text)> Tested(ValidationSummary answer)
     {
         if (answer.Rules.Count > 0)
             yield return (Method.Rules, $"{Passed(answer.Rules)} Raft rules passed{Failed(answer.Rules, "failed")}");
@@ -51,8 +51,8 @@ public static class ValidationText
                 + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));
         }
 
-        if (answer.Strikes.Count > 0)
-            yield return (Method.Points, $"{Passed(answer.Strikes)} crash points passed{Failed(answer.Strikes, "failed")}");
+        if (answer.CrashPoints.Count > 0)
+            yield return (Method.Points, $"{Passed(answer.CrashPoints)} crash points passed{Failed(answer.CrashPoints, "failed")}");
 
         static string Passed(IReadOnlyList<TestedItem> items) => $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
 
@@ -94,7 +94,7 @@ public static class ValidationText
     {
         var (answer, name) = (outcome.Answer!, outcome.Plan.Name);
         (Method Method, IReadOnlyList<TestedItem> Items)[] items =
-            [(Method.Rules, answer.Rules), (Method.Fuzz, answer.Activities), (Method.Points, answer.Strikes)];
+            [(Method.Rules, answer.Rules), (Method.Fuzz, answer.Activities), (Method.Points, answer.CrashPoints)];
         return
         [
             .. answer.Findings.Select(finding => new Trial(
@@ -102,7 +102,7 @@ public static class ValidationText
             {
                 IsSkipped = finding.Expected is not null,
                 Details = EntryText.Details(finding),
-                File = $"{finding.Result.Directory}/{finding.Result.Sighting!.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
+                File = $"{finding.Result.Directory}/{finding.Result.Occurrence!.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
             }),
             .. answer.Retests.Where(result => answer.IsRetest && result.Status == RetestStatus.Fixed)
                 .Select(result => Create(name, result.Finding.Signature, Validity.Valid, result.Evidence)),
@@ -123,7 +123,7 @@ public static class ValidationText
     }
 
     /// <summary>The lines of the whole section <c>expected</c>, with what it has already; null if nothing is to be added.</summary>
-    internal static string[]? ToExpect(ValidationAnswer answer)
+    internal static string[]? ToExpect(ValidationSummary answer)
     {
         return answer.ToExpect is { } all ? ["expected:", .. Lines("findings", all.Findings), .. Lines("gaps", all.Gaps)] : null;
 
@@ -140,14 +140,14 @@ public static class ValidationText
     /// <summary>Rounded down, so that a part never reads as all; and never to 0, so that it does not read as nothing.</summary>
     internal static string Percent(int part, int all) => part > 0 && 100 * part < all ? "under 1" : $"{100 * part / all}";
 
-    internal static string FindingsHeading(ValidationAnswer answer) =>
+    internal static string FindingsHeading(ValidationSummary answer) =>
         answer.Entries.Count > 1 ? "Findings, in the order to fix them" : "Finding";
 
     internal static string RetestLine(RetestResult result) => $"{result.Finding.Signature} is {result.Word}. {result.Evidence}";
 
     /// <summary>What became of the findings of earlier validations that did not show, and what concerns the target file.</summary>
     internal static IEnumerable<(string Heading, IEnumerable<string> Lines)> Remarks(
-        ValidationAnswer answer, IReadOnlyList<FindingLife> lives) =>
+        ValidationSummary answer, IReadOnlyList<FindingLife> lives) =>
     [
         ("Gone", InStage(answer.IsRetest ? [] : lives, FindingTrend.Gone)),
         ("Known findings that need more replays", InStage(answer.IsRetest ? [] : lives, FindingTrend.NotTried)),
@@ -174,7 +174,7 @@ public static class ValidationText
         .. saved.Where(result => result.Status is RetestStatus.NotTriggered or RetestStatus.FailingDifferently).Select(RetestLine),
     ];
 
-    private static IEnumerable<string> GapLines(ValidationAnswer answer)
+    private static IEnumerable<string> GapLines(ValidationSummary answer)
     {
         var rest = answer.Gaps.Where(gap => !gap.IsMajor).Sum(gap => Math.Max(1, gap.Names.Count));
         return answer.Gaps.Where(gap => gap.IsMajor).Select(EntryText.GapLine)

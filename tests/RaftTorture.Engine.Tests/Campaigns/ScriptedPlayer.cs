@@ -21,7 +21,7 @@ internal sealed class ScriptedPlayer(Func<CampaignCase, int, CaseResult?> play, 
         return Task.FromResult((play(each, _played.Count(number => number == each.Number)), Overload.None));
     }
 
-    public Task<ShrunkFailure?> ShrinkAsync(FoundBug bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>
+    public Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt) =>
         Task.FromResult(shrink?.Invoke());
 
     public static CaseResult Invalid(CampaignCase each, string signature = "stale read") => new(each.Number, Validity.Invalid) { Signature = signature };

@@ -10,7 +10,7 @@ namespace RaftTorture.Campaigns;
 /// <param name="Title">What would unlock it, or else why it was not tested.</param>
 /// <param name="Gain">What would be tested then, in a few words.</param>
 /// <param name="Names">Of the rules, activities and situations.</param>
-public sealed record Gap(string Title, string Gain, IReadOnlyList<string> Names)
+public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string> Names)
 {
     /// <summary>Whether the title is advice, or names a whole method. The other gaps are details.</summary>
     public bool IsMajor { get; init; }
@@ -22,7 +22,7 @@ public sealed record Gap(string Title, string Gain, IReadOnlyList<string> Names)
 /// <summary>Something that a user can supply, and what that lets the methods test.</summary>
 /// <param name="Id">By which a sweep of <c>fuzz</c> records that it is missing.</param>
 /// <param name="Besides">What it gains besides rules, activities and situations; null for nothing.</param>
-public sealed record Unlock(string Id, string Advice, string? Besides = null)
+public sealed record Prerequisite(string Id, string Advice, string? Besides = null)
 {
     /// <summary>
     /// The entry in the environment of a sweep that has the ids of those that are missing, with commas. Nothing reads it.
@@ -34,7 +34,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
 
     private const int MaxUnresolved = 3, MaxReasons = 3, MaxNames = 4;
 
-    public static readonly Unlock
+    public static readonly Prerequisite
         Leader = new("leader", "Add 'leader' to the target file", "faults that target the leader")
         {
             Rules = rule => (rule.Prerequisites & (RulePrerequisites.Leader | RulePrerequisites.Terms | RulePrerequisites.Applied)) != 0,
@@ -67,7 +67,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         Cas = new("cas", "Add 'cas' to the target file", "whether a node skips entries or applies them twice");
 
     /// <summary>Each after those that it needs, and otherwise the largest gain first.</summary>
-    private static readonly Unlock[] All =
+    private static readonly Prerequisite[] All =
         [Leader, Term, Applied, Root, Data, WorkingDigest, Digest, Members, Threshold, Snapshot, Transfer, Cas];
 
     private Func<Rule, bool> Rules { get; init; } = _ => false;
@@ -78,9 +78,9 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
 
     /// <summary>Sorts what was not tested by what would unlock it, and the rest by its reasons.</summary>
     /// <param name="lacks">The ids of what is missing.</param>
-    internal static IReadOnlyList<Gap> Find(ValidationAnswer answer, IReadOnlyCollection<string> lacks)
+    internal static IReadOnlyList<CoverageGap> Find(ValidationSummary answer, IReadOnlyCollection<string> lacks)
     {
-        var missing = All.Where(unlock => lacks.Contains(unlock.Id)).ToList();
+        var missing = All.Where(prerequisite => lacks.Contains(prerequisite.Id)).ToList();
         var blocked = answer.Blocked.ToList();
         var untested = Untested(answer).Where(item => !blocked.Exists(each => each.Name == item.Name)).ToList();
         var items = untested.Where(item => item.Obstacle is null).ToLookup(item => missing.Find(item.Needs));
@@ -100,23 +100,23 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
                select Major(new($"Fix {same.Key}", names, [.. same]), $"{names} cannot be tested until you fix {same.Key}"),
             .. answer.UnresolvedTrials.Where(each => each.IsOpen).Take(MaxUnresolved)
                 .Select(each => Major(new("A test was inconclusive", each.Why, []), $"A test was inconclusive: {each.Why}")),
-            .. missing.Where(unlock => unlock.Besides is not null || items.Contains(unlock))
-                .Select(unlock => Create(unlock.Advice, [.. items[unlock]], unlock.Besides) with { IsMajor = true }),
+            .. missing.Where(prerequisite => prerequisite.Besides is not null || items.Contains(prerequisite))
+                .Select(prerequisite => Create(prerequisite.Advice, [.. items[prerequisite]], prerequisite.Besides) with { IsMajor = true }),
             .. ForLackOfTime(answer, [.. items[null].Where(item => item.LackedTime)]),
-            .. answer.HasPoints || !answer.MayTestMore || lacks.Contains(PointsId) ? Array.Empty<Gap>()
+            .. answer.HasPoints || !answer.MayTestMore || lacks.Contains(PointsId) ? Array.Empty<CoverageGap>()
                 : [new($"Set --budget to {Validation.MinutesForPoints} minutes", "a crash at each fsync (points)", []) { IsMajor = true }],
             .. from each in answer.SkippedChecks
-               let tests = ValidationAnswer.Count(each.Count, "test")
+               let tests = English.Count(each.Count, "test")
                select Major(
                    new($"Not checked {each.Check.Check}", $"in {tests}, because {each.Check.Why}", []),
                    $"{tests} did not check {each.Check.Check}, because {each.Check.Why}"),
-            .. undecided.Count == 0 ? Array.Empty<Gap>() : [new(undecided[0].Sentence, ValidationAnswer.Count(undecided.Count, "run"), [])],
-            .. answer.UnresolvedTrials.Where(each => !each.IsOpen).Select(each => new Gap(each.Why, "resolved by a rerun", [])),
+            .. undecided.Count == 0 ? Array.Empty<CoverageGap>() : [new(undecided[0].Sentence, English.Count(undecided.Count, "run"), [])],
+            .. answer.UnresolvedTrials.Where(each => !each.IsOpen).Select(each => new CoverageGap(each.Why, "resolved by a rerun", [])),
             .. reasons.Except(decisive).Select(same => Create(same.Key, [.. same], null)),
         ];
     }
 
-    private static Gap Because(IGrouping<string, Item> same)
+    private static CoverageGap Because(IGrouping<string, Item> same)
     {
         var gap = Create("", [.. same], null);
         var names = gap.Names.Count <= MaxNames ? string.Join(", ", gap.Names) : gap.Gain;
@@ -125,10 +125,10 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         return Major(new($"Not tested, {reason}", names, gap.Names), $"{names} could not be tested, {reason}");
     }
 
-    private static Gap Major(Gap gap, string sentence) => gap with { IsMajor = true, Sentence = $"{sentence.TrimEnd('.')}." };
+    private static CoverageGap Major(CoverageGap gap, string sentence) => gap with { IsMajor = true, Sentence = $"{sentence.TrimEnd('.')}." };
 
     /// <summary>A larger budget is advised only if tests of this system were seen to work.</summary>
-    private static IEnumerable<Gap> ForLackOfTime(ValidationAnswer answer, Item[] late)
+    private static IEnumerable<CoverageGap> ForLackOfTime(ValidationSummary answer, Item[] late)
     {
         if (answer.HasStopped)
         {
@@ -148,20 +148,20 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
         {
             var seconds = answer.ResultsOf(Method.Fuzz).Average(result => result.Seconds);
             var minutes = Math.Ceiling(seconds / 60 * open / answer.Classes.Covered);
-            var time = minutes < 120 ? ValidationAnswer.Count((long)Math.Max(1, minutes), "minute") : $"{minutes / 60:0} hours";
-            var gain = ValidationAnswer.Count(open, "more fault class", "more fault classes");
+            var time = minutes < 120 ? English.Count((long)Math.Max(1, minutes), "minute") : $"{minutes / 60:0} hours";
+            var gain = English.Count(open, "more fault class", "more fault classes");
             yield return new($"Add at least {time} to the budget", gain, []) { IsMajor = true };
         }
     }
 
-    private static Unlock Disks(string id, string advice) => new(id, advice, "power cuts, which expose a missing fsync")
+    private static Prerequisite Disks(string id, string advice) => new(id, advice, "power cuts, which expose a missing fsync")
     {
         Rules = rule => rule.Name == "durable-entry",
         Situations = situation => Needs(situation, FaultKind.Power) || Needs(situation, FaultKind.Disk),
     };
 
     /// <param name="kind">The family of faults that needs it; null if paced runs do not use that by default.</param>
-    private static Unlock Command(string id, string fields, string command, FaultKind? kind) =>
+    private static Prerequisite Command(string id, string fields, string command, FaultKind? kind) =>
         new(id, $"Add {fields} under 'operator' in the target file")
         {
             Activities = activity => activity.Command == command,
@@ -171,17 +171,17 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
     private static bool Needs(Situation situation, FaultKind? kind) =>
         situation.Needs.Any(kinds => kinds is [var only] && only == kind);
 
-    private static Gap Create(string title, Item[] items, string? besides)
+    private static CoverageGap Create(string title, Item[] items, string? besides)
     {
-        var counts = items.CountBy(item => item.Kind).Select(kind => ValidationAnswer.Count(kind.Value, kind.Key.One, kind.Key.Many));
+        var counts = items.CountBy(item => item.Kind).Select(kind => English.Count(kind.Value, kind.Key.One, kind.Key.Many));
         string[] gains = besides is null ? [.. counts] : [.. counts, besides];
         var gain = gains is [_, .., var last] ? $"{string.Join(", ", gains[..^1])} and {last}" : string.Concat(gains);
         return new(title, gain, [.. items.Select(item => item.Name)]);
     }
 
-    private static IEnumerable<Item> Untested(ValidationAnswer answer) =>
+    private static IEnumerable<Item> Untested(ValidationSummary answer) =>
     [
-        .. from item in answer.Rules.Concat(answer.Activities).Concat(answer.Strikes)
+        .. from item in answer.Rules.Concat(answer.Activities).Concat(answer.CrashPoints)
            where item.Validity == Validity.Unknown
            let rule = Rule.Find(item.Name)
            let activity = Activity.All.FirstOrDefault(each => each.Id == item.Name)
@@ -189,7 +189,7 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
                item.Name, item.Why,
                rule is not null ? ("rule", null) : activity is not null ? ("activity", "activities")
                    : ("crash at a disk call", "crashes at disk calls"),
-               unlock => rule is not null ? unlock.Rules(rule) : activity is not null && unlock.Activities(activity),
+               prerequisite => rule is not null ? prerequisite.Rules(rule) : activity is not null && prerequisite.Activities(activity),
                item.LackedTime)
            {
                Obstacle = item.Obstacle,
@@ -199,11 +199,11 @@ public sealed record Unlock(string Id, string Advice, string? Besides = null)
            where same.All(each => each.WhyNot is not null)
            let situation = Scenarios.Faults.Paced.Situations.All.FirstOrDefault(each => each.Name == same.Key)
            select new Item(
-               same.Key, same.First().WhyNot!, ("situation", null), unlock => situation is not null && unlock.Situations(situation),
+               same.Key, same.First().WhyNot!, ("situation", null), prerequisite => situation is not null && prerequisite.Situations(situation),
                same.Any(each => each.WhyNot == Coverage.NoTurn)),
     ];
 
-    private sealed record Item(string Name, string Why, (string One, string? Many) Kind, Predicate<Unlock> Needs, bool LackedTime)
+    private sealed record Item(string Name, string Why, (string One, string? Many) Kind, Predicate<Prerequisite> Needs, bool LackedTime)
     {
         public string? Obstacle { get; init; }
 

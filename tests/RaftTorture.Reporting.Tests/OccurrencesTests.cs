@@ -7,7 +7,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Tests;
 
-public class SightingsTests
+public class OccurrencesTests
 {
     [Test]
     public void Crashes_do_not_hide_lost_data_or_two_leaders_of_the_same_run()
@@ -16,11 +16,11 @@ public class SightingsTests
             .Leads("n1", term: 1, from: 0, until: 50).Leads("n1", term: 5, from: 60).Leads("n2", term: 5, from: 61, until: 63)
             .Write("n1", "k", 1, at: 10).Read("n1", "k", 1, at: 11).Read("n1", "k", null, at: 20);
 
-        var sightings = Sightings.FromRun(run.Diagnosed(), "seed 1", "run");
+        var occurrences = Occurrences.FromRun(run.Diagnosed(), "seed 1", "run");
 
-        Assert.That(sightings.Select(seen => seen.Harm), Is.EquivalentTo([Harm.WrongData, Harm.TwoLeaders, Harm.NodeEnds]));
-        Assert.That(sightings.Count(seen => !seen.IsSecondary), Is.EqualTo(1));
-        Assert.That(sightings.Single(seen => seen.Harm == Harm.WrongData).Story[^1], Does.Contain("key k"));
+        Assert.That(occurrences.Select(seen => seen.Harm), Is.EquivalentTo([Harm.WrongData, Harm.TwoLeaders, Harm.NodeEnds]));
+        Assert.That(occurrences.Count(seen => !seen.IsSecondary), Is.EqualTo(1));
+        Assert.That(occurrences.Single(seen => seen.Harm == Harm.WrongData).Story[^1], Does.Contain("key k"));
     }
 
     [Test]
@@ -30,12 +30,12 @@ public class SightingsTests
             .Write("n1", "k", 1, at: 10).Write("n1", "k", 2, at: 11).Read("n2", "k", 1, at: 12)
             .With(new("liveness", Validity.Invalid, "n3 did not catch up; the last error was: out of order"));
 
-        var sightings = Sightings.FromRun(run.Diagnosed(), "seed 1", "run");
+        var occurrences = Occurrences.FromRun(run.Diagnosed(), "seed 1", "run");
 
         Assert.That(
-            sightings.Select(seen => (seen.Id, seen.FormerIds.Single())),
+            occurrences.Select(seen => (seen.Id, seen.FormerIds.Single())),
             Is.EqualTo([("stale-read", "follower-read"), ("the-cluster-did-not-recover", "the-cluster-did-not-recover")]));
-        Assert.That(sightings.Select(seen => seen.Story[^1].Contains("out of order", StringComparison.Ordinal)), Is.EqualTo([false, true]));
+        Assert.That(occurrences.Select(seen => seen.Story[^1].Contains("out of order", StringComparison.Ordinal)), Is.EqualTo([false, true]));
     }
 
     [Test]
@@ -49,7 +49,7 @@ public class SightingsTests
             Receipts = [.. run.Receipts.Select(e => e.Kind == FaultKind.Power ? e with { Losses = ["'wal' lost 2 pages"] } : e)],
         };
 
-        var seen = Sightings.FromRun(run, "seed 1", "run").Single();
+        var seen = Occurrences.FromRun(run, "seed 1", "run").Single();
 
         Assert.That(
             (seen.Title, seen.Cause.Id, seen.Guess), Is.EqualTo(("Stale read in a real-time test", "missing-flush", seen.Cause.Sentence)));
@@ -63,7 +63,7 @@ public class SightingsTests
             .Write("n1", "k", 1, at: 2).Write("n1", "k", 2, at: 6, took: 1, ScriptedRun.Timeout).Write("n1", "other", 3, at: 21)
             .With(new(RuleOutcome.Replicas, Validity.Invalid, "n1 differs") { Facts = [new(RuleOutcome.DifferingKey, "k")] });
 
-        var story = Sightings.FromRun(run.Diagnosed(), "seed 1", "run").Single().Story;
+        var story = Occurrences.FromRun(run.Diagnosed(), "seed 1", "run").Single().Story;
 
         Assert.That(story.SkipLast(2).Select(line => line.Split(' ')[1]), Is.EqualTo(["1.000", "5.000", "7.000"]));
     }
@@ -84,7 +84,7 @@ public class SightingsTests
     public void A_crash_is_named_by_its_error_on_whichever_node_and_at_whatever_time()
     {
         var causes = new[] { ("n1", 2), ("n3", 50) }.Select(crash =>
-            Sightings.FromRun(new ScriptedRun().Write("n2", "k", 1, at: 1).Exit(crash.Item1, crash.Item2).Diagnosed(), "", "").Single()
+            Occurrences.FromRun(new ScriptedRun().Write("n2", "k", 1, at: 1).Exit(crash.Item1, crash.Item2).Diagnosed(), "", "").Single()
                 .Cause);
 
         Assert.That(
@@ -108,11 +108,11 @@ public class SightingsTests
         Assert.That(title.Contains("a log conflict"), Is.EqualTo(trigger.HasFlag(TriggerClass.LogConflict)), title);
     }
 
-    private static Sighting InRule(int writes, bool isBroken)
+    private static Occurrence InRule(int writes, bool isBroken)
     {
         var trial = Enumerable.Range(1, writes).Aggregate(new ScriptedRun(), (run, n) => run.Write("n1", "k", n, at: n / 10.0))
             .Read("n1", "k", null, at: 20).Recorded();
         var failure = new RuleFailure(Rule.Find("figure-8")!, "", TrialFailure.AllIn(trial.Verdict, episode: null).First(), isBroken);
-        return Sightings.FromRule(trial, failure, trigger: null, Sighting.At("", "", ""));
+        return Occurrences.FromRule(trial, failure, trigger: null, Occurrence.At("", "", ""));
     }
 }

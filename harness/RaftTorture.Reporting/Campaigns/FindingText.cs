@@ -7,27 +7,27 @@ using RaftTorture.Scenarios.Plans;
 namespace RaftTorture.Reporting.Campaigns;
 
 /// <summary>A bug that a campaign found, in lines: how often it occurred, the shrunk run, and the command that repeats it.</summary>
-public static class FoundBugText
+public static class FindingText
 {
     /// <summary>The maximum number of seeds to list.</summary>
     private const int Named = 5;
 
-    /// <param name="foundBug">The bug.</param>
+    /// <param name="finding">The bug.</param>
     /// <param name="directory">The campaign's directory, for readers elsewhere; null if the text is in one of its files.</param>
-    public static IEnumerable<string> Of(FoundBug foundBug, string? directory = null) =>
+    public static IEnumerable<string> Of(Finding finding, string? directory = null) =>
     [
-        .. foundBug.Cause is { } cause ? [$"likely cause: {cause.Sentence}"] : Array.Empty<string>(),
-        Rate(foundBug),
-        .. foundBug.Seen.Skip(1).Select(Other),
-        .. Story(foundBug.Story),
-        $"repeat: {CommandOf(foundBug, directory)}",
+        .. finding.Cause is { } cause ? [$"likely cause: {cause.Sentence}"] : Array.Empty<string>(),
+        Rate(finding),
+        .. finding.Seen.Skip(1).Select(Other),
+        .. Story(finding.Story),
+        $"repeat: {CommandOf(finding, directory)}",
     ];
 
-    public static string Rate(FoundBug foundBug)
+    public static string Rate(Finding finding)
     {
-        var first = foundBug.Seen[0];
-        var rate = first.Reruns.Count == 0 ? "" : $"; seed {foundBug.First.Seed} repeated {Times(first.Reruns.Count)}: {Outcomes(first)}";
-        return $"found in {foundBug.Seeds.Count} of {CampaignSummary.Runs(foundBug.Played)}, {Listed(foundBug.Seeds)}{rate}";
+        var first = finding.Seen[0];
+        var rate = first.Reruns.Count == 0 ? "" : $"; seed {finding.First.Seed} repeated {Times(first.Reruns.Count)}: {Outcomes(first)}";
+        return $"found in {finding.Seeds.Count} of {CampaignSummary.Runs(finding.Played)}, {Listed(finding.Seeds)}{rate}";
     }
 
     /// <summary>What follows the size of a shrunk run: its rate, and whether it may have more than it needs.</summary>
@@ -53,10 +53,10 @@ public static class FoundBugText
     }
 
     /// <summary>The command that repeats it; without a directory, from the campaign's.</summary>
-    public static string CommandOf(FoundBug foundBug, string? directory = null) =>
-        foundBug.Story is { } story ? $"raft-torture {Runner(story)} {In($"{CampaignFiles.Stories}/{foundBug.FileName}.yaml", directory)}"
-        : foundBug.Result.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
-        : $"raft-torture shrink {foundBug.First.Seed}{(foundBug.First.System == Plan.ReferenceSystem ? "" : $" --mutant {foundBug.First.System}")}";
+    public static string CommandOf(Finding finding, string? directory = null) =>
+        finding.Story is { } story ? $"raft-torture {Runner(story)} {In($"{CampaignFiles.Stories}/{finding.FileName}.yaml", directory)}"
+        : finding.Result.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
+        : $"raft-torture shrink {finding.First.Seed}{(finding.First.System == Plan.ReferenceSystem ? "" : $" --mutant {finding.First.System}")}";
 
     private static string Runner(ShrunkFailure story) =>
         story.Rate is null ? "replay" : string.Join(' ', ["run", .. story.Flags.Select(RepeatCommand.Quoted), "--plan"]);

@@ -6,12 +6,12 @@ namespace RaftTorture.Campaigns;
 
 /// <summary>
 /// Failures of a system in a world that count as one bug: they have the same likely cause, or no cause and the same signature, or one run
-/// shows several of their signatures. In a validation they have the same <see cref="Sighting.Id"/>.
+/// shows several of their signatures. In a validation they have the same <see cref="Occurrence.Id"/>.
 /// </summary>
 /// <param name="Seen">At least one, by signature, ordered by their first case.</param>
 /// <param name="Played">The number of cases of that system and world that have run.</param>
 /// <param name="IsControl">Whether the system is a control.</param>
-public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool IsControl)
+public sealed record Finding(IReadOnlyList<FailureGroup> Seen, int Played, bool IsControl)
 {
     /// <summary>Why the target file expects this finding of a validation; null if it does not.</summary>
     public string? Expected { get; init; }
@@ -19,11 +19,11 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     /// <summary>The id of the finding in whose entry of the report it stands; null if it is the first of its entry.</summary>
     public string? GroupedUnder { get; init; }
 
-    /// <inheritdoc cref="Sighting.Trigger"/>
-    public TriggerEvidence? Trigger => Result.Sighting?.Trigger;
+    /// <inheritdoc cref="Occurrence.Trigger"/>
+    public TriggerEvidence? Trigger => Result.Occurrence?.Trigger;
 
     /// <summary>The worst that a validation has seen of it.</summary>
-    public Harm Harm => Seen.SelectMany(seen => seen.Runs).Min(run => run.Result.Sighting?.Harm ?? Harm.Other);
+    public Harm Harm => Seen.SelectMany(seen => seen.Runs).Min(run => run.Result.Occurrence?.Harm ?? Harm.Other);
 
     public CampaignCase First => Seen[0].Runs[0].Case;
 
@@ -53,7 +53,7 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
     /// <param name="runs">The cases of one system in one world, in the campaign's order. The result is null if the case has not run.</param>
     /// <param name="journal">Contains the reruns and the results of shrinking.</param>
     /// <param name="isControl">Whether the system is a control.</param>
-    internal static IEnumerable<FoundBug> Among(
+    internal static IEnumerable<Finding> Among(
         IReadOnlyList<(CampaignCase Case, CaseResult? Result)> runs, CampaignResults journal, bool isControl)
     {
         // A run without a cause joins those with its signature, if these have only one.
@@ -80,8 +80,8 @@ public sealed record FoundBug(IReadOnlyList<FailureGroup> Seen, int Played, bool
 
         var played = runs.Count(run => run.Result is not null);
         return mistakes
-            .Select(mistake => new FoundBug([.. mistake.OrderBy(seen => seen.Runs[0].Case.Number)], played, isControl))
-            .OrderBy(foundBug => foundBug.First.Number);
+            .Select(mistake => new Finding([.. mistake.OrderBy(seen => seen.Runs[0].Case.Number)], played, isControl))
+            .OrderBy(finding => finding.First.Number);
     }
 }
 

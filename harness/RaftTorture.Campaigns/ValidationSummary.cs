@@ -3,11 +3,12 @@ using RaftTorture.Lockstep;
 using RaftTorture.Lockstep.Fuzz;
 using RaftTorture.Scenarios.Faults.Paced;
 using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;
 
 /// <summary>What all methods of a validation have shown together.</summary>
-public sealed class ValidationAnswer
+public sealed class ValidationSummary
 {
     /// <summary>The name of the check under <c>gaps</c> in a target file.</summary>
     public const string CheckName = "check";
@@ -20,7 +21,7 @@ public sealed class ValidationAnswer
     private readonly ValidationLedger _ledger;
 
     /// <param name="cases">In the campaign's order. The result is null if the case has not run.</param>
-    internal ValidationAnswer(
+    internal ValidationSummary(
         CampaignPlan plan, Shard shard, IReadOnlyList<(CampaignCase Case, CaseResult? Result)> cases, CampaignResults journal)
     {
         (_plan, _shard, _expected) = (plan, shard, plan.Expected ?? Expectations.None);
@@ -36,18 +37,18 @@ public sealed class ValidationAnswer
         _ledger = new(
             [.. journal.Results.Where(line => byNumber.ContainsKey(line.Case)).Select(e => (byNumber[e.Case], e))], _expected,
             decided.ToDictionary(each => each.known.Signature, each => each.FailedAgainAs));
-        (Rules, Activities, Strikes) = (Merge(Method.Rules), Merge(Method.Fuzz), Merge(Method.Points));
+        (Rules, Activities, CrashPoints) = (Merge(Method.Rules), Merge(Method.Fuzz), Merge(Method.Points));
         Findings = [.. FindingGroups.Group(_ledger, journal.Stories, ended.Length)];
         HasUnexpected = _ledger.HasUnexpected;
         var sweeps = _results[Method.Rules].Concat(_results[Method.Fuzz]);
-        Gaps = IsRetest ? [] : Unlock.Find(this, [.. sweeps.SelectMany(result => result.Details?.Lacks ?? [])]);
+        Gaps = IsRetest ? [] : Prerequisite.Find(this, [.. sweeps.SelectMany(result => result.Details?.Lacks ?? [])]);
     }
 
-    /// <summary>One for each id, in the order of the <see cref="Entries"/>. The first sighting of each explains it best.</summary>
-    public IReadOnlyList<FoundBug> Findings { get; }
+    /// <summary>One for each id, in the order of the <see cref="Entries"/>. The first occurrence of each explains it best.</summary>
+    public IReadOnlyList<Finding> Findings { get; }
 
     /// <summary>The findings that look like one bug, in the order in which to fix them. The expected ones come last.</summary>
-    public IReadOnlyList<IReadOnlyList<FoundBug>> Entries =>
+    public IReadOnlyList<IReadOnlyList<Finding>> Entries =>
         [.. Findings.GroupBy(finding => finding.GroupedUnder ?? finding.Id).Select(entry => entry.ToList())];
 
     public bool IsRetest => _plan.IsRetest;
@@ -65,7 +66,7 @@ public sealed class ValidationAnswer
 
     /// <summary>The ids that a search compares its failures with. An expected finding that is fixed must not take in a new one.</summary>
     internal IEnumerable<string> ExplainedIds =>
-        Findings.Where(finding => finding.Result.Sighting!.IsExplained).Select(finding => finding.Id)
+        Findings.Where(finding => finding.Result.Occurrence!.IsExplained).Select(finding => finding.Id)
         .Union(_expected.Findings.Keys.Except((_plan.Known ?? []).Where(_replays.IsFixed).Select(known => known.Signature)));
 
     /// <summary>Whether a trial has failed with an id that the target file does not list. The verdict is invalid then.</summary>
@@ -78,10 +79,10 @@ public sealed class ValidationAnswer
     public IReadOnlyList<TestedItem> Activities { get; }
 
     /// <inheritdoc cref="Rules"/>
-    public IReadOnlyList<TestedItem> Strikes { get; }
+    public IReadOnlyList<TestedItem> CrashPoints { get; }
 
     /// <summary>What was not tested: first what is in the way, then advice in an order in which each step is possible.</summary>
-    public IReadOnlyList<Gap> Gaps { get; }
+    public IReadOnlyList<CoverageGap> Gaps { get; }
 
     /// <summary>The check of the description, if the cluster could not be started or spoken to. Nothing else has run then.</summary>
     public CaseResult? FailedCheck => _results[Method.Check].FirstOrDefault(result =>
@@ -254,11 +255,11 @@ public sealed class ValidationAnswer
     }
 
     /// <summary>The unexpected findings that are none of the known ones.</summary>
-    public IEnumerable<FoundBug> NewFindings => Findings.Where(finding => finding.Expected is null
+    public IEnumerable<Finding> NewFindings => Findings.Where(finding => finding.Expected is null
         && !(_plan.Known ?? []).Any(known => known.Signature == finding.Id || _ledger.NewIdOf(known.Signature) == finding.Id));
 
     /// <summary>The entries with a new finding, or with a known one whose trigger has just been established.</summary>
-    public IEnumerable<IReadOnlyList<FoundBug>> EntriesWithNewIds => Entries.Where(entry =>
+    public IEnumerable<IReadOnlyList<Finding>> EntriesWithNewIds => Entries.Where(entry =>
         entry.Any(finding => finding.Expected is null && (_plan.Known ?? []).All(known => known.Signature != finding.Id)));
 
     /// <summary>False if no rule and no activity has had a result, and something other than time was in the way of one.</summary>
@@ -300,8 +301,6 @@ public sealed class ValidationAnswer
         .. GapMethods.Select(NameOf), .. Rule.All.Select(rule => rule.Name), .. Activity.Names,
         .. Activity.All.Select(activity => activity.Id), .. Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id),
     ];
-
-    public static string Count(long number, string one, string? many = null) => $"{number:N0} {(number == 1 ? one : many ?? $"{one}s")}";
 
     /// <summary>Without those of known findings, and those that were left out.</summary>
     public IReadOnlyList<CaseResult> ResultsOf(Method method) => [.. _results[method].Where(result => !IsLeftOut(result))];

@@ -13,7 +13,7 @@ using RaftTorture.Scenarios.Workloads;
 namespace RaftTorture.Reporting.Campaigns;
 
 /// <summary>Gives each failure of a trial or a run its title and its timeline.</summary>
-public static class Sightings
+public static class Occurrences
 {
     /// <summary>What any run with faults, and the scenario of any rule, is likely to contain.</summary>
     private const TriggerClass Ordinary =
@@ -26,7 +26,7 @@ public static class Sightings
 
     /// <param name="trigger">What a broken rule was seen to need; null if that was not tested.</param>
     /// <param name="place">Says where the trial is, and how it is run again.</param>
-    internal static Sighting FromRule(RunRecord trial, RuleFailure found, TriggerEvidence? trigger, Sighting place)
+    internal static Occurrence FromRule(RunRecord trial, RuleFailure found, TriggerEvidence? trigger, Occurrence place)
     {
         var rule = found.Rule;
         if (!found.IsBroken || found.Failure.Part is not { } part)
@@ -50,7 +50,7 @@ public static class Sightings
     }
 
     /// <param name="place">Has the id of the finding, and says how it is run again.</param>
-    internal static Sighting FromEpisodes(RunRecord trial, TrialFailure failure, TriggerEvidence trigger, Sighting place)
+    internal static Occurrence FromEpisodes(RunRecord trial, TrialFailure failure, TriggerEvidence trigger, Occurrence place)
     {
         var title = FindingTitle.Of(trial, failure, trigger, " (the trigger is not known yet)");
         return InTrial(trial, failure with { Id = place.Id }, title, place) with { FormerIds = place.FormerIds, Trigger = trigger };
@@ -58,11 +58,11 @@ public static class Sightings
 
     /// <summary>One for each crash, and one for each other id with each of its likely causes.</summary>
     /// <param name="record">An invalid run in real time.</param>
-    public static IReadOnlyList<Sighting> FromRun(RunRecord record, string where, string directory)
+    public static IReadOnlyList<Occurrence> FromRun(RunRecord record, string where, string directory)
     {
         const string inRun = " in a real-time test";
         var run = RunSummary.Of(record);
-        var place = Sighting.At(where, directory, RepeatCommand.For(record)) with { Trigger = new(ClassesOf(record), IsTested: false) };
+        var place = Occurrence.At(where, directory, RepeatCommand.For(record)) with { Trigger = new(ClassesOf(record), IsTested: false) };
         var crashes = TrialFailure.CrashesIn(record.Verdict).Select(each => FromCrash(each, Diagnosis.StoryOf(each, run), place)).ToList();
         var incidents = Diagnosis.WithoutCrashes(run)
             .Select(each => (each.First.Part, Seen: FromIncident(each.First, each.Incident) with { Id = each.Id }))
@@ -72,7 +72,7 @@ public static class Sightings
         var primary = incidents.Find(each => each.Part == first).Seen ?? (first.NodeFailures is null ? null : crashes.FirstOrDefault());
         return [.. incidents.Select(each => each.Seen).Concat(crashes).Select(seen => seen with { IsSecondary = seen != primary })];
 
-        Sighting FromIncident(Failure failure, Incident incident)
+        Occurrence FromIncident(Failure failure, Incident incident)
         {
             var finding = $"Finding: {(failure.Violation?.Sentence ?? incident.Title).TrimEnd('.')}. {incident.Size}".TrimEnd();
             var title = FindingTitle.SymptomOf(failure.Part, failure.Violation) + inRun;
@@ -89,7 +89,7 @@ public static class Sightings
 
     /// <summary>A failure that the check of a target file has met.</summary>
     /// <param name="contains">What its step does to the cluster.</param>
-    internal static Sighting FromCheck(string id, string title, TriggerClass contains, IReadOnlyList<string> story, Sighting place) =>
+    internal static Occurrence FromCheck(string id, string title, TriggerClass contains, IReadOnlyList<string> story, Occurrence place) =>
         place with
         {
             Cause = new LikelyCause(id, $"{title}.", story[^1], ""),
@@ -100,7 +100,7 @@ public static class Sightings
         };
 
     /// <summary>A crash has the same id whichever method meets it, because the node logs the same error.</summary>
-    internal static Sighting FromCrash(NodeFailure crash, IEnumerable<string> story, Sighting place) => place with
+    internal static Occurrence FromCrash(NodeFailure crash, IEnumerable<string> story, Occurrence place) => place with
     {
         Cause = new(LoggedError.IdOf(crash), LoggedError.Describe(crash), crash.Error ?? LoggedError.FindLine(crash.Log ?? []) ?? "", ""),
         Story = [.. story, $"Finding: {LoggedError.Describe(crash, crash.Node)}"],
@@ -110,7 +110,7 @@ public static class Sightings
     };
 
     /// <summary>The timeline of a trial ends with its worst failure. Any other takes that place in its own timeline.</summary>
-    private static Sighting InTrial(RunRecord trial, TrialFailure failure, string title, Sighting place)
+    private static Occurrence InTrial(RunRecord trial, TrialFailure failure, string title, Occurrence place)
     {
         var story = Story.Sentences(trial).SkipLast(1);
         if (failure.Part is not { } part)

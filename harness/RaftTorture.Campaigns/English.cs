@@ -1,0 +1,7 @@
+namespace RaftTorture.Campaigns;
+
+public static class English
+{
+    /// <summary>Puts a number before its noun, such as "1 run" or "1,200 runs".</summary>
+    public static string Count(long number, string one, string? many = null) => $"{number:N0} {(number == 1 ? one : many ?? $"{one}s")}";
+}
