@@ -88,6 +88,8 @@ public sealed record CampaignPlan
     /// <summary>Has what this plan does not name: the defaults of its runs and the next seeds, or what it began with.</summary>
     internal CampaignPlan? Defaults { get; init; }
 
+    internal bool HasPoints => Methods?.Contains(Method.Points) is true;
+
     /// <summary>Which of these the plan names.</summary>
     internal (bool Worlds, bool Workloads, bool Nemeses) Has => (_worlds is not null, _workloads is not null, _nemeses is not null);
 

@@ -59,10 +59,6 @@ public sealed record CaseResult(int Case, Validity Validity)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MethodResult? Details { get; init; }
 
-    /// <summary>Of a result in a finding of a validation; otherwise null.</summary>
-    [JsonIgnore]
-    public Occurrence? Occurrence => Details?.Occurrences is [var only] ? only : null;
-
     /// <summary>The same with all its paths changed.</summary>
     public CaseResult WithPaths(Func<string, string> change) => this with
     {

@@ -1,98 +1,83 @@
 using RaftTorture.Checking.Checkers;
+using static RaftTorture.Campaigns.English;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>The summary of a campaign. It depends only on the set of results, not on their order or on the machines that ran the cases.</summary>
-/// <param name="Plan">The campaign's plan.</param>
-/// <param name="Shard">The shard that was to run.</param>
-/// <param name="Systems">One entry a world and system, in the plan's order.</param>
-/// <param name="Findings">Each bug that was found, once.</param>
-/// <param name="MissingShards">Shards that are missing or incomplete, as far as is known.</param>
-public sealed record CampaignSummary(
-    CampaignPlan Plan, Shard Shard, IReadOnlyList<SystemCount> Systems, IReadOnlyList<Finding> Findings, IReadOnlyList<string> MissingShards)
+/// <summary>The findings and the verdict of a campaign, whichever machines ran its cases, and in whichever order.</summary>
+public record CampaignSummary
 {
-    /// <param name="plan">The campaign's plan.</param>
-    /// <param name="shard">The shard that was to run.</param>
-    /// <param name="journal">The recorded results.</param>
-    /// <param name="missingShards">Shards that are missing or incomplete.</param>
-    public static CampaignSummary Of(CampaignPlan plan, Shard shard, CampaignResults journal, params IReadOnlyList<string> missingShards)
+    private protected CampaignSummary(CampaignPlan plan, Shard shard, CampaignResults journal)
     {
-        var verdicts = journal.Verdicts();
+        (Plan, Shard, var verdicts) = (plan, shard, journal.Verdicts());
 
         // An earlier version may have given the shard other cases.
         var cases = CampaignCase.Of(plan).Where(each => shard.Has(each) || verdicts.ContainsKey(each.Number));
-        (CampaignCase Case, CaseResult? Result)[] all = [.. cases.Select(each => (each, verdicts.GetValueOrDefault(each.Number)))];
-        var systems = all.GroupBy(each => (each.Case.World, each.Case.System))
-            .OrderBy(system => plan.Worlds.IndexOf(system.Key.World))
-            .ThenBy(system => plan.Systems.AddRange(plan.Controls).IndexOf(system.Key.System))
-            .ToArray();
-        var answer = plan.Methods is null ? null : new ValidationSummary(plan, shard, all, journal);
-        return new CampaignSummary(
-            plan,
-            shard,
-            [.. systems.Select(system => SystemCount.Of(system.Key.World, system.Key.System, plan.IsControl(system.Key.System), [.. system]))],
-            answer?.Findings ?? [.. systems.SelectMany(system => Finding.Among([.. system], journal, plan.IsControl(system.Key.System)))],
-            missingShards)
-        {
-            Cases = all,
-            Answer = answer,
-        };
+        Cases = [.. cases.Select(each => (each, verdicts.GetValueOrDefault(each.Number)))];
+        var systems = Cases.GroupBy(each => (each.Case.World, each.Case.System, IsControl: plan.IsControl(each.Case.System)))
+            .OrderBy(runs => (plan.Worlds.IndexOf(runs.Key.World), plan.Systems.AddRange(plan.Controls).IndexOf(runs.Key.System))).ToList();
+        Systems = [.. systems.Select(runs => SystemCount.Of(runs.Key.World, runs.Key.System, runs.Key.IsControl, [.. runs]))];
+        Findings = [.. systems.SelectMany(
+            runs => FindingGroups.OfRuns(runs, journal), (runs, finding) => finding with { IsControl = runs.Key.IsControl })];
     }
 
+    public static CampaignSummary Of(CampaignPlan plan, Shard shard, CampaignResults journal) =>
+        plan.Methods is null ? new CampaignSummary(plan, shard, journal) : new ValidationSummary(plan, shard, journal);
+
+    /// <summary>The final verdict, which every report and the exit code read.</summary>
+    /// <remarks>Running out of time before the last seed does not make it unknown, because there are always more seeds.</remarks>
+    public Validity Validity => HasFailed ? Validity.Invalid : IsComplete && !Reservations.Any() ? Validity.Valid : Validity.Unknown;
+
+    public CampaignPlan Plan { get; }
+
+    public Shard Shard { get; }
+
+    /// <summary>False while the campaign runs, and after an interruption. Only its findings are certain then.</summary>
+    public bool IsComplete { get; init; } = true;
+
+    /// <summary>The shards that were missing or incomplete in a merge.</summary>
+    public IReadOnlyList<Shard> MissingShards { get; init; } = [];
+
     /// <summary>All cases of the shard, in the campaign's order. The result is null if the case has not run.</summary>
-    public IReadOnlyList<(CampaignCase Case, CaseResult? Result)> Cases { get; private init; } = [];
+    public IReadOnlyList<(CampaignCase Case, CaseResult? Result)> Cases { get; }
 
-    /// <summary>Null unless the campaign is a <see cref="Validation"/>.</summary>
-    public ValidationSummary? Answer { get; private init; }
+    /// <summary>The counts for each system in each world, in the plan's order.</summary>
+    public IReadOnlyList<SystemCount> Systems { get; }
 
-    /// <summary>
-    /// Invalid if a system that should be correct has an invalid run. Otherwise unknown if a run is unknown, a control was not found, a shard is
-    /// missing, or a system had no run. Running out of time before the last seed does not count: there are always more seeds.
-    /// </summary>
-    public Validity Validity =>
-        Answer is not null ? (Answer.Validity == Validity.Valid && MissingShards.Count > 0 ? Validity.Unknown : Answer.Validity)
-        : Systems.Any(system => !system.IsControl && system.Invalid > 0) ? Validity.Invalid
-        : Reservations.Any() ? Validity.Unknown
-        : Validity.Valid;
+    public IReadOnlyList<Finding> Findings { get; private protected init; }
 
-    /// <summary>How many replays of a known finding came to a verdict, and how many of them were invalid.</summary>
-    public FailureRate ReplaysOf(KnownFinding known) => Answer?.ReplaysOf(known) ?? FailureRate.Of(
-        Cases.Where(each => each.Case.Known == known).Select(each => each.Result?.Validity));
-
-    /// <summary>A number of runs in words.</summary>
-    public static string Runs(int count) => count == 1 ? "1 run" : $"{count:N0} runs";
+    /// <summary>What keeps a complete campaign without failures from being valid, one sentence each.</summary>
+    public IEnumerable<string> Reservations => Undecided.Concat(MissingShards.Select(shard => $"shard {shard} is missing or incomplete"));
 
     /// <summary>The result in one sentence.</summary>
-    public string Summary
+    public virtual string Summary
     {
         get
         {
-            if (Answer is not null)
-                return Answer.Summary;
-            var played = Systems.Where(system => !system.IsControl).Sum(system => system.Played);
-            var found = Findings.Count(finding => !finding.IsControl) switch { 0 => "nothing", 1 => "1 bug", var many => $"{many} bugs" };
-            var controls = Findings.Where(finding => finding.IsControl).Select(finding => finding.First.System).Distinct().Count();
-            var failures = Systems.Sum(system => system.HarnessFailures) switch { 0 => "", var many => $"; the harness failed in {Runs(many)}" };
-            return $"{found} found in {Runs(played)}{(Plan.Controls.IsEmpty ? "" : $", and {controls} of {Plan.Controls.Length} controls")}{failures}";
+            var runs = Count(Systems.Where(system => !system.IsControl).Sum(system => system.Played), "run");
+            var found = Findings.Count(finding => !finding.IsControl) is > 0 and var bugs ? Count(bugs, "bug") : "nothing";
+            var controls = Findings.Where(finding => finding.IsControl).DistinctBy(finding => finding.Case.System).Count();
+            return $"{found} found in {runs}" + (Plan.Controls.IsEmpty ? "" : $", and {controls} of {Plan.Controls.Length} controls")
+                + (Systems.Sum(system => system.HarnessFailures) is > 0 and var n ? $"; the harness failed in {Count(n, "run")}" : "");
         }
     }
 
-    /// <summary>
-    /// The reasons for an unknown verdict, one sentence each. A control that was found needs no more, even if some of its runs are unknown. It may
-    /// also be found in another shard only.
-    /// </summary>
-    public IEnumerable<string> Reservations =>
-        [.. Answer?.Reservations ?? ReservationsOfRuns, .. MissingShards.Select(shard => $"shard {shard} is missing or incomplete")];
+    private protected virtual bool HasFailed => Findings.Any(finding => !finding.IsControl);
 
-    private IEnumerable<string> ReservationsOfRuns =>
-    [
-        .. Systems.Where(system => system.Unknown > 0 && !(system.IsControl && system.Invalid > 0))
-            .Select(system => $"{system.Name}: {system.Words}; the first without a verdict is {system.FirstUnknown}"),
-        .. Systems.Where(system => system.IsControl && system.Invalid == 0 && Shard == Shard.Whole)
-            .Select(system => $"{system.Name} was not found in {Runs(system.Played)}"),
-        .. Systems.Where(system => !system.IsControl && system.Played == 0).Select(system => $"no run of {system.Name}"),
-        .. Systems.Sum(system => system.Played) == 0 && Systems.All(system => system.IsControl)
-            ? ["no run was played"]
-            : Array.Empty<string>(),
-    ];
+    private protected virtual IEnumerable<string> Undecided => Systems.SelectMany(WhyUndecided)
+        .Concat(Systems.All(system => system is { IsControl: true, Played: 0 }) ? ["no run was played"] : []);
+
+    /// <summary>The reservations about one system. A control only has to be found, which another shard may do.</summary>
+    public IEnumerable<string> WhyUndecided(SystemCount system)
+    {
+        if (system is { Unknown: > 0 } and not { IsControl: true, Invalid: > 0 })
+            yield return $"{system.Name}: {system.Words}; the first without a verdict is {system.FirstUnknown}";
+        if (system is { IsControl: true, Invalid: 0 } && Shard == Shard.Whole)
+            yield return $"{system.Name} was not found in {Count(system.Played, "run")}";
+        if (system is { IsControl: false, Played: 0 })
+            yield return $"no run of {system.Name}";
+    }
+
+    /// <summary>How many replays of a known finding came to a verdict, and how many of them were invalid.</summary>
+    public virtual FailureRate ReplaysOf(KnownFinding known) =>
+        FailureRate.Of(Cases.Where(each => each.Case.Known == known).Select(each => each.Result?.Validity));
 }

@@ -1,20 +1,63 @@
+using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
 using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>
-/// Makes a finding of the occurrences of each id, and puts the findings that look like one bug into one entry of the report.
-/// </summary>
+/// <summary>Groups failures into findings, and the findings of a validation that look like one bug into an entry of the report.</summary>
 /// <remarks>Entries only shape the report. Each id keeps its own place in the verdict, under <c>expected</c> and in the trend.</remarks>
 internal static class FindingGroups
 {
-    /// <param name="played">The number of cases that have ended.</param>
-    /// <returns>Entry by entry, in the order in which to fix them. The first finding of an entry gives it its title.</returns>
-    public static IEnumerable<Finding> Group(ValidationLedger ledger, IReadOnlyList<ShrunkFailure> stories, int played)
+    /// <summary>Joins the failed runs that share a likely cause or a signature, or whose signatures one run shows together.</summary>
+    /// <param name="runs">The cases of one system in one world. The result is null if the case has not run.</param>
+    public static IEnumerable<Finding> OfRuns(IEnumerable<(CampaignCase Case, CaseResult? Result)> runs, CampaignResults journal)
+    {
+        // A run without a cause joins those with its signature, if these have only one.
+        var causes = runs.Where(run => run.Result?.Cause is not null)
+            .Select(run => (run.Result!.Signature, run.Result.Cause!.Id)).Distinct().ToLookup(each => each.Signature, each => each.Id);
+        var bySignature =
+            from run in runs
+            where run.Result is { Validity: Validity.Invalid }
+            let cause = run.Result!.Cause?.Id ?? (causes[run.Result.Signature].ToArray() is [var only] ? only : null)
+            group (run.Case, Occurrence.Of(run.Case, run.Result!)) by (run.Result!.Signature, cause) into same
+            let first = same.First().Case.Number
+            select new Finding(same.Key.cause is { } id ? $"likely cause {id}" : same.Key.Signature ?? "", [.. same])
+            {
+                Reruns = [.. journal.Reruns.Where(again => again.Case == first)],
+                Shrunk = journal.Stories.FirstOrDefault(story => story.Case == first),
+            };
+        var bugs = new List<List<Finding>>();
+        foreach (var next in bySignature)
+        {
+            var same = bugs.FindAll(bug => bug.Exists(other => other.Id == next.Id || Shows(other, next) || Shows(next, other)));
+            bugs.RemoveAll(same.Contains);
+            bugs.Add([.. same.SelectMany(bug => bug).Append(next).OrderBy(each => each.Case.Number)]);
+        }
+
+        return bugs.OrderBy(bug => bug[0].Case.Number).Select(bug => bug[0] with
+        {
+            Occurrences = [.. bug.SelectMany(each => each.Occurrences)],
+            Shrunk = bug.Select(each => each.Shrunk).MinBy(shrunk => shrunk?.Lines.Count),
+        });
+
+        static bool Shows(Finding finding, Finding other) => finding.Shrunk?.Symptoms.Contains(other.Example.Id) is true;
+    }
+
+    /// <summary>Makes a finding of the occurrences of each id in a validation.</summary>
+    public static IEnumerable<Finding> ById(ValidationLedger ledger, IReadOnlyList<ShrunkFailure> shrunk) =>
+        from same in ledger.Occurrences.GroupBy(each => each.Seen.Id)
+        let ranked = same.OrderBy(each => RankAsExample(each.Case, each.Seen)).ToList()
+        let shrinkable = ranked.Where(each => !each.Seen.IsSecondary && each.Case.Method == ranked[0].Case.Method)
+        select new Finding(same.Key, ranked)
+        {
+            Shrunk = shrinkable.SelectMany(each => shrunk.Where(plan => plan.Case == each.Case.Number)).FirstOrDefault(),
+        };
+
+    /// <summary>Returns the entries in the order in which to fix them. The first finding of an entry gives it its title.</summary>
+    public static IEnumerable<List<Finding>> IntoEntries(IEnumerable<Finding> findings)
     {
         var entries = new List<List<Finding>>();
-        foreach (var finding in FindingsOf(ledger, stories, played).OrderBy(RankAsTitle).ThenBy(finding => finding.First.Number))
+        foreach (var finding in findings.OrderBy(RankAsTitle).ThenBy(finding => finding.Case.Number))
         {
             var alike = entries.FindAll(entry => entry[0].Expected is null == finding.Expected is null);
             var entry = alike.Find(entry => entry.Exists(other => HaveOneCause(finding, other)))
@@ -25,47 +68,28 @@ internal static class FindingGroups
                 entry.Add(finding with { GroupedUnder = entry[0].Id });
         }
 
-        return entries.OrderBy(RankToFix).SelectMany(entry => entry);
+        return entries.OrderBy(RankToFix);
     }
 
-    private static IEnumerable<Finding> FindingsOf(ValidationLedger ledger, IReadOnlyList<ShrunkFailure> stories, int played)
-    {
-        var byId = ledger.Occurrences.ToLookup(each => each.Seen.Id, each => (each.Case, Result: each.Result with
-        {
-            Signature = each.Seen.Id,
-            Cause = each.Seen.Cause,
-            Sentence = each.Seen.Story[^1],
-            Directory = each.Seen.Directory,
-            Details = new() { Occurrences = [each.Seen] },
-        }));
-        return byId.Select(same =>
-        {
-            // The timeline of a trial has every step that matters. That of a run has only what was seen from outside.
-            var runs = same.OrderBy(each => (each.Result.Occurrence!.Trigger is not { IsTested: true }, each.Result.Occurrence.Rate is null))
-                .ThenBy(each => each.Case.Method is not (Method.Rules or Method.Fuzz))
-                .ThenBy(each => each.Result.Occurrence!.IsSecondary).ThenBy(each => each.Result.Occurrence!.Story.Count).ToList();
-            var shrunk = runs.Where(each => !each.Result.Occurrence!.IsSecondary && each.Case.Method == runs[0].Case.Method)
-                .SelectMany(each => stories.Where(story => story.Case == each.Case.Number));
-            return new Finding([new(same.Key, runs, Reruns: [], shrunk.FirstOrDefault())], played, IsControl: false)
-            {
-                Expected = ledger.WhyExpected(same.Key),
-            };
-        });
-    }
+    /// <summary>Prefers a tested trigger, and then lockstep, whose timeline has every step that matters.</summary>
+    private static (bool, bool, bool, bool, int) RankAsExample(CampaignCase each, Occurrence seen) => (
+        seen.Trigger is not { IsTested: true }, seen.Rate is null, each.Method is not (Method.Rules or Method.Fuzz), seen.IsSecondary,
+        seen.Story.Count);
 
     /// <summary>A broken rule names its cause best. It comes before the rules that follow from it.</summary>
     private static (int, int, Harm) RankAsTitle(Finding finding) =>
-        (RuleOf(finding) is not null ? 0 : IsExplained(finding) ? 1 : 2, OriginsOf(RuleOf(finding)).Count(), finding.Harm);
+        (RuleOf(finding) is not null ? 0 : finding.Example.IsExplained ? 1 : 2, OriginsOf(RuleOf(finding)).Count(), finding.Harm);
 
     /// <summary>A failure without any fault ends all other tests. Then come the worst, and of those the easiest to trigger.</summary>
     private static (bool, bool, bool, Harm, int) RankToFix(List<Finding> entry) => (
-        entry[0].Expected is not null, !IsExplained(entry[0]), entry[0].Trigger is not { IsTested: true, Classes: TriggerClass.None },
+        entry[0].Expected is not null, !entry[0].Example.IsExplained,
+        entry[0].Trigger is not { IsTested: true, Classes: TriggerClass.None },
         entry.Min(finding => finding.Harm), entry[0].Trigger?.Classes.Count() ?? 0);
 
     /// <summary>Whether one test had both, a rule follows from the other, or experiments have given both the same trigger.</summary>
     private static bool HaveOneCause(Finding finding, Finding other)
     {
-        if (finding.Result.Directory is { Length: > 0 } directory && OccurrencesOf(other).Any(seen => seen.Directory == directory))
+        if (other.Occurrences.Any(each => each.Seen.Directory == finding.Directory))
             return true;
         if (RuleOf(other) is { } rule && (RuleOf(finding) == rule || OriginsOf(RuleOf(finding)).Contains(rule)))
             return true;
@@ -76,19 +100,15 @@ internal static class FindingGroups
     /// <summary>A failure that nothing has narrowed down goes with one that does the same harm, and whose trigger it contains.</summary>
     /// <remarks>Crashes with different errors are told apart by those.</remarks>
     private static bool MayBeSymptomOf(Finding finding, Finding other) =>
-        !IsExplained(finding) && finding.Harm != Harm.NodeEnds && finding.Harm == other.Harm && finding.Trigger is { } own
-        && (IsExplained(other)
+        !finding.Example.IsExplained && finding.Harm != Harm.NodeEnds && finding.Harm == other.Harm && finding.Trigger is { } own
+        && (other.Example.IsExplained
             ? own.Classes.WithImplied().HasFlag(other.Trigger?.Classes ?? TriggerClass.None)
             : SymptomOf(finding) == SymptomOf(other));
 
     private static string SymptomOf(Finding finding) => Triggers.ParseId(finding.Id)?.Symptom ?? finding.Id;
 
-    private static bool IsExplained(Finding finding) => finding.Result.Occurrence!.IsExplained;
-
-    private static Rule? RuleOf(Finding finding) => Rule.Find(finding.Result.Occurrence!.BrokenRule);
+    private static Rule? RuleOf(Finding finding) => Rule.Find(finding.Example.BrokenRule);
 
     private static IEnumerable<Rule> OriginsOf(Rule? rule) =>
         (rule?.FollowsFrom ?? []).Select(Rule.Find).SelectMany(origin => OriginsOf(origin).Prepend(origin!));
-
-    private static IEnumerable<Occurrence> OccurrencesOf(Finding finding) => finding.Seen[0].Runs.Select(each => each.Result.Occurrence!);
 }

@@ -87,24 +87,24 @@ public sealed record KnownFinding(string World, string System, string Signature,
 
     public static KnownFinding Create(Finding bug, CampaignSummary outcome)
     {
-        var (plan, first, shrunk) = (outcome.Plan, bug.First, bug.Story is { Rate: not null } story ? story : null);
+        var (plan, first, shrunk) = (outcome.Plan, bug.Case, bug.Shrunk is { Rate: not null } story ? story : null);
         var before = plan.Known?.FirstOrDefault(each => (each.SystemName, each.Signature) == (bug.SystemName, bug.Id));
-        var reruns = bug.Seen[0] is { Reruns.Count: > 0 } group ? new FailureRate(group.Repeated, group.Reruns.Count) : null;
+        var seen = first.Method is null ? null : bug.Example; // Only a validation records how to replay an occurrence.
         return new(first.World, first.System, bug.Id, first.Seed)
         {
             Rate = before is not null && outcome.ReplaysOf(before) is { Failed: > 0 } replays
                 ? new(replays.Failed + (before.Rate?.Failed ?? 0), replays.Runs + (before.Rate?.Runs ?? 0))
-                : shrunk?.Rate ?? bug.Result.Occurrence?.Rate ?? reruns ?? before?.Rate ?? ShareOfRuns(bug, outcome),
-            Title = bug.Result.Occurrence?.Title,
+                : shrunk?.Rate ?? seen?.Rate ?? bug.RerunRate ?? before?.Rate ?? ShareOfRuns(bug, outcome),
+            Title = seen?.Title,
             Trigger = bug.Trigger,
             TimeLimitSeconds = first.Method != Campaigns.Method.Run ? null
                 : first.Known?.TimeLimitSeconds ?? Validation.TimeLimitSeconds(plan, Campaigns.Method.Run),
             Workload = first.Workload,
             Nemesis = first.Nemesis,
             Nodes = first.NodesIn(plan),
-            Plan = shrunk?.Plan ?? bug.Result.Occurrence?.ReplayPlan ?? first.Known?.Plan,
-            Flags = bug.Result.Occurrence?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
-            Method = bug.Result.Occurrence?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
+            Plan = shrunk?.Plan ?? seen?.ReplayPlan ?? first.Known?.Plan,
+            Flags = seen?.ReplayFlags ?? shrunk?.Flags ?? first.Known?.Flags ?? [],
+            Method = seen?.ReplayPlan is null ? first.Method : Campaigns.Method.Run,
         };
     }
 
@@ -137,9 +137,9 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>A finding that most runs of a validation had needs fewer replays than one whose rate is unknown.</summary>
     private static FailureRate? ShareOfRuns(Finding bug, CampaignSummary outcome)
     {
-        var failed = bug.Seen.SelectMany(seen => seen.Runs).Where(run => run.Case is { Method: Campaigns.Method.Run, Known: null });
-        var share =
-            new FailureRate(failed.DistinctBy(run => run.Case.Number).Count(), outcome.Answer?.ResultsOf(Campaigns.Method.Run).Count ?? 0);
+        var failed = bug.Occurrences.Where(run => run.Case is { Method: Campaigns.Method.Run, Known: null });
+        var runs = (outcome as ValidationSummary)?.Coverage.ResultsOf(Campaigns.Method.Run).Count ?? 0;
+        var share = new FailureRate(failed.DistinctBy(run => run.Case.Number).Count(), runs);
         return share.Failed > 1 && FailureRate.PassesToClear(share) < FailureRate.PassesToClear(null) ? share : null;
     }
 }

@@ -54,6 +54,8 @@ public sealed record MethodResult
 /// <param name="Why">The evidence, the failure, or why it was not tested.</param>
 public sealed record TestedItem(string Name, Validity Validity, string Why)
 {
+    internal bool HasPassed => Validity == Validity.Valid;
+
     /// <summary>Whether it needs something that is missing, so that more time would not test it.</summary>
     public bool IsSkipped { get; init; }
 
@@ -89,6 +91,8 @@ public sealed record TestedItem(string Name, Validity Validity, string Why)
 /// <param name="Repeat">The command that shows it again.</param>
 public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
 {
+    private static readonly LikelyCause NoCause = new("", "", "", "");
+
     /// <summary>Made from what was observed. Occurrences with the same id are one finding.</summary>
     public string Id { get => field ?? Cause.Id; init; }
 
@@ -148,5 +152,9 @@ public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<s
     public string? ReplayPlan { get; init; }
 
     /// <summary>Only the place of an occurrence, which the failures of one trial or run share.</summary>
-    public static Occurrence At(string where, string directory, string repeat) => new(where, new("", "", "", ""), [], directory, repeat);
+    public static Occurrence At(string where, string directory, string repeat) => new(where, NoCause, [], directory, repeat);
+
+    /// <summary>The failure of an invalid case that has recorded no timeline.</summary>
+    internal static Occurrence Of(CampaignCase each, CaseResult result) =>
+        new($"seed {each.Seed}", result.Cause ?? NoCause, [result.Sentence], result.Directory ?? "", "") { Id = result.Signature ?? "" };
 }

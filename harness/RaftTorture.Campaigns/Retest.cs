@@ -27,6 +27,8 @@ public sealed record RetestResult(KnownFinding Finding, RetestStatus Status, str
     /// <summary>Whether the target file expects it, so that it does not change the verdict.</summary>
     public bool IsExpected { get; init; }
 
+    public string Sentence => $"{Finding.Signature} is {Word}. {Evidence}";
+
     public string Word => Status switch
     {
         RetestStatus.StillFailing => "still failing",
@@ -79,9 +81,9 @@ public static class Retest
         var needed = known.PassesLeft ?? 1;
         if (seen is not null || replays.FailedAgainAs is not null)
         {
-            var failure = seen?.Result.Occurrence!.Observation ?? "It failed again.";
+            var failure = seen?.Example.Observation ?? "It failed again.";
             var renamed = seen is null || seen.Id == known.Signature ? "" : $" Its id is now {seen.Id}.";
-            return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Result.Occurrence!.Title ?? known.Title };
+            return new(known, RetestStatus.StillFailing, failure + renamed) { Title = seen?.Title ?? known.Title };
         }
 
         if (replays.OtherFailures.Count > 0)

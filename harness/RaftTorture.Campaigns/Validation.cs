@@ -134,11 +134,12 @@ public static class TriedFaults
 {
     /// <summary>Those of a validation and of the ones before it.</summary>
     /// <returns>Null if all have had their turn, so that the next one begins again.</returns>
-    public static IReadOnlyList<string>? After(CampaignSummary validation)
+    public static IReadOnlyList<string>? After(ValidationSummary validation)
     {
-        if (validation.Answer is not { } answer || (answer.Activities.Count > 0 && !answer.Activities.Any(item => item.LackedTime)))
+        var activities = validation.Coverage.Activities;
+        if (activities.Count > 0 && !activities.Any(item => item.LackedTime))
             return null;
-        var pairs = Episodes(validation.Plan.Tried).Union(answer.Activities.SelectMany(item => item.Tried)).Select(Episode.Parse);
+        var pairs = Episodes(validation.Plan.Tried).Union(activities.SelectMany(item => item.Tried)).Select(Episode.Parse);
         return [.. pairs.GroupBy(episode => episode.Activity, episode => episode.Faults[0]).Select(Write)];
 
         static string Write(IGrouping<Activity, FaultAt> tried) => $"{tried.Key}: " + string.Join(

@@ -1,71 +1,37 @@
 using RaftTorture.Checking.Checkers;
 using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>The <see cref="Ledger"/> of each method of a validation, and what the target file excuses of it.</summary>
-/// <remarks>It reads every line of the journal, also those of cases that were interrupted or repeated.</remarks>
+/// <summary>The <see cref="Ledger"/> of each method of a validation, and the occurrences of its failures.</summary>
 internal sealed class ValidationLedger
 {
-    private readonly Dictionary<Method, Ledger> _ledgers;
-    private readonly Expectations _expected;
-    private readonly Dictionary<string, string> _renamed;
+    /// <summary>The methods without which a validation is not valid.</summary>
+    public static readonly Method[] MainMethods = [Method.Rules, Method.Fuzz, Method.Run];
 
-    /// <param name="lines">In the order of the journal.</param>
-    /// <param name="replayed">
-    /// For each known finding whose new id must not be guessed: the id under which its own replay has failed again, or else null.
-    /// </param>
-    public ValidationLedger(
-        IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines, Expectations expected, IReadOnlyDictionary<string, string?> replayed)
+    private readonly Dictionary<Method, Ledger> _ledgers;
+
+    /// <param name="lines">Every line of the journal in order, including those of cases that were interrupted or repeated.</param>
+    public ValidationLedger(IReadOnlyList<(CampaignCase Case, CaseResult Result)> lines)
     {
-        _expected = expected;
         var repeated = lines.GroupBy(each => each.Case.Number).SelectMany(same => same.SkipLast(1)).Select(each => each.Result)
             .ToHashSet(ReferenceEqualityComparer.Instance);
         _ledgers = Enum.GetValues<Method>().ToDictionary(method => method, method => new Ledger(
             lines.Where(each => each.Case.Method == method)
                 .SelectMany(each => EntriesOf(each.Case, each.Result, isLastAttempt: !repeated.Contains(each.Result)))));
-        Occurrences =
-        [
-            .. lines.OrderBy(each => each.Case.Number)
-                .SelectMany(each => OccurrencesOf(each.Case, each.Result).Select(seen => (each.Case, each.Result, Seen: seen)))
-                .DistinctBy(
-                each => (each.Case.Number, each.Seen.Where, each.Seen.Id, string.Join(' ', each.Seen.FormerIds), each.Seen.Directory)),
-        ];
-
-        // A former id may have stood for several of today's. It keeps one: that of its own replay, or else the least harmful.
-        var guessed =
-            from each in Occurrences
-            from former in each.Seen.FormerIds
-            where former != each.Seen.Id && !replayed.ContainsKey(former)
-            orderby each.Seen.Harm descending
-            group each.Seen by former into same
-            select (Former: same.Key, Id: same.Where(seen => seen.Harm == same.First().Harm).Select(seen => seen.Id)
-                .Min(StringComparer.Ordinal));
-        _renamed = guessed.Concat(replayed.Select(each => (Former: each.Key, Id: each.Value)))
-            .Where(each => each.Id is not null && each.Id != each.Former).ToDictionary(each => each.Former, each => each.Id!);
+        Combined = new(MainMethods.SelectMany(method => this[method].Entries));
+        Occurrences = lines.OrderBy(each => each.Case.Number)
+            .SelectMany(each => OccurrencesOf(each.Case, each.Result), (each, seen) => (each.Case, Seen: seen))
+            .DistinctBy(e => (e.Case.Number, e.Seen.Where, e.Seen.Id, string.Join(' ', e.Seen.FormerIds), e.Seen.Directory)).ToList();
     }
 
-    /// <summary>At least one for each id that has failed, in the order of the cases.</summary>
-    public IReadOnlyList<(CampaignCase Case, CaseResult Result, Occurrence Seen)> Occurrences { get; }
+    /// <summary>At least one occurrence for each id that has failed, in the order of the cases.</summary>
+    public IReadOnlyList<(CampaignCase Case, Occurrence Seen)> Occurrences { get; }
 
-    public bool HasUnexpected => _ledgers.Values.SelectMany(each => each.Failures).Any(failure => WhyExpected(failure.Id) is null);
+    /// <summary>The entries of all main methods, for questions about the checks that they share.</summary>
+    public Ledger Combined { get; }
 
     public Ledger this[Method method] => _ledgers[method];
-
-    /// <summary>The rules or activities of a method that are undecided, and not listed as gaps.</summary>
-    public IEnumerable<string> UnexpectedGaps(Method method) => this[method].OpenSubjects().Where(subject => !IsExpectedGap(subject));
-
-    public bool IsExpectedGap(string subject) => _expected.Gaps.Keys.Any(gap => IsNamed(subject, gap));
-
-    public static bool IsNamed(string subject, string gap) => subject == gap || subject.Split('/')[0] == gap;
-
-    /// <summary>The reason that the target file gives for an id, or for a former id that names it; null if it has none.</summary>
-    public string? WhyExpected(string id) =>
-        _expected.Findings.GetValueOrDefault(id) ?? _expected.Findings.FirstOrDefault(entry => NewIdOf(entry.Key) == id).Value;
-
-    /// <summary>The id of the failure that an earlier version named so; null if no failure with another id was.</summary>
-    public string? NewIdOf(string former) => _renamed.GetValueOrDefault(former);
 
     private static IEnumerable<LedgerEntry> EntriesOf(CampaignCase each, CaseResult result, bool isLastAttempt)
     {

@@ -70,7 +70,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     private readonly HashSet<string> _replayed = [];
     private readonly List<KnownFinding> _runReplays = [];
     private readonly HashSet<Method> _begun = [];
-    private volatile CampaignSummary _summary;
+    private volatile ValidationSummary _summary;
     private volatile int _secondsForRuns;
     private double _runOverheadSeconds = OverheadSeconds;
 
@@ -82,14 +82,18 @@ public sealed class ValidationSchedule : ICaseSchedule
         _before = TimeSpan.FromSeconds(_results.Max(result => result.Details?.SpentSeconds) ?? 0);
         _summary = Summarize();
         _open = [.. _summary.Cases.Where(each => each.Result is null or { Details.IsInterrupted: true }).Select(each => each.Case)];
-        _begun.UnionWith(Enum.GetValues<Method>().Where(method => Answer.ResultsOf(method).Any(e => e.Details?.IsInterrupted != true)));
+        _begun.UnionWith(Enum.GetValues<Method>().Where(method => Coverage.ResultsOf(method).Any(e => e.Details?.IsInterrupted != true)));
     }
 
-    /// <summary>Of the cases that have ended.</summary>
-    public ValidationSummary Answer => _summary.Answer!;
+    /// <summary>The summary of the cases that have ended.</summary>
+    public ValidationSummary SoFar => _summary;
 
     /// <summary>How much of the budget is used, also before an interruption.</summary>
     public TimeSpan Elapsed => _before + _clock();
+
+    private ValidationCoverage Coverage => _summary.Coverage;
+
+    private ValidationVerdict Verdict => _summary.Verdict;
 
     private int RunSeconds => Validation.TimeLimitSeconds(_plan, Method.Run);
 
@@ -100,19 +104,19 @@ public sealed class ValidationSchedule : ICaseSchedule
 
     /// <summary>Explained findings are fixed first, and may be the cause. So the sweeps keep their time while there are any.</summary>
     private bool KeepsTimeToShrink => !_plan.IsRetest && ShrinkShare * BudgetSeconds >= MinShrinkSeconds
-        && Answer.Findings.Any(NeedsShrinking)
-        && !Answer.Findings.Any(each => each is { Expected: null, Result.Occurrence.IsExplained: true });
+        && SoFar.Findings.Any(NeedsShrinking)
+        && !SoFar.Findings.Any(each => each is { Expected: null, Example.IsExplained: true });
 
     /// <summary>Whether only paced runs have met a finding, and it is news.</summary>
     public static bool NeedsShrinking(Finding finding) =>
-        finding is { First: { Method: Method.Run, Known: null }, Expected: null, Story: null, Result.Occurrence.IsSecondary: false }
+        finding is { Case: { Method: Method.Run, Known: null }, Expected: null, Shrunk: null, Example.IsSecondary: false }
         && finding.GroupedUnder is null;
 
     public CampaignCase? TakeNext(IReadOnlyCollection<CampaignCase> running, int limit)
     {
         if (running.Count == 0 && _repeats.TryDequeue(out var repeat) && !MustEnd(repeat))
             return repeat;
-        while (Answer.FailedCheck is null && !running.Any(RunsAlone) && Choose(running, limit) is { } next)
+        while (Coverage.FailedCheck is null && !running.Any(RunsAlone) && Choose(running, limit) is { } next)
         {
             _open.Remove(next);
             if (Fit(next, isSideBySide: limit > 1) is { } fitted)
@@ -123,7 +127,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     }
 
     public bool MustEnd(CampaignCase each) => Elapsed.TotalSeconds > Overtime * BudgetSeconds
-        || (each.Known is null && (Answer.HasStopped || (IsSweep(each) && LeavesNoTime())));
+        || (each.Known is null && (Verdict.HasStopped || (IsSweep(each) && LeavesNoTime())));
 
     public CaseResult? Add(CampaignCase each, CaseResult result)
     {
@@ -154,7 +158,7 @@ public sealed class ValidationSchedule : ICaseSchedule
         };
         _results.Add(result with { Validity = details.Occurrences.Count > 0 ? Validity.Invalid : result.Validity, Details = details });
         _summary = Summarize();
-        int[] limits = [.. _repeats.Select(repeat => repeat.TimeLimitSeconds!.Value).DefaultIfEmpty(Answer.LacksRun ? RunSeconds : 0)];
+        int[] limits = [.. _repeats.Select(repeat => repeat.TimeLimitSeconds!.Value).DefaultIfEmpty(Verdict.LacksRun ? RunSeconds : 0)];
         _secondsForRuns = limits.Where(seconds => seconds > 0).Sum(seconds => seconds + (int)_runOverheadSeconds);
         return _results[^1];
     }
@@ -166,7 +170,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>Whether a sweep must end, so that there is time to shrink, or for the runs that the verdict waits for.</summary>
     private bool LeavesNoTime() => (KeepsTimeToShrink || _secondsForRuns > 0) && SecondsLeft < _secondsForRuns;
 
-    private CampaignSummary Summarize() => CampaignSummary.Of(_plan, _shard, new CampaignResults(_results, [], []));
+    private ValidationSummary Summarize() => new(_plan, _shard, new CampaignResults(_results, [], []));
 
     private CampaignCase? Choose(IReadOnlyCollection<CampaignCase> running, int limit)
     {
@@ -196,7 +200,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// <summary>Whether the last runs have set up a new situation. Otherwise one runs at a time, and the search has the cores.</summary>
     private bool RunsCoverMore()
     {
-        var runs = Answer.ResultsOf(Method.Run);
+        var runs = Coverage.ResultsOf(Method.Run);
         return runs.Count <= RunsWithoutNews || SituationsOf(runs) > SituationsOf(runs.SkipLast(RunsWithoutNews));
 
         static int SituationsOf(IEnumerable<CaseResult> runs) =>
@@ -204,7 +208,7 @@ public sealed class ValidationSchedule : ICaseSchedule
     }
 
     /// <summary>Whether undecided rules get another sweep beside the search. They must leave the time for a first run.</summary>
-    private bool MayRetryRules() => OpenRules() is [_, ..] open && Answer.ResultsOf(Method.Rules).Count <= MaxRetriesOfRules
+    private bool MayRetryRules() => OpenRules() is [_, ..] open && Coverage.ResultsOf(Method.Rules).Count <= MaxRetriesOfRules
         && SecondsLeft > (_begun.Contains(Method.Run) ? OverheadSeconds : SecondsFor(open) + RunSeconds + _runOverheadSeconds);
 
     /// <returns>The case with its time limit and with what is known so far; null if it is skipped.</returns>
@@ -212,23 +216,23 @@ public sealed class ValidationSchedule : ICaseSchedule
     {
         var method = each.Method!.Value;
         var seconds = Validation.TimeLimitSeconds(_plan, method);
-        if (MustEnd(each) || Answer.LeftOut.Any(left => left.Method == method))
+        if (MustEnd(each) || Coverage.Skipped.Any(left => left.Method == method))
             return null;
         if (each.Known is { } known)
             return IsSweep(each) ? FitReplays(each) : FitReplayOfRun(each, known);
         if (_plan.IsRetest)
-            return _plan.Known!.Where(each => each.Method == Method.Check).All(Answer.IsDecided) ? null
+            return _plan.Known!.Where(each => each.Method == Method.Check).All(SoFar.IsDecided) ? null
                 : each with { TimeLimitSeconds = seconds };
 
         // Each search counts the steps anew, so it goes on to the end if it keeps no other method waiting.
-        if (isSideBySide && !Answer.HasPoints && (method == Method.Rules || (method == Method.Fuzz && _begun.Contains(Method.Rules))))
+        if (isSideBySide && !_plan.HasPoints && (method == Method.Rules || (method == Method.Fuzz && _begun.Contains(Method.Rules))))
             seconds = Math.Max(seconds, (int)(SecondsLeft * (method == Method.Rules ? RulesShare : 1)));
 
         // The first case of each method begins however late it is. A shortened run would end before most of its faults.
         var isFirst = !_begun.Contains(method);
         var left = (int)(SecondsLeft - (method == Method.Run ? _runOverheadSeconds : 0));
-        var least = method == Method.Run && !Answer.LacksRun ? seconds
-            : method == Method.Fuzz && Answer.ExplainedIds.Any() ? MinSecondsBesideFindings
+        var least = method == Method.Run && !Verdict.LacksRun ? seconds
+            : method == Method.Fuzz && SoFar.ExplainedIds.Any() ? MinSecondsBesideFindings
             : Math.Min(seconds, OverheadSeconds);
         if (!isFirst && left < least)
             return null;
@@ -239,8 +243,8 @@ public sealed class ValidationSchedule : ICaseSchedule
             Method.Rules when !isFirst => WithOpenRules(each),
             Method.Fuzz => each with
             {
-                Tried = [.. TriedFaults.Episodes(_plan.Tried), .. Answer.Activities.SelectMany(activity => activity.Tried)],
-                Explained = [.. Answer.ExplainedIds],
+                Tried = [.. TriedFaults.Episodes(_plan.Tried), .. Coverage.Activities.SelectMany(activity => activity.Tried)],
+                Explained = [.. SoFar.ExplainedIds],
             },
             _ => each,
         };
@@ -252,11 +256,11 @@ public sealed class ValidationSchedule : ICaseSchedule
         if (each.Replays.Count > 0)
             return each; // It is repeated.
         KnownFinding[] open =
-            [.. _plan.Known!.Where(known => known.Method == each.Method && !Answer.IsDecided(known) && _replayed.Add(known.Signature))];
+            [.. _plan.Known!.Where(known => known.Method == each.Method && !SoFar.IsDecided(known) && _replayed.Add(known.Signature))];
         var isShared = _plan.Known!.Any(known => known.Method is Method.Rules or Method.Fuzz && !_replayed.Contains(known.Signature));
         var seconds = (int)((_plan.IsRetest ? 1 : KnownShare) * BudgetSeconds - Elapsed.TotalSeconds) / (isShared ? 2 : 1);
-        return open is [] || (seconds <= 0 && !Answer.HasStopped) ? null
-            : each with { Replays = open, TimeLimitSeconds = Math.Max(seconds, OverheadSeconds), Explained = [.. Answer.ExplainedIds] };
+        return open is [] || (seconds <= 0 && !Verdict.HasStopped) ? null
+            : each with { Replays = open, TimeLimitSeconds = Math.Max(seconds, OverheadSeconds), Explained = [.. SoFar.ExplainedIds] };
     }
 
     private CampaignCase? FitReplayOfRun(CampaignCase each, KnownFinding known)
@@ -264,20 +268,20 @@ public sealed class ValidationSchedule : ICaseSchedule
         var sharing = _plan.Known!.Where(known.SharesReplayWith).ToList();
         var begun = _runReplays.Count(known.SharesReplayWith);
         var isLate = !_plan.IsRetest && (begun == 0
-            ? Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Answer.HasStopped
-            : Elapsed.TotalSeconds > FurtherReplayShare * BudgetSeconds || Answer.HasStopped);
+            ? Elapsed.TotalSeconds > KnownShare * BudgetSeconds && !Verdict.HasStopped
+            : Elapsed.TotalSeconds > FurtherReplayShare * BudgetSeconds || Verdict.HasStopped);
         if (!_retried.Contains(each.Number)
-            && (isLate || sharing.TrueForAll(Answer.IsDecided) || begun >= sharing.Max(e => e.PassesLeft ?? 1)))
+            && (isLate || sharing.TrueForAll(SoFar.IsDecided) || begun >= sharing.Max(e => e.PassesLeft ?? 1)))
             return null;
         _runReplays.Add(known);
         return each with { TimeLimitSeconds = known.TimeLimitSeconds ?? RunSeconds };
     }
 
-    private string[] OpenRules() => [.. Answer.OpenRules];
+    private string[] OpenRules() => [.. Verdict.OpenRules];
 
     /// <summary>Whether a case that the verdict does not wait for would take the time that undecided rules need.</summary>
     private bool LeavesNoTimeForRules(CampaignCase next) =>
-        _begun.IsSupersetOf([Method.Fuzz, Method.Run]) && !Answer.LacksRun && OpenRules() is [_, ..] open
+        _begun.IsSupersetOf([Method.Fuzz, Method.Run]) && !Verdict.LacksRun && OpenRules() is [_, ..] open
         && SecondsLeft < SecondsFor(open) + Validation.TimeLimitSeconds(_plan, next.Method!.Value) + _runOverheadSeconds;
 
     /// <summary>
@@ -285,8 +289,8 @@ public sealed class ValidationSchedule : ICaseSchedule
     /// </summary>
     private CampaignCase? WithOpenRules(CampaignCase each)
     {
-        var searches = Answer.ResultsOf(Method.Fuzz).Count;
-        if (Answer.Rules.Count == 0 || (Answer.HasPoints && searches > 0 && searches % RoundsBetweenRules == 0))
+        var searches = Coverage.ResultsOf(Method.Fuzz).Count;
+        if (Coverage.Rules.Count == 0 || (_plan.HasPoints && searches > 0 && searches % RoundsBetweenRules == 0))
             return each;
         var open = OpenRules();
         return open is [] ? null : each with { Rules = open, TimeLimitSeconds = Math.Min(each.TimeLimitSeconds!.Value, SecondsFor(open)) };

@@ -39,9 +39,9 @@ internal static class TestValidation
         var directory = CampaignDirectory.At(path, new CampaignIdentity(plan, Program: "", Shard.Whole));
         var cases = new ValidationCases(subject, directory, (each, files, end) => StartAsync(makeSystem, each, files, end));
         var isComplete = await new CampaignRun(plan, Shard.Whole, directory, _ => cases, report: _ => { }).PlayAsync(interrupt);
-        var outcome = CampaignSummary.Of(plan, Shard.Whole, directory.Journal());
-        var (_, text) = CampaignOutput.Save(outcome, path, trend: null, isComplete, Console.WriteLine);
-        var (validity, report) = (CampaignPage.ValidityOf(outcome, isComplete), directory.In(CampaignPage.FileName));
+        var outcome = CampaignSummary.Of(plan, Shard.Whole, directory.Journal()) with { IsComplete = isComplete };
+        var (_, text) = CampaignOutput.Save(outcome, path, trend: null, Console.WriteLine);
+        var (validity, report) = (outcome.Validity, directory.In(CampaignPage.FileName));
         if (validity == Validity.Valid)
         {
             Console.WriteLine(text);

@@ -85,8 +85,8 @@ public class FindingGroupTests : ValidationFixture
     private static Occurrence Unexplained(string id, TriggerClass contains) =>
         Seen(id) with { Harm = Harm.WrongData, Trigger = new(contains, IsTested: false) };
 
-    private static string[] Entries(CampaignSummary outcome) =>
-        [.. outcome.Answer!.Entries.Select(entry => string.Join(' ', entry.Select(finding => finding.Id)))];
+    private static string[] Entries(ValidationSummary outcome) =>
+        [.. outcome.Entries.Select(entry => string.Join(' ', entry.Select(finding => finding.Id)))];
 
     private async Task<string[]> EntriesAsync(params Occurrence[] occurrences) =>
         Entries(await PlayAsync(each => each.Method == Method.Rules ? Found(each, occurrences) : null));

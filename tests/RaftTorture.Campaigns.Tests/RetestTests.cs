@@ -34,9 +34,9 @@ public class RetestTests : ValidationFixture
             _ => Replayed(each, new(Lost.Id, Passed: 2)),
         });
 
-        Assert.That((outcome.Answer!.Retests.Single().Status, outcome.Validity, Played.Count), Is.EqualTo((status, validity, 1)));
+        Assert.That((outcome.Retests.Single().Status, outcome.Validity, Played.Count), Is.EqualTo((status, validity, 1)));
         Assert.That(LifeOf(Lost.Id).Stage, Is.EqualTo(stage));
-        Assert.That(outcome.Answer.NewFindings.Count(), Is.EqualTo(status == RetestStatus.FailingDifferently ? 1 : 0));
+        Assert.That(outcome.NewFindings.Count(), Is.EqualTo(status == RetestStatus.FailingDifferently ? 1 : 0));
     }
 
     [TestCase(false)]
@@ -49,7 +49,7 @@ public class RetestTests : ValidationFixture
 
         var outcome = await RetestAsync(each => Replayed(each, new(Other.Id, 0) { FailedAgainAs = now.Id }, now));
 
-        Assert.That(outcome.Answer!.EntriesWithNewIds.Select(entry => entry[0].Id), Is.EqualTo(isRenamed ? [Lost.Id] : (string[])[]));
+        Assert.That(outcome.DetailedEntries.Select(entry => entry[0].Id), Is.EqualTo(isRenamed ? [Lost.Id] : (string[])[]));
     }
 
     [Test]
@@ -193,16 +193,16 @@ public class RetestTests : ValidationFixture
     private FindingLife LifeOf(string id) =>
         FindingLife.Of([.. Running.Files.JsonLines.Read<TrendPoint>(Trend, notice: null)]).Single(life => life.Signature == id);
 
-    private Task<CampaignSummary> ValidateAsync(Func<CampaignCase, CaseResult?> play) =>
+    private Task<ValidationSummary> ValidateAsync(Func<CampaignCase, CaseResult?> play) =>
         RunAsync(TrendFile.Continue(Trend, Campaign), play);
 
-    private Task<CampaignSummary> RetestAsync(Func<CampaignCase, CaseResult?> play, bool areNamed = false) => RunAsync(
+    private Task<ValidationSummary> RetestAsync(Func<CampaignCase, CaseResult?> play, bool areNamed = false) => RunAsync(
         Retest.Create(
             Campaign with { BudgetMinutes = Retest.DefaultMinutes },
             [.. TrendFile.FindingsOf(Trend, Campaign.Name).Where(each => each.IsOpen).Select(each => each.Finding)], areNamed),
         play);
 
-    private async Task<CampaignSummary> RunAsync(CampaignPlan plan, Func<CampaignCase, CaseResult?> play)
+    private async Task<ValidationSummary> RunAsync(CampaignPlan plan, Func<CampaignCase, CaseResult?> play)
     {
         var first = Campaign;
         (Campaign, Played) = (plan, []);

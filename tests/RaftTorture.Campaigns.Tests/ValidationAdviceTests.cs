@@ -33,7 +33,7 @@ public class ValidationAdviceTests : ValidationFixture
             _ => null,
         });
 
-        var first = outcome.Answer!.Gaps[0];
+        var first = outcome.Gaps[0];
         Assert.That(first.Sentence, Is.EqualTo("one-vote could not be tested, most likely because the leader keeps campaigning."));
         Assert.That(FileOf(outcome, "summary.md"), Does.Not.Contain("budget"));
     }
@@ -54,7 +54,7 @@ public class ValidationAdviceTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method != Method.Fuzz ? null
             : new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = [lacks] } });
 
-        Assert.That(outcome.Answer!.Gaps.Any(gap => gap.Sentence.Contains("(points)", StringComparison.Ordinal)), Is.EqualTo(isAdvised));
+        Assert.That(outcome.Gaps.Any(gap => gap.Gain.Contains("(points)", StringComparison.Ordinal)), Is.EqualTo(isAdvised));
     }
 
     private static TestedItem Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };

@@ -61,7 +61,7 @@ public abstract class ValidationFixture
         new(each.Number, items.Max(item => item.Validity)) { Details = new() { Items = items } };
 
     /// <param name="play">Returns null for a case that finds nothing.</param>
-    private protected async Task<CampaignSummary> PlayAsync(
+    private protected async Task<ValidationSummary> PlayAsync(
         Func<CampaignCase, CaseResult?> play, string name = "first", Shard? shard = null, CancellationToken interrupt = default)
     {
         var directory = CampaignDirectory.At(Path.Combine(Folder.FullName, name), new(Campaign, "", shard ?? Shard.Whole));
@@ -88,6 +88,6 @@ public abstract class ValidationFixture
             Clock = () => TimeSpan.FromSeconds(seconds),
         };
         await run.PlayAsync(interrupt);
-        return CampaignSummary.Of(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
+        return new(directory.Identity.Plan, directory.Identity.Shard, directory.Journal());
     }
 }

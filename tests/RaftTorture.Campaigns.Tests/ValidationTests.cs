@@ -45,7 +45,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(
             each => each.Method == Method.Check ? null : Found(each, Seen("crash") with { Story = stories[(int)each.Method!] }));
 
-        Assert.That(outcome.Findings.Single().Result.Occurrence!.Story, Is.EqualTo(["d", "e"]));
+        Assert.That(outcome.Findings.Single().Example.Story, Is.EqualTo(["d", "e"]));
         Assert.That(FileOf(outcome, "report.html"), Does.Contain("seen by rules, fuzz, run"));
     }
 
@@ -70,8 +70,8 @@ public class ValidationTests : ValidationFixture
 
         var outcome = await PlayAsync(each => Found(each, [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => Draw())]));
 
-        var shown = outcome.Findings.SelectMany(finding => finding.Seen).SelectMany(seen => seen.Runs);
-        Assert.That(shown.Select(run => run.Result.Occurrence!.Where), Is.EquivalentTo(given));
+        var shown = outcome.Findings.SelectMany(finding => finding.Occurrences);
+        Assert.That(shown.Select(run => run.Seen.Where), Is.EquivalentTo(given));
 
         Occurrence Draw()
         {
@@ -280,7 +280,7 @@ public class ValidationTests : ValidationFixture
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(
-            outcome.Answer!.ExpectationNotes,
+            ExpectedSection.Notes(outcome),
             Is.EqualTo(["one-vote no longer reproduces: remove it from the expected findings", note]));
     }
 
@@ -301,7 +301,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method == Method.Fuzz ? MethodRun.LeftOut(each, "needs 3 nodes") : null);
 
         Assert.That(Played.Count(each => each.Method == Method.Fuzz), Is.EqualTo(1));
-        Assert.That((outcome.Validity, outcome.Answer!.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
+        Assert.That((outcome.Validity, outcome.Gaps[0].Title), Is.EqualTo((Validity.Valid, "needs 3 nodes")));
         Assert.That(outcome.Summary, Does.EndWith("skipped: fuzz"));
     }
 
@@ -313,7 +313,7 @@ public class ValidationTests : ValidationFixture
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("durable-vote", "a")) : null);
 
         Assert.That(Played.Select(each => each.Method), Is.EqualTo([Method.Check, Method.Rules]));
-        Assert.That(outcome.Answer!.Gaps[0].Title, Is.EqualTo("Leave out --stop-at-violation"));
+        Assert.That(outcome.Gaps[0].Title, Is.EqualTo("Leave out --stop-at-violation"));
     }
 
     [Test]
@@ -368,7 +368,7 @@ public class ValidationTests : ValidationFixture
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
         Assert.That(
-            outcome.Answer!.Gaps.Where(gap => gap.Names.Count > 0).Select(gap => $"{gap.Title}: {string.Join(' ', gap.Names)}"),
+            outcome.Gaps.Where(gap => gap.Names.Count > 0).Select(gap => $"{gap.Title}: {string.Join(' ', gap.Names)}"),
             Is.EqualTo([
                 "Run as root: durable-entry", "Add 'transfer' under 'operator' in the target file: transfer/equal transfer/behind",
                 "needs more: old-reply",

@@ -95,7 +95,7 @@ public class ValidationVerdictTests : ValidationFixture
         var outcome = await PlayAsync(Play);
 
         Assert.That(outcome.Reservations.Single(), Does.Contain("durable-entry"));
-        Assert.That(outcome.Answer!.Gaps.Select(gap => gap.Title), Does.Contain("Fix crash"));
+        Assert.That(outcome.Gaps.Select(gap => gap.Title), Does.Contain("Fix crash"));
         Assert.That(FileOf(outcome, "summary.md"), Does.Contain(
             """
             expected:
@@ -104,7 +104,7 @@ public class ValidationVerdictTests : ValidationFixture
               gaps:
                 durable-entry: blocked by crash
             """));
-        Campaign = Campaign with { Expected = outcome.Answer.ToExpect };
+        Campaign = Campaign with { Expected = ExpectedSection.Propose(outcome) };
         Assert.That((await PlayAsync(Play, "second")).Validity, Is.EqualTo(Validity.Valid));
 
         static CaseResult? Play(CampaignCase each) => each.Method != Method.Rules ? null
@@ -132,7 +132,7 @@ public class ValidationVerdictTests : ValidationFixture
             each => each.Method == Method.Fuzz ? With(each, [], new LedgerEntry(Hit.Name, new NotTriggered("no time"))) : null);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Valid));
-        Assert.That(outcome.Answer!.ExpectationNotes, Is.EqualTo(["fuzz was not tested: no time"]));
+        Assert.That(ExpectedSection.Notes(outcome), Is.EqualTo(["fuzz was not tested: no time"]));
     }
 
     [TestCase("valid", Validity.Valid)]
@@ -233,8 +233,8 @@ public class ValidationVerdictTests : ValidationFixture
         var outcome = await PlayAsync(each => Passing(each, [.. places.Select(CrashIn)]));
 
         Assert.That((outcome.Validity, outcome.Findings.Count(each => each.Expected is not null)), Is.EqualTo((validity, 1)));
-        Assert.That(outcome.Answer!.ExpectationNotes.Single(), Does.StartWith($"{NilPointer} is now called {outcome.Findings[^1].Id}"));
-        Assert.That(outcome.Answer.ToExpect?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Findings.Select(each => each.Id)));
+        Assert.That(ExpectedSection.Notes(outcome).Single(), Does.StartWith($"{NilPointer} is now called {outcome.Findings[^1].Id}"));
+        Assert.That(ExpectedSection.Propose(outcome)?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Findings.Select(each => each.Id)));
     }
 
     [Test]

@@ -135,7 +135,7 @@ public partial class CampaignPageTests
     public void A_campaign_that_is_not_complete_is_not_valid()
     {
         Assert.That(CampaignPage.Render(Night([]), []), Does.Contain("class=\"verdict valid\"").And.Not.Contain("id=\"findings\""));
-        Assert.That(CampaignPage.Render(Night([]), [], isComplete: false),
+        Assert.That(CampaignPage.Render(Night([]) with { IsComplete = false }, []),
             Does.Contain("class=\"verdict unknown\"").And.Contain("incomplete"));
     }
 

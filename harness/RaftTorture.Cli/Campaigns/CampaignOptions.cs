@@ -102,7 +102,7 @@ internal sealed class CampaignOptions
         var running = directory.IsFinished ? Task.FromResult(true) : runCasesAsync(directory, interrupt.Token);
         await Task.WhenAny(running, Task.Delay(Timeout.Infinite, interrupt.Token));
         if (await Task.WhenAny(running, Task.Delay(MaxStopDelay)) != running)
-            CampaignOutput.Save(Summarize(), directory.Path, trend, isComplete: false, Warn);
+            CampaignOutput.Save(Summarize(isComplete: false), directory.Path, trend, Warn);
         var isComplete = await running;
         string[] retestFlags =
         [
@@ -110,10 +110,10 @@ internal sealed class CampaignOptions
                from token in parsed.GetResult(option)?.Tokens ?? []
                select $"{option.Name}={token.Value}",
         ];
-        var exitCode = CampaignResultWriter.Write(Summarize(), directory.Path, trend, output, error, isComplete, retestFlags);
+        var exitCode = CampaignResultWriter.Write(Summarize(isComplete), directory.Path, trend, output, error, retestFlags);
         return !parsed.GetValue(DefersVerdict) || !isComplete ? exitCode : directory.IsFinished ? ExitCode.Valid : ExitCode.InternalError;
 
-        CampaignSummary Summarize() => CampaignSummary.Of(plan, shard, directory.Journal());
+        CampaignSummary Summarize(bool isComplete) => CampaignSummary.Of(plan, shard, directory.Journal()) with { IsComplete = isComplete };
 
         void Warn(string line) => Failure.Say(line, error);
     }

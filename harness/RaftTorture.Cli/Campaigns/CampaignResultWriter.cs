@@ -15,26 +15,25 @@ internal static class CampaignResultWriter
     /// <param name="trend">A file with a line for each campaign, to which this one is added; null for none.</param>
     /// <param name="output">Receives the result.</param>
     /// <param name="error">Receives problems with the files, which do not affect the verdict.</param>
-    /// <param name="isComplete">False if it was interrupted. Only its findings are certain then.</param>
     /// <param name="retestFlags">The flags with which <c>retest</c> finds that trend file.</param>
     /// <returns>One of <see cref="ExitCode"/>.</returns>
     public static int Write(
-        CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error, bool isComplete = true,
+        CampaignSummary outcome, string directory, string? trend, TextWriter output, TextWriter error,
         IReadOnlyList<string>? retestFlags = null)
     {
-        var (lives, summary) = CampaignOutput.Save(outcome, directory, trend, isComplete, line => Failure.Say(line, error));
-        if (outcome.Answer is null)
-            Print(outcome, lives, directory, isComplete, output);
+        var (lives, summary) = CampaignOutput.Save(outcome, directory, trend, line => Failure.Say(line, error));
+        retestFlags = trend is null ? null : retestFlags;
+        if (outcome is ValidationSummary validation)
+            ValidationTerminal.Write(Terminal.Open(output), validation, lives, RunConclusion.Shown(directory), retestFlags);
         else
-            ValidationTerminal.Write(
-                Terminal.Open(output), outcome, lives, RunConclusion.Shown(directory), isComplete, trend is null ? null : retestFlags);
+            Print(outcome, lives, directory, output);
         if (summary is not null)
         {
             Try(() => CiJobOutput.Summarize(summary), error);
-            CiJobOutput.Annotate(CampaignTrials.Of(outcome, isComplete), output);
+            CiJobOutput.Annotate(CampaignTrials.Of(outcome), output);
         }
 
-        return ExitCode.Of(CampaignPage.ValidityOf(outcome, isComplete));
+        return ExitCode.Of(outcome.Validity);
     }
 
     /// <summary>Writes something. A failure is printed, and does not affect the verdict.</summary>
@@ -51,10 +50,9 @@ internal static class CampaignResultWriter
     }
 
     /// <summary>One line if the campaign is valid. Its files have the rest, such as the bugs of controls.</summary>
-    private static void Print(
-        CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, bool isComplete, TextWriter output)
+    private static void Print(CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, TextWriter output)
     {
-        var rest = isComplete ? $"files in {directory}" : "interrupted, run the same command again to resume";
+        var rest = outcome.IsComplete ? $"files in {directory}" : "interrupted, run the same command again to resume";
         var verdict = $"{VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}";
         if (outcome.Validity != Validity.Valid)
             PrintDetails(outcome, directory, output);
@@ -65,17 +63,17 @@ internal static class CampaignResultWriter
 
     private static void PrintDetails(CampaignSummary outcome, string directory, TextWriter output)
     {
-        foreach (var mistake in outcome.Findings.Where(mistake => !mistake.IsControl))
+        foreach (var finding in outcome.Findings.Where(finding => !finding.IsControl))
         {
             output.WriteLine();
-            output.WriteLine(VisibleText.Of($"✗ {mistake.SystemName}: {mistake.Result.Sentence}"));
-            foreach (var line in FindingText.Of(mistake, directory))
+            output.WriteLine(VisibleText.Of($"✗ {finding.SystemName}: {finding.Sentence}"));
+            foreach (var line in FindingText.Of(finding, outcome, directory))
                 output.WriteLine(VisibleText.Of($"  {line}"));
         }
 
         output.WriteLine();
         foreach (var system in outcome.Systems)
-            output.WriteLine(VisibleText.Of($"{system.Name}: {system.Played} of {CampaignSummary.Runs(system.Asked)}, {system.Words}"));
+            output.WriteLine(VisibleText.Of($"{system.Name}: {system.Played} of {English.Count(system.Asked, "run")}, {system.Words}"));
 
         foreach (var reservation in outcome.Reservations)
             output.WriteLine(VisibleText.Of(reservation));

@@ -50,7 +50,7 @@ internal sealed class SimulatedCases(int? jobs) : ICaseRunner
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
         deadline.CancelAfter(budget > TimeSpan.Zero ? budget : TimeSpan.Zero);
-        var (failure, timeIsUp) = (bug.First, deadline.Token);
+        var (failure, timeIsUp) = (bug.Case, deadline.Token);
         var mutant = MutantCatalog.Find(failure.System);
         var run = Play(failure);
         var (hooks, firstOf) = (MutantCatalog.HooksOf(mutant), ParallelFirst.Until(timeIsUp));

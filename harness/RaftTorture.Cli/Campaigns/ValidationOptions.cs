@@ -131,11 +131,11 @@ internal sealed class ValidationOptions
         string[] ids = []; // They are kept here, because a sweep that has just ended is not yet in the answer.
         while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)
         {
-            if (run.Schedule is not { Elapsed: var elapsed, Answer: var answer })
+            if (run.Schedule is not { Elapsed: var elapsed, SoFar: var soFar })
                 continue;
             var sweep = run.Running.Select(cases.ProgressOf).FirstOrDefault(progress => progress is not null && !plan.IsRetest);
-            ids = [.. ids.Union(answer.Findings.Select(finding => finding.Id)).Union(sweep?.Findings ?? [])];
-            var found = plan.IsRetest ? Retest.Summarize(answer.Retests.Where(result => result.Status != RetestStatus.NotTriggered))
+            ids = [.. ids.Union(soFar.Findings.Select(finding => finding.Id)).Union(sweep?.Findings ?? [])];
+            var found = plan.IsRetest ? Retest.Summarize(soFar.Retests.Where(result => result.Status != RetestStatus.NotTriggered))
                 : ids is [] ? ""
                 : ids.Length <= MaxIdsInProgress ? $"found {string.Join(", ", ids)}"
                 : $"found {ids[^1]} and {ids.Length - 1} more";

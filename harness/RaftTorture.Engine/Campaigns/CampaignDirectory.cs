@@ -87,9 +87,9 @@ public sealed class CampaignDirectory
     /// <exception cref="JsonException">The journal or the trend is damaged.</exception>
     public string RenderPage()
     {
-        var outcome = CampaignSummary.Of(Identity.Plan, Identity.Shard, Journal());
+        var outcome = CampaignSummary.Of(Identity.Plan, Identity.Shard, Journal()) with { IsComplete = IsFinished };
         var trend = TrendFile.Read(DefaultTrend, TrendPoint.Of(outcome, now: default));
-        return CampaignPage.Render(outcome, trend, IsFinished);
+        return CampaignPage.Render(outcome, trend);
     }
 
     /// <summary>Reads all results so far.</summary>

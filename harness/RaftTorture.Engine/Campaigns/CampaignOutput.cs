@@ -12,24 +12,21 @@ public static class CampaignOutput
 {
     /// <param name="directory">It is created if necessary.</param>
     /// <param name="trend">A file with a line for each campaign; null for none.</param>
-    /// <param name="isComplete">
-    /// False if it was interrupted. A validation has all files but its results then, and a line in the trend.
-    /// </param>
     /// <param name="warn">Receives problems with the files, which do not affect the verdict.</param>
     /// <returns>The findings of the trend, and the text of <c>summary.md</c> if there is one.</returns>
     public static (IReadOnlyList<FindingLife> Lives, string? Summary) Save(
-        CampaignSummary outcome, string directory, string? trend, bool isComplete, Action<string> warn)
+        CampaignSummary outcome, string directory, string? trend, Action<string> warn)
     {
         // The path is hashed, because a trend file may be published.
         var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Path.GetFullPath(directory))))[..16];
-        var point = TrendPoint.Of(outcome, DateTimeOffset.UtcNow) with { Interrupted = isComplete ? null : id };
-        var hasTested = outcome.Answer is { } answer
-            ? answer.Findings.Count > 0 || (answer.FailedCheck is null && point.Systems.Count > 0)
-            : isComplete;
+        var point = TrendPoint.Of(outcome, DateTimeOffset.UtcNow) with { Interrupted = outcome.IsComplete ? null : id };
+        var hasTested = outcome is ValidationSummary validation
+            ? validation.Findings.Count > 0 || (validation.Coverage.FailedCheck is null && point.Systems.Count > 0)
+            : outcome.IsComplete;
         var campaigns = trend is not null && hasTested ? TrendFile.Add(trend, point, warn, replaces: id) : [];
-        var files = CampaignFiles.Of(outcome, campaigns, isComplete).ToList();
+        var files = CampaignFiles.Of(outcome, campaigns).ToList();
         Try(() => Directory.CreateDirectory(Path.Combine(directory, CampaignFiles.Stories)));
-        foreach (var finding in outcome.Answer is null ? [] : point.Replays)
+        foreach (var finding in outcome is ValidationSummary ? point.Replays : [])
             Try(() => ReproducerFiles.Save(Path.Combine(directory, ReproducerFiles.InValidation), finding, overwrites: true));
         foreach (var (name, text) in files)
             Try(() => AtomicFile.Write(Path.Combine(directory, name), text));

@@ -53,7 +53,7 @@ public sealed class CampaignRun(
                     (ICaseSchedule?)Schedule ?? ScheduleOf(world, plan.Worlds.Length - index), RunnerOf(world), journal, interrupt);
         }
 
-        if (Schedule is not ({ Answer.HasStopped: true } or { Answer.IsRetest: true }))
+        if (!plan.IsRetest && Schedule is not { SoFar.Verdict.HasStopped: true })
         {
             await new FailureTriage(plan, shard, directory, RunnerOf, report)
                 .ExamineAsync(() => Budget - (Schedule?.Elapsed ?? Elapsed), interrupt);
@@ -162,18 +162,18 @@ internal sealed class FailureTriage(
         var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Findings; // Without shrunk runs, each signature is a bug of its own.
         Finding[] open =
         [
-            .. bugs.Where(bug => !shrunk.Contains(bug.First.Number) && (bug.First.Method is null || ValidationSchedule.NeedsShrinking(bug)))
+            .. bugs.Where(bug => !shrunk.Contains(bug.Case.Number) && (bug.Case.Method is null || ValidationSchedule.NeedsShrinking(bug)))
                 .OrderBy(bug => bug.IsControl),
         ];
         foreach (var (index, bug) in open.Index().TakeWhile(_ => !interrupt.IsCancellationRequested))
         {
-            if (bug.First.Method is not null && timeLeft() <= TimeSpan.Zero)
+            if (bug.Case.Method is not null && timeLeft() <= TimeSpan.Zero)
                 return;
-            report($"examining {bug.First}: {bug.Signature}");
-            var runner = runners(bug.First.World);
-            var shares = bug.Result.Directory is null ? 1 : Math.Max(1, open.Skip(index).Count(other => !other.IsControl));
+            report($"examining {bug.Case}: {bug.Example.Id}");
+            var runner = runners(bug.Case.World);
+            var shares = bug.Directory is null ? 1 : Math.Max(1, open.Skip(index).Count(other => !other.IsControl));
             using var end = CancellationTokenSource.CreateLinkedTokenSource(interrupt);
-            if (bug.First.Method is not null)
+            if (bug.Case.Method is not null)
                 end.CancelAfter(TimeSpan.FromTicks(Math.Max(0, timeLeft().Ticks))); // A validation keeps its budget.
             if (await runner.ShrinkAsync(bug, timeLeft() / shares, report, end.Token) is not { } story)
                 await RerunAsync(runner, bug, reruns, timeLeft, interrupt);
@@ -186,7 +186,7 @@ internal sealed class FailureTriage(
     private Task RerunAsync(
         ICaseRunner runner, Finding bug, JsonLineWriter<CaseResult> journal, Func<TimeSpan> timeLeft, CancellationToken interrupt) =>
         runner.Jobs.ForEachAsync(
-            Enumerable.Repeat(bug.First, bug.First.Method is null ? plan.Reruns : 0).Skip(bug.Seen[0].Reruns.Count)
+            Enumerable.Repeat(bug.Case, bug.Case.Method is null ? plan.Reruns : 0).Skip(bug.Reruns.Count)
                 .TakeWhile(_ => timeLeft() > TimeSpan.Zero && !interrupt.IsCancellationRequested),
             each => runner.PlayAsync(each, interrupt),
             (_, again) =>

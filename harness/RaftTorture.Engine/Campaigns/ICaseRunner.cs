@@ -50,9 +50,9 @@ internal sealed class SafeCaseRunner(ICaseRunner runner) : ICaseRunner
         {
             return await runner.ShrinkAsync(bug, budget, report, interrupt);
         }
-        catch (Exception bad) when (bad is not OperationCanceledException || bug.First.Method is not null)
+        catch (Exception bad) when (bad is not OperationCanceledException || bug.Case.Method is not null)
         {
-            report($"{bug.First} could not be shrunk: {InOneLine(bad)}");
+            report($"{bug.Case} could not be shrunk: {InOneLine(bad)}");
             return null;
         }
     }

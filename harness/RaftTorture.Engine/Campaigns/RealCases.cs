@@ -68,7 +68,7 @@ public sealed class RealCases(
     /// <summary>That takes minutes, so controls are not shrunk, and nothing is if the plan asks for no reruns.</summary>
     public async Task<ShrunkFailure?> ShrinkAsync(Finding bug, TimeSpan budget, Action<string> report, CancellationToken interrupt)
     {
-        if (bug.IsControl || plan.Reruns == 0 || bug.Result.Directory is not { } run)
+        if (bug.IsControl || plan.Reruns == 0 || bug.Directory is not { } run)
             return null;
         var failed = RunDirectory.Load(directory.In(run));
         if (failed.Plan.Traits().IsStepped)
@@ -79,7 +79,7 @@ public sealed class RealCases(
         if (shrunk is null)
             return null;
         ArtifactWriter.AddShrunkPlan(RunDirectory.Open(directory.In(run)), failed, shrunk.Yaml, report);
-        return new(bug.First.Number, shrunk.Size, shrunk.IsSmallest, [shrunk.Sentence], shrunk.Yaml, Symptoms: [])
+        return new(bug.Case.Number, shrunk.Size, shrunk.IsSmallest, [shrunk.Sentence], shrunk.Yaml, Symptoms: [])
         {
             Rate = shrunk.Rate,
             Flags = failed.ProgramFlags,

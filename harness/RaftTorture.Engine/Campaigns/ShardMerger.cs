@@ -19,11 +19,8 @@ public static class ShardMerger
         var missing = Enumerable.Range(1, first.Shard.Count)
             .Select(index => new Shard(index, first.Shard.Count))
             .Except(parts.Where(part => part.IsFinished).Select(part => part.Identity.Shard));
-        return CampaignSummary.Of(
-            first.Plan,
-            Shard.Whole,
-            CampaignResults.Joined([.. parts.Select(part => SeenFrom(target, part, part.Journal(notice)))]),
-            [.. missing.Select(shard => shard.ToString())]);
+        var journal = CampaignResults.Joined([.. parts.Select(part => SeenFrom(target, part, part.Journal(notice)))]);
+        return CampaignSummary.Of(first.Plan, Shard.Whole, journal) with { MissingShards = [.. missing] };
     }
 
     private static CampaignResults SeenFrom(string target, CampaignDirectory part, CampaignResults journal) => journal with

@@ -34,7 +34,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <exception cref="PlanException">The budget is out of range, or the description expects a gap that does not exist.</exception>
     public CampaignPlan CreateCampaign(string name, int minutes)
     {
-        string[] known = [.. ValidationSummary.GapNames];
+        string[] known = [.. ValidationVerdict.GapNames];
         if (system?.Expected?.Gaps.Keys.FirstOrDefault(gap => !known.Contains(gap)) is { } unknown)
         {
             var guess = NearestName.Of(unknown, known) is { } near ? $"did you mean {near}?" : "name a rule, an activity or a method";

@@ -14,28 +14,27 @@ public static class CampaignFiles
     /// <summary>The folder for the plan files of shrunk runs.</summary>
     public const string Stories = "stories";
 
-    /// <returns>Names relative to the campaign's directory, and texts. The results come last, so that their presence means that all files are there.</returns>
-    /// <param name="outcome">The result.</param>
+    /// <summary>Returns each file's name and text. <c>results.json</c> comes last, because it marks the campaign as finished.</summary>
     /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
-    /// <param name="isComplete">False if it was interrupted. It has no results then, so that it can resume.</param>
-    public static IEnumerable<(string Name, string Text)> Of(
-        CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete = true)
+    public static IEnumerable<(string Name, string Text)> Of(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend)
     {
-        var (trials, lives) = (CampaignTrials.Of(outcome, isComplete), FindingLife.Of(trend));
-        if (!isComplete && outcome.Answer is null)
-            return [(CampaignPage.FileName, CampaignPage.Render(outcome, trend, isComplete))];
-        return
-        [
-            .. outcome.Findings.Where(finding => finding.Story is not null).Select(finding => ($"{Stories}/{finding.FileName}.yaml", finding.Story!.Plan)),
-            ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, [])),
-            ("results.sarif", SarifLog.Render(trials, outcome.Plan.Systems)),
-            .. lives.Count == 0 ? Array.Empty<(string, string)>() : [(FindingLife.FileName, FindingLife.Json(lives))],
-            (RunExports.Summary,
-                outcome.Answer is null ? CampaignMarkdown.Render(outcome, lives) : ValidationText.Markdown(outcome, lives, isComplete)),
-            (CampaignPage.FileName, CampaignPage.Render(outcome, trend, isComplete)),
-            .. isComplete ? [(Results, CampaignJson.Render(outcome))] : Array.Empty<(string, string)>(),
-        ];
+        yield return (CampaignPage.FileName, CampaignPage.Render(outcome, trend));
+        if (outcome is { IsComplete: false } and not ValidationSummary)
+            yield break;
+        var (trials, lives) = (CampaignTrials.Of(outcome), FindingLife.Of(trend));
+        foreach (var finding in outcome.Findings.Where(finding => finding.Shrunk is not null))
+            yield return (ShrunkPlanOf(finding), finding.Shrunk!.Plan);
+        yield return ("junit.xml", JUnitXml.Render(outcome.Plan.Name, trials, []));
+        yield return ("results.sarif", SarifLog.Render(trials, outcome.Plan.Systems));
+        if (lives.Count > 0)
+            yield return (FindingLife.FileName, FindingLife.Json(lives));
+        yield return (RunExports.Summary,
+            outcome is ValidationSummary validation ? ValidationText.Markdown(validation, lives) : CampaignMarkdown.Render(outcome, lives));
+        if (outcome.IsComplete)
+            yield return (Results, CampaignJson.Render(outcome));
     }
+
+    internal static string ShrunkPlanOf(Finding finding) => $"{Stories}/{finding.FileName}.yaml";
 }
 
 /// <summary><c>summary.md</c> of a campaign: one line if it is valid, else a table of the systems, and each bug. Bugs of controls are expected, and in the other files.</summary>
@@ -53,11 +52,11 @@ public static class CampaignMarkdown
             .Append("\n| system | played | valid | invalid | unknown | harness failures | first found |\n|---|---|---|---|---|---|---|\n")
             .AppendJoin("", outcome.Systems.Select(Row))
             .Append(FindingLife.Markdown(lives));
-        foreach (var mistake in outcome.Findings.Where(mistake => !mistake.IsControl))
+        foreach (var finding in outcome.Findings.Where(finding => !finding.IsControl))
         {
-            text.Append($"\n#### {MarkdownText.Of($"{mistake.SystemName}: {mistake.Id}")}\n\n")
-                .Append($"{MarkdownText.Of(mistake.Result.Sentence)}\n\n")
-                .Append(MarkdownText.Fenced("", string.Join('\n', FindingText.Of(mistake))));
+            text.Append($"\n#### {MarkdownText.Of($"{finding.SystemName}: {finding.Id}")}\n\n")
+                .Append($"{MarkdownText.Of(finding.Sentence)}\n\n")
+                .Append(MarkdownText.Fenced("", string.Join('\n', FindingText.Of(finding, outcome))));
         }
 
         return text.ToString();
@@ -71,13 +70,10 @@ public static class CampaignMarkdown
 /// <summary>The result of a campaign as test cases: one for each system, and one for each bug. Bugs of control systems are expected, and have none.</summary>
 public static class CampaignTrials
 {
-    public static IReadOnlyList<Trial> Of(CampaignSummary outcome, bool isComplete = true) =>
-        outcome.Answer is not null ? ValidationText.TestCases(outcome, isComplete) : OfRuns(outcome);
-
-    private static IReadOnlyList<Trial> OfRuns(CampaignSummary outcome) =>
+    public static IReadOnlyList<Trial> Of(CampaignSummary outcome) => outcome is ValidationSummary all ? ValidationText.TestCases(all) :
     [
         .. outcome.Systems.Select(system => OfSystem(system, outcome.Plan.Name)),
-        .. outcome.Findings.Where(finding => !finding.IsControl).Select(finding => OfMistake(finding, outcome.Plan.Name)),
+        .. outcome.Findings.Where(finding => !finding.IsControl).Select(finding => OfFinding(finding, outcome)),
         .. outcome.MissingShards.Select(shard =>
             new Trial(outcome.Plan.Name, $"shard {shard}", Validity.Unknown, "missing", "its results are missing") { File = CampaignFiles.Results }),
     ];
@@ -94,10 +90,10 @@ public static class CampaignTrials
         };
     }
 
-    private static Trial OfMistake(Finding finding, string campaign) =>
-        new(campaign, $"{finding.SystemName}: {finding.Id}", Validity.Invalid, finding.Signature, finding.Result.Sentence)
+    private static Trial OfFinding(Finding finding, CampaignSummary outcome) =>
+        new(outcome.Plan.Name, $"{finding.SystemName}: {finding.Id}", Validity.Invalid, finding.Example.Id, finding.Sentence)
         {
-            Details = string.Join('\n', FindingText.Of(finding)),
-            File = finding.Story is null ? $"{finding.Result.Directory}/history.jsonl" : $"{CampaignFiles.Stories}/{finding.FileName}.yaml",
+            Details = string.Join('\n', FindingText.Of(finding, outcome)),
+            File = finding.Shrunk is null ? $"{finding.Directory}/history.jsonl" : CampaignFiles.ShrunkPlanOf(finding),
         };
 }

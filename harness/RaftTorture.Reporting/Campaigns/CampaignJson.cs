@@ -8,7 +8,7 @@ using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary><c>results.json</c> of a campaign. It has no durations, so that the results of simulated campaigns can be compared byte by byte.</summary>
+/// <summary><c>results.json</c> of a campaign. It has no durations, so that simulated campaigns compare byte by byte.</summary>
 public static class CampaignJson
 {
     private static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
@@ -19,40 +19,40 @@ public static class CampaignJson
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.KebabCaseLower) },
     };
 
-    public static string Render(CampaignSummary outcome) => JsonSerializer.Serialize(
-        new Document(
-            outcome.Plan.Name,
-            outcome.Validity,
-            outcome.Summary,
-            [.. outcome.Reservations],
-            [.. outcome.Systems.Select(system =>
-                new SystemEntry(system.World, system.System, system.IsControl, system.Asked, system.Played, system.Valid, system.Invalid, system.Unknown, system.HarnessFailures))],
-            [.. outcome.Findings.Select(EntryOf)],
-            outcome.Answer is null ? null : [.. ValidationText.Tested(outcome.Answer).Select(each => $"{each.Method.Word()}: {each.Text}")],
-            outcome.Answer?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
-            outcome.Answer?.Retests is [_, ..] known ? [.. known.Select(e => new RetestEntry(e.Finding.Signature, e.Status, e.Evidence))]
-                : null),
-        Options) + "\n";
+    public static string Render(CampaignSummary outcome)
+    {
+        var validation = outcome as ValidationSummary;
+        var retests = validation?.Retests.Select(each => new RetestEntry(each.Finding.Signature, each.Status, each.Evidence)).ToArray();
+        var document = new Document(
+            outcome.Plan.Name, outcome.Validity, outcome.Summary, [.. outcome.Reservations],
+            [.. outcome.Systems.Select(e =>
+                new SystemEntry(e.World, e.System, e.IsControl, e.Asked, e.Played, e.Valid, e.Invalid, e.Unknown, e.HarnessFailures))],
+            [.. outcome.Findings.Select(finding => EntryOf(finding, isValidation: validation is not null))],
+            validation is null ? null : [.. ValidationText.Tested(validation.Coverage).Select(e => $"{e.Method.Word()}: {e.Text}")],
+            validation?.Gaps.Select(gap => new GapEntry(gap.Title, gap.Gain, gap.Names)).ToArray(),
+            retests is [] ? null : retests);
+        return JsonSerializer.Serialize(document, Options) + "\n";
+    }
 
-    private static MistakeEntry EntryOf(Finding finding) => new(
-        finding.First.World,
-        finding.First.System,
-        finding.Signature,
-        [.. finding.Seen.Skip(1).Select(failureGroup => failureGroup.Signature)],
-        finding.Result.Sentence,
+    private static MistakeEntry EntryOf(Finding finding, bool isValidation) => new(
+        finding.Case.World,
+        finding.Case.System,
+        finding.Example.Id,
+        [.. finding.AlsoSeenAs.Select(same => same.Key)],
+        finding.Sentence,
         finding.Seeds,
-        finding.Seen[0].Reruns.Count == 0 ? null : $"{finding.Seen[0].Repeated} of {finding.Seen[0].Reruns.Count}",
-        finding.Result.Directory,
-        finding.Story is null ? null : $"{CampaignFiles.Stories}/{finding.FileName}.yaml",
-        finding.Story?.Size,
-        finding.Story?.IsSmallest,
-        finding.Story?.Rate?.ToString(),
+        finding.RerunRate?.ToString(),
+        finding.Directory,
+        finding.Shrunk is null ? null : CampaignFiles.ShrunkPlanOf(finding),
+        finding.Shrunk?.Size,
+        finding.Shrunk?.IsSmallest,
+        finding.Shrunk?.Rate?.ToString(),
         finding.Cause,
-        finding.Result.Occurrence is null ? null : EntryText.CommandOf(finding),
-        finding.Result.Occurrence is null ? null : finding.Harm,
+        isValidation ? FindingText.CommandOf(finding) : null,
+        isValidation ? finding.Harm : null,
         finding.Expected,
         finding.GroupedUnder,
-        finding.Result.Occurrence?.Title,
+        isValidation ? finding.Title : null,
         finding.Trigger is { IsTested: true } tested ? [.. tested.Classes.Names()] : null);
 
     private sealed record Document(

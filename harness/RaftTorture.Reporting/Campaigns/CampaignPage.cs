@@ -1,5 +1,4 @@
 using RaftTorture.Campaigns;
-using RaftTorture.Checking.Checkers;
 using RaftTorture.Reporting.Markup;
 using RaftTorture.Reporting.Page;
 using RaftTorture.Reporting.Summaries;
@@ -11,45 +10,38 @@ public static class CampaignPage
 {
     public const string FileName = "report.html";
 
-    /// <param name="outcome">The result.</param>
     /// <param name="trend">The campaigns of its trend file, up to this one; empty if it has none.</param>
-    /// <param name="isComplete">False while it runs, and if it was interrupted. It is not valid then.</param>
-    public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete = true)
+    public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend)
     {
-        if (outcome.Answer is not null)
-            return ValidationPage.Render(outcome, trend, isComplete);
-        var validity = ValidityOf(outcome, isComplete);
+        if (outcome is ValidationSummary validation)
+            return ValidationPage.Render(validation, trend);
         var lives = FindingLife.Of(trend);
         var findings = FindingsSection.Render(outcome, lives);
         (string, string)[] links = [("#findings", "Findings"), ("#tested", "What was tested"), ("#trend", "Trend")];
         return PageTemplate.Overview(
-            $"{VerdictWords.Symbol(validity)} {outcome.Plan.Name} · campaign",
+            $"{VerdictWords.Symbol(outcome.Validity)} {outcome.Plan.Name} · campaign",
             links.Skip(findings == Html.Empty ? 1 : 0),
             Html.Concat(
             [
-                Header(outcome, validity, Changes(FindingsSection.Current(outcome, lives)), Reservations(outcome, isComplete), trend),
+                Header(outcome, Changes(FindingsSection.Current(outcome, lives)), trend),
                 findings,
                 TestedSection.Render(outcome),
                 TrendSection.Render(trend, lives),
             ]));
     }
 
-    /// <summary>Of an incomplete campaign, only the findings are certain.</summary>
-    public static Validity ValidityOf(CampaignSummary outcome, bool isComplete) =>
-        isComplete || outcome.Validity == Validity.Invalid ? outcome.Validity : Validity.Unknown;
-
     /// <summary>A link to the report of a run, or to its results if there are no reports; only the text if it has no files.</summary>
-    internal static Html RunLink(CampaignPlan plan, CaseResult result, string text)
+    internal static Html RunLink(CampaignPlan plan, string? directory, string text)
     {
         var file = plan.RunFlags.Contains("--no-report") ? CampaignFiles.Results : FileName;
-        return result.Directory is { } run
+        return directory is { } run
             ? Html.Of($"""<a href="{PageTemplate.Address($"{run}/{file}")}">{text}</a>""")
             : Html.Of($"<span>{text}</span>");
     }
 
-    private static Html Header(
-        CampaignSummary outcome, Validity validity, string changes, string[] reservations, IReadOnlyList<TrendPoint> trend)
+    private static Html Header(CampaignSummary outcome, string changes, IReadOnlyList<TrendPoint> trend)
     {
+        var (validity, reservations) = (outcome.Validity, Reservations(outcome));
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
         var time = trend is [.., var last] ? $" · {last.Time}" : "";
         return Html.Of(
@@ -69,7 +61,7 @@ public static class CampaignPage
     private static string Changes(IEnumerable<FindingLife> lives) =>
         string.Join(", ", lives.CountBy(life => life.Status).Select(status => $"{status.Value} {status.Key}"));
 
-    private static string[] Reservations(CampaignSummary outcome, bool isComplete) => isComplete
+    private static string[] Reservations(CampaignSummary outcome) => outcome.IsComplete
         ? [.. outcome.Reservations]
         : ["the campaign is incomplete: unless it is still running, run the same command again to resume", .. outcome.Reservations];
 }

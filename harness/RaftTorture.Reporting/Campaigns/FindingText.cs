@@ -12,22 +12,20 @@ public static class FindingText
     /// <summary>The maximum number of seeds to list.</summary>
     private const int Named = 5;
 
-    /// <param name="finding">The bug.</param>
     /// <param name="directory">The campaign's directory, for readers elsewhere; null if the text is in one of its files.</param>
-    public static IEnumerable<string> Of(Finding finding, string? directory = null) =>
+    public static IEnumerable<string> Of(Finding finding, CampaignSummary outcome, string? directory = null) =>
     [
         .. finding.Cause is { } cause ? [$"likely cause: {cause.Sentence}"] : Array.Empty<string>(),
-        Rate(finding),
-        .. finding.Seen.Skip(1).Select(Other),
-        .. Story(finding.Story),
+        Rate(finding, outcome),
+        .. finding.AlsoSeenAs.Select(seeds => $"also seen as {seeds.Key}, {Listed(seeds)}"),
+        .. Story(finding.Shrunk),
         $"repeat: {CommandOf(finding, directory)}",
     ];
 
-    public static string Rate(Finding finding)
+    public static string Rate(Finding finding, CampaignSummary outcome)
     {
-        var first = finding.Seen[0];
-        var rate = first.Reruns.Count == 0 ? "" : $"; seed {finding.First.Seed} repeated {Times(first.Reruns.Count)}: {Outcomes(first)}";
-        return $"found in {finding.Seeds.Count} of {CampaignSummary.Runs(finding.Played)}, {Listed(finding.Seeds)}{rate}";
+        var runs = English.Count(outcome.Systems.First(system => system.Name == finding.SystemName).Played, "run");
+        return $"found in {finding.Seeds.Count} of {runs}, {Listed(finding.Seeds)}{Reruns(finding)}";
     }
 
     /// <summary>What follows the size of a shrunk run: its rate, and whether it may have more than it needs.</summary>
@@ -35,35 +33,30 @@ public static class FindingText
         (story.Rate is { Runs: > 0 } rate ? $", which failed in {rate} runs" : "")
         + (story.IsSmallest ? "" : " (the time limit ended the search)");
 
-    private static string Times(int count) => count == 1 ? "once" : $"{count} times";
-
-    /// <summary>The results of the reruns, such as <c>2 the same, 1 unknown</c>.</summary>
-    private static string Outcomes(FailureGroup failureGroup)
+    /// <summary>Such as "; seed 4 repeated 3 times: 2 the same, 1 unknown".</summary>
+    private static string Reruns(Finding finding)
     {
-        var otherwise = failureGroup.Reruns.Count(again => again.Validity == Validity.Invalid) - failureGroup.Repeated;
-        string[] rest =
-        [
-            .. Enum.GetValues<Validity>().Where(validity => validity != Validity.Invalid)
-                .Select(validity => (Count: failureGroup.Reruns.Count(again => again.Validity == validity), Word: VerdictWords.Word(validity)))
-                .Append((Count: otherwise, Word: "invalid in another way"))
-                .Where(outcome => outcome.Count > 0)
-                .Select(outcome => $", {outcome.Count} {outcome.Word}"),
-        ];
-        return $"{failureGroup.Repeated} the same{string.Concat(rest)}";
+        if (finding.RerunRate is not var (same, runs))
+            return "";
+        var others =
+            from validity in Enum.GetValues<Validity>()
+            let count = finding.Reruns.Count(again => again.Validity == validity) - (validity == Validity.Invalid ? same : 0)
+            where count > 0
+            select $", {count} {VerdictWords.Word(validity)}{(validity == Validity.Invalid ? " in another way" : "")}";
+        return $"; seed {finding.Case.Seed} repeated {(runs == 1 ? "once" : $"{runs} times")}: {same} the same{string.Concat(others)}";
     }
 
     /// <summary>The command that repeats it; without a directory, from the campaign's.</summary>
     public static string CommandOf(Finding finding, string? directory = null) =>
-        finding.Story is { } story ? $"raft-torture {Runner(story)} {In($"{CampaignFiles.Stories}/{finding.FileName}.yaml", directory)}"
-        : finding.Result.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
-        : $"raft-torture shrink {finding.First.Seed}{(finding.First.System == Plan.ReferenceSystem ? "" : $" --mutant {finding.First.System}")}";
+        finding.Shrunk is { } story ? $"raft-torture {Runner(story)} {In(CampaignFiles.ShrunkPlanOf(finding), directory)}"
+        : finding.Case.Method is not null ? finding.Example.Repeat
+        : finding.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
+        : $"raft-torture shrink {finding.Case.Seed}{(finding.Case.System == Plan.ReferenceSystem ? "" : $" --mutant {finding.Case.System}")}";
 
     private static string Runner(ShrunkFailure story) =>
         story.Rate is null ? "replay" : string.Join(' ', ["run", .. story.Flags.Select(RepeatCommand.Quoted), "--plan"]);
 
     private static string In(string path, string? directory) => RepeatCommand.Quoted(Path.Combine(directory ?? "", path));
-
-    private static string Other(FailureGroup failureGroup) => $"also seen as {failureGroup.Signature}, {Listed(failureGroup.Seeds)}";
 
     /// <summary>A seed may have failed with several workloads.</summary>
     private static string Listed(IEnumerable<long> failed)

@@ -15,10 +15,10 @@ internal static class FindingsSection
             .. outcome.Findings.Where(bug => !bug.IsControl)
                 .Select(bug => (Bug: bug, Life: lives.FirstOrDefault(life => life.IsOf(bug))))
                 .OrderBy(finding => finding.Life?.Stage)
-                .Select(finding => RenderFinding(outcome.Plan, finding.Bug, finding.Life)),
+                .Select(finding => RenderFinding(outcome, finding.Bug, finding.Life)),
             .. Current(outcome, lives).Where(life => life.Stage >= FindingTrend.NotTried).Select(NotFound),
         ];
-        Html[] controls = [.. outcome.Findings.Where(bug => bug.IsControl).Select(bug => RenderFinding(outcome.Plan, bug, life: null))];
+        Html[] controls = [.. outcome.Findings.Where(bug => bug.IsControl).Select(bug => RenderFinding(outcome, bug, life: null))];
         return findings.Length + controls.Length == 0 ? Html.Empty : Html.Of(
             $"""
             <section id="findings">
@@ -43,15 +43,15 @@ internal static class FindingsSection
         {controls}</details>
         """);
 
-    private static Html RenderFinding(CampaignPlan plan, Finding bug, FindingLife? life) => Html.Of(
+    private static Html RenderFinding(CampaignSummary outcome, Finding bug, FindingLife? life) => Html.Of(
         $"""
         <article class="finding">
           <h3>{(life is null ? Html.Empty : Status(life))} {FindingLife.TitleOf(bug.Id)} <small>{bug.SystemName}</small></h3>
           <p>{Sentence(bug)}</p>
           <table class="pairs"><tbody>
-            {Facts(plan, bug, life).Select(fact => Html.Of($"<tr><th>{fact.Name}</th><td>{fact.Value}</td></tr>"))}
+            {Facts(outcome, bug, life).Select(fact => Html.Of($"<tr><th>{fact.Name}</th><td>{fact.Value}</td></tr>"))}
           </tbody></table>
-          {(bug.Story is { } story ? PlanText(story) : Html.Empty)}
+          {(bug.Shrunk is { } story ? PlanText(story) : Html.Empty)}
           <p class="hint">To repeat it, in the directory of this page:</p>
           <pre class="command" tabindex="0"><code>{FindingText.CommandOf(bug)}</code></pre>
         </article>
@@ -59,11 +59,11 @@ internal static class FindingsSection
         """);
 
     /// <summary>Without the signature, which the heading has.</summary>
-    private static string Sentence(Finding bug) => bug.Result.Sentence.Split(": ", 2) is [var name, var rest] && name == bug.Signature
+    private static string Sentence(Finding bug) => bug.Sentence.Split(": ", 2) is [var name, var rest] && name == bug.Example.Id
         ? rest
-        : bug.Result.Sentence;
+        : bug.Sentence;
 
-    private static IEnumerable<(string Name, Html Value)> Facts(CampaignPlan plan, Finding bug, FindingLife? life)
+    private static IEnumerable<(string Name, Html Value)> Facts(CampaignSummary outcome, Finding bug, FindingLife? life)
     {
         if (bug.Cause is { } cause)
         {
@@ -71,24 +71,24 @@ internal static class FindingsSection
             yield return ("rule", Html.Of($"{cause.Rule}"));
         }
 
-        yield return ("rate", Html.Of($"{FindingText.Rate(bug)}"));
-        var (first, others) = (bug.First, bug.Seen.Skip(1).Select(seen => FindingLife.TitleOf(seen.Signature)));
-        if (bug.Seen.Count > 1)
+        yield return ("rate", Html.Of($"{FindingText.Rate(bug, outcome)}"));
+        var (first, others) = (bug.Case, bug.AlsoSeenAs.Select(same => FindingLife.TitleOf(same.Key)));
+        if (others.Any())
             yield return ("also seen as", Html.Of($"{string.Join(", ", others)}"));
         if (life is { Campaigns: > 1 })
             yield return ("first seen", Html.Of($"{life.FirstSeen:yyyy-MM-dd}; found by {life.Campaigns} campaigns"));
-        if (bug.Result.Directory is not null)
+        if (bug.Directory is not null)
         {
             var run = first.Known is { Plan: not null } ? "the plan of the known finding" : $"{first.Nemesis} · seed {first.Seed}";
-            yield return ("report", CampaignPage.RunLink(plan, bug.Result, $"{first.Workload} · {run}"));
+            yield return ("report", CampaignPage.RunLink(outcome.Plan, bug.Directory, $"{first.Workload} · {run}"));
         }
 
-        yield return ("smallest plan", bug.Story is { } story ? Smallest(bug, story) : Html.Of($"not shrunk"));
+        yield return ("smallest plan", bug.Shrunk is { } story ? Smallest(bug, story) : Html.Of($"not shrunk"));
     }
 
     private static Html Smallest(Finding bug, ShrunkFailure story) => Html.Of(
         $"""
-        <a href="{PageTemplate.Address($"{CampaignFiles.Stories}/{bug.FileName}.yaml")}">{story.Size}</a>{FindingText.Remarks(story)}
+        <a href="{PageTemplate.Address(CampaignFiles.ShrunkPlanOf(bug))}">{story.Size}</a>{FindingText.Remarks(story)}
         <div class="steps{(story.Lines.Count > 1 ? " detail" : "")}">{story.Lines.Select(line => Html.Of($"{line}\n"))}</div>
         """);
 

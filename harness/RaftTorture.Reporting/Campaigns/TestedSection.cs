@@ -45,7 +45,7 @@ internal static class TestedSection
         return tested.IsEmpty ? Html.Empty : Html.Of(
             $"""
             <details class="more"{Html.Trusted(isOnly ? " open" : "")}>
-              <summary>{system.Name} <small>{CampaignSummary.Runs(runs.Count)} {tested.Sentence()}</small></summary>
+              <summary>{system.Name} <small>{English.Count(runs.Count, "run")} {tested.Sentence()}</small></summary>
               {tested.Render()}
             </details>
             """);
@@ -89,7 +89,7 @@ internal static class TestedSection
         Html Count(IGrouping<Validity, CaseResult> same)
         {
             var text = $"{VerdictWords.Symbol(same.Key)} {same.Count():#,0} {VerdictWords.Word(same.Key)}";
-            var link = CampaignPage.RunLink(plan, same.First(), text);
+            var link = CampaignPage.RunLink(plan, same.First().Directory, text);
             return same == verdicts[0] ? link : Html.Of($"<small>{link}</small>");
         }
     }

@@ -45,22 +45,29 @@ public sealed record TrendPoint(DateTimeOffset At, string Name, IReadOnlyList<Sy
     /// <summary>When it ended, to the minute.</summary>
     internal string Time => $"{At.UtcDateTime:yyyy-MM-dd HH:mm} UTC";
 
-    public static TrendPoint Of(CampaignSummary outcome, DateTimeOffset now) =>
-        new(now, outcome.Plan.Name, [.. outcome.Systems.Where(system => system.Played > 0).Select(SystemTrendPoint.Of)])
+    public static TrendPoint Of(CampaignSummary outcome, DateTimeOffset now)
+    {
+        var findings = outcome.Findings.Where(finding => !finding.IsControl).ToList();
+        var point = new TrendPoint(now, outcome.Plan.Name, [.. outcome.Systems.Where(each => each.Played > 0).Select(SystemTrendPoint.Of)])
         {
-            Findings = [.. outcome.Findings.Where(mistake => !mistake.IsControl)
-                .Select(mistake => new CampaignFinding(mistake.SystemName, mistake.Id))],
-            NextSeed = outcome.Answer is { IsRetest: true } ? null
-                : outcome.Cases.Where(each => each.Result is not null).Max(each => (long?)each.Case.Seed + 1),
-            Replays = [.. outcome.Findings.Where(bug => !bug.IsControl).Select(bug => KnownFinding.Create(bug, outcome))],
-            Tried = outcome.Answer is { IsRetest: true } ? null : TriedFaults.After(outcome),
-            Passed = outcome.Answer?.Passed.Select(id => new CampaignFinding(outcome.Systems[0].Name, id)).ToList(),
-            Merged = outcome.Answer is null ? null : [],
+            Findings = [.. findings.Select(finding => new CampaignFinding(finding.SystemName, finding.Id))],
+            NextSeed = outcome.Plan.IsRetest ? null : outcome.Cases.Where(e => e.Result is not null).Max(e => (long?)e.Case.Seed + 1),
+            Replays = [.. findings.Select(finding => KnownFinding.Create(finding, outcome))],
             Passes = outcome.Plan.Known?.Select(known => new PassedReplays(
                 new(known.SystemName, known.Signature), outcome.ReplaysOf(known) is { Failed: 0 } rate ? rate.Runs : 0)).ToList(),
-            Renamed = outcome.Answer?.Renamed.Select(each => new RenamedFinding(new(outcome.Systems[0].Name, each.Former), each.Id))
-                .ToList() is [_, ..] renamed ? renamed : null,
         };
+        if (outcome is not ValidationSummary validation)
+            return point;
+        var replayed = (point.Passes ?? []).Select(each => (each.Finding, each.Count, Id: validation.Ids.SeenAs(each.Finding.Signature)));
+        var renamed = replayed.Where(each => each.Id is not null && each.Id != each.Finding.Signature).ToList();
+        return point with
+        {
+            Tried = validation.IsRetest ? null : TriedFaults.After(validation),
+            Passed = [.. replayed.Where(each => each is { Count: > 0, Id: null }).Select(each => each.Finding)],
+            Merged = [],
+            Renamed = renamed is [] ? null : [.. renamed.Select(each => new RenamedFinding(each.Finding, each.Id!))],
+        };
+    }
 
     /// <summary>How much it adds to the passes after which a finding is gone. It must not have found it.</summary>
     /// <param name="needed">Earlier versions took one campaign for enough, and what they have called gone stays so.</param>

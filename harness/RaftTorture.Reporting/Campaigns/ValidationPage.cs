@@ -12,14 +12,13 @@ namespace RaftTorture.Reporting.Campaigns;
 internal static class ValidationPage
 {
     /// <inheritdoc cref="CampaignPage.Render"/>
-    public static string Render(CampaignSummary outcome, IReadOnlyList<TrendPoint> trend, bool isComplete)
+    public static string Render(ValidationSummary outcome, IReadOnlyList<TrendPoint> trend)
     {
-        var (answer, plan, lives) = (outcome.Answer!, outcome.Plan, FindingLife.Of(trend));
-        var validity = CampaignPage.ValidityOf(outcome, isComplete);
-        var notes = isComplete ? ValidationText.Undecided(outcome, isComplete)
+        var (validity, plan, lives) = (outcome.Validity, outcome.Plan, FindingLife.Of(trend));
+        var notes = outcome.IsComplete ? ValidationText.Undecided(outcome)
             : ["This report is incomplete. Unless the command is still running, run it again to resume."];
         var shard = outcome.Shard == Shard.Whole ? "" : $" · shard {outcome.Shard}";
-        var (command, budget) = answer.IsRetest ? ("retest", "retest")
+        var (command, budget) = outcome.IsRetest ? ("retest", "retest")
             : ("validate", $"{plan.BudgetMinutes} min from seed {plan.FirstSeed}");
         var time = trend is [.., var last] ? $" · {last.Time}" : "";
         return PageTemplate.Overview($"{VerdictWords.Symbol(validity)} {plan.Systems[0]} · {command}", [], Html.Of(
@@ -28,17 +27,17 @@ internal static class ValidationPage
             <header class="verdict {VerdictWords.Word(validity)}">
               <p class="eyebrow">{plan.Systems[0]} · {budget}{shard}{time}</p>
               <h1><span class="symbol" aria-hidden="true">{VerdictWords.Symbol(validity)}</span> {VerdictWords.Word(validity)}</h1>
-              <p class="sentence">{answer.Summary}</p>
+              <p class="sentence">{outcome.Summary}</p>
               {notes.Select(line => Html.Of($"<p class=\"moment\">{line}</p>"))}
             </header>
-            {Section("Target check", Listing(answer.CheckLines))}
-            {Section("Retest", [.. answer.Retests.Where(_ => answer.IsRetest).Select(Retested)])}
-            {Section(ValidationText.FindingsHeading(answer), [.. answer.Entries.Select((entry, n) => Entry(n + 1, entry, lives))])}
+            {Section("Target check", Listing(outcome.Coverage.CheckLines))}
+            {Section("Retest", [.. outcome.Retests.Where(_ => outcome.IsRetest).Select(Retested)])}
+            {Section(ValidationText.FindingsHeading(outcome), [.. outcome.Entries.Select((entry, n) => Entry(n + 1, entry, lives))])}
             {Section("Next step", NextStep(outcome, hasTrend: trend.Count > 0))}
-            {ValidationText.Remarks(answer, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
-            {(ValidationText.ToExpect(answer) is { } yaml ? ToExpect(yaml) : Html.Empty)}
-            {Section("Tested", [.. ValidationText.Tested(answer).Select(each => Tested(outcome, each.Method, each.Text))])}
-            {(Gaps(answer) is [_, ..] gaps ? Fold(Html.Of($"{ValidationText.GapsHeading}"), Html.Of($"{gaps}")) : Html.Empty)}
+            {ValidationText.Remarks(outcome, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
+            {(ValidationText.ToExpect(outcome) is { } yaml ? ToExpect(yaml) : Html.Empty)}
+            {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, each.Method, each.Text))])}
+            {(Gaps(outcome) is [_, ..] gaps ? Fold(Html.Of($"{ValidationText.GapsHeading}"), Html.Of($"{gaps}")) : Html.Empty)}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
             </div>
             """));
@@ -68,7 +67,7 @@ internal static class ValidationPage
         {result.Title} <small>{result.Finding.Signature}</small><br><span class="muted">{result.Evidence}</span></p>
         """);
 
-    private static Html[] NextStep(CampaignSummary outcome, bool hasTrend) => EntryText.NextStep(outcome, hasTrend ? [] : null) switch
+    private static Html[] NextStep(ValidationSummary outcome, bool hasTrend) => EntryText.NextStep(outcome, hasTrend ? [] : null) switch
     {
         (var sentence, { } command) => [Line(sentence), Html.Of($"<pre class=\"command\" tabindex=\"0\"><code>{command}</code></pre>")],
         (var sentence, _) => [Line(sentence)],
@@ -87,14 +86,14 @@ internal static class ValidationPage
 
     private static Html RenderFinding(string number, Finding finding, IReadOnlyList<FindingLife> lives, Html symptoms, int symptomCount)
     {
-        var (seen, all) = (finding.Result.Occurrence!, finding.Seen.SelectMany(group => group.Runs).ToList());
+        var (seen, all) = (finding.Example, finding.Occurrences);
         var status = finding.Expected is not null ? Html.Of($"<span class=\"status\">expected</span>")
             : lives.FirstOrDefault(life => life.IsOf(finding)) is { } life ? FindingsSection.Status(life)
             : Html.Empty;
         var methods = string.Join(", ", all.Select(each => each.Case.Method!.Value).Distinct().Order().Select(Validation.Word));
         var places =
-            from each in all.DistinctBy(each => (each.Result.Occurrence!.Where, each.Result.Signature))
-            let place = each.Result.Occurrence!
+            from each in all.DistinctBy(each => each.Seen.Where)
+            let place = each.Seen
             let other = place.Guess is null || place.Guess == seen.Guess ? "" : $" Possible cause: {place.Guess}"
             let anchor = each.Case.Method is Method.Rules or Method.Fuzz ? StorySection.DecisiveAnchor : ""
             select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report, anchor)}{other}</li>");
@@ -106,27 +105,26 @@ internal static class ValidationPage
             {Listing(seen.Log)}
             {EntryText.Notes(finding).Select(note => Html.Of($"<p><b>{note.Name}</b> {note.Text}</p>"))}
             {(seen.Cause.Rule == "" || seen.Guess is not null ? Html.Empty : Html.Of($"<p>The rule: {seen.Cause.Rule}</p>"))}
-            {(finding.Story is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
-            <p class="hint">To reproduce it{(finding.Story is null ? "" : ", in the directory of this page")}:</p>
-            <pre class="command" tabindex="0"><code>{EntryText.CommandOf(finding)}</code></pre>
+            {(finding.Shrunk is { } story ? Html.Of($"<p>Shrunk to {story.Size}{FindingText.Remarks(story)}.</p>") : Html.Empty)}
+            <p class="hint">To reproduce it{(finding.Shrunk is null ? "" : ", in the directory of this page")}:</p>
+            <pre class="command" tabindex="0"><code>{FindingText.CommandOf(finding)}</code></pre>
             <p class="hint">Diagrams, histories and logs:</p>
             <ul>{places}</ul>
             {symptoms}
             """));
     }
 
-    private static Html Tested(CampaignSummary outcome, Method method, string text)
+    private static Html Tested(ValidationSummary outcome, Method method, string text)
     {
-        var answer = outcome.Answer!;
         var reports =
             from each in outcome.Cases
             where each.Case.Method == method && each is { Case.Known: null, Result.Directory: not null }
             select Link(each.Result!.Directory!, $"{VerdictWords.Symbol(each.Result.Validity)} seed {each.Case.Seed}");
-        var items = method == Method.Rules ? answer.Rules : answer.CrashPoints;
+        var items = method == Method.Rules ? outcome.Coverage.Rules : outcome.Coverage.CrashPoints;
         var table = method switch
         {
-            Method.Fuzz => Matrix(answer.Activities),
-            Method.Run => TestedSituations.Sum(answer.Situations).Render(namesOtherRules: false),
+            Method.Fuzz => Matrix(outcome.Coverage.Activities),
+            Method.Run => TestedSituations.Sum(outcome.Coverage.Situations).Render(namesOtherRules: false),
             _ => Html.Of($"<table class=\"rules\"><tbody>{items.Select(Row)}</tbody></table>"),
         };
         return Fold(Html.Of($"<b class=\"method\">{method.Word()}</b> {text}"), Html.Of($"{table}<p class=\"moment-links\">{reports}</p>"));
@@ -166,9 +164,9 @@ internal static class ValidationPage
             item.Accidents.TryGetValue(accident, out var hits) ? Html.Of($"<td>{hits}</td>") : Html.Of($"<td></td>");
     }
 
-    private static Html[] Gaps(ValidationSummary answer)
+    private static Html[] Gaps(ValidationSummary outcome)
     {
-        var rest = answer.Gaps.Where(gap => !gap.IsMajor).ToList();
+        var rest = outcome.Gaps.Where(gap => !gap.IsMajor).ToList();
         var rows = rest.Select(gap => Html.Of($"<tr><td>{(gap.Names.Count == 0 ? gap.Gain : Names(gap))}</td><td>{gap.Title}</td></tr>\n"));
         var more = Html.Of($"{rest.Sum(gap => Math.Max(1, gap.Names.Count))} more, for other reasons");
         var table = Html.Of(
@@ -178,7 +176,7 @@ internal static class ValidationPage
             """);
         return
         [
-            .. answer.Gaps.Where(gap => gap.IsMajor).Select(Major),
+            .. outcome.Gaps.Where(gap => gap.IsMajor).Select(Major),
             .. rest.Count == 0 ? Array.Empty<Html>() : [Fold(more, table)],
         ];
 

@@ -15,50 +15,48 @@ public static class ValidationTerminal
     private const int MaxTimelines = 3;
 
     /// <param name="directory">That of the campaign, as the user can type it.</param>
-    /// <param name="isComplete">False if it was interrupted.</param>
     /// <param name="retestFlags">The flags with which <c>retest</c> finds the trend; null if there is no trend.</param>
     public static void Write(
-        IAnsiConsole console, CampaignSummary outcome, IReadOnlyList<FindingLife> lives, string directory, bool isComplete,
+        IAnsiConsole console, ValidationSummary outcome, IReadOnlyList<FindingLife> lives, string directory,
         IReadOnlyList<string>? retestFlags = null)
     {
-        var (answer, validity) = (outcome.Answer!, CampaignPage.ValidityOf(outcome, isComplete));
-        var (entries, next) = (EntryText.EntriesOf(answer), EntryText.NextStep(outcome, retestFlags));
-        foreach (var line in answer.CheckLines)
+        var (validity, entries, next) = (outcome.Validity, outcome.DetailedEntries, EntryText.NextStep(outcome, retestFlags));
+        foreach (var line in outcome.Coverage.CheckLines)
             console.Profile.Out.Writer.WriteLine(VisibleText.Of(line));
-        if (answer.IsRetest)
-            WriteRetests(console, answer.Retests);
-        var listHeading = answer.IsRetest ? "Findings with a new id" : ValidationText.FindingsHeading(answer);
+        if (outcome.IsRetest)
+            WriteRetests(console, outcome.Retests);
+        var listHeading = outcome.IsRetest ? "Findings with a new id" : ValidationText.FindingsHeading(outcome);
         WriteSection(console, listHeading, entries.Select((entry, n) =>
             ($"{n + 1}.", $"{EntryText.Title(entry[0])}{EntryText.Status(entry[0], lives)}")));
-        WriteSection(console, ValidationText.UnknownHeading, ValidationText.Undecided(outcome, isComplete).Select(line => ("-", line)));
+        WriteSection(console, ValidationText.UnknownHeading, ValidationText.Undecided(outcome).Select(line => ("-", line)));
         WriteNextStep(console, next);
         foreach (var (n, entry) in entries.Index())
             WriteEntry(console, n + 1, entry, directory);
 
-        foreach (var (heading, remarks) in ValidationText.Remarks(answer, lives))
+        foreach (var (heading, remarks) in ValidationText.Remarks(outcome, lives))
             WriteSection(console, heading, remarks.Select(line => ("-", line)));
-        if (ValidationText.ToExpect(answer) is { } lines)
+        if (ValidationText.ToExpect(outcome) is { } lines)
         {
             WriteHeading(console, ValidationText.ExpectHeading);
             foreach (var line in lines)
                 console.Profile.Out.Writer.WriteLine(line); // A wrapped line would not be YAML.
         }
 
-        WriteSection(console, "Tested", ValidationText.Tested(answer).Select(each => (each.Method.Word(), each.Text)));
-        WriteSection(console, "Not tested", Untested(answer, showsFirst: next is null).Select(line => ("-", line)));
+        WriteSection(console, "Tested", ValidationText.Tested(outcome.Coverage).Select(each => (each.Method.Word(), each.Text)));
+        WriteSection(console, "Not tested", Untested(outcome, showsFirst: next is null).Select(line => ("-", line)));
         console.WriteLine();
         WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));
 
         // The details have pushed the first lines off the screen.
         if (entries.Count > 0 && next?.Command is { } command)
             WriteFact(console, "next", command);
-        var interruption = answer.IsRetest ? "; interrupted" : "; interrupted (run the same command to resume)";
+        var interruption = outcome.IsRetest ? "; interrupted" : "; interrupted (run the same command to resume)";
         console.Write(new Paragraph()
             .Append($"\n{VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}", StyleOf(validity))
-            .Append($"  {answer.Summary}{(isComplete ? "" : interruption)}\n"));
+            .Append($"  {outcome.Summary}{(outcome.IsComplete ? "" : interruption)}\n"));
     }
 
-    private static void WriteRetests(IAnsiConsole console, IReadOnlyList<RetestResult> results)
+    private static void WriteRetests(IAnsiConsole console, IEnumerable<RetestResult> results)
     {
         foreach (var result in results)
         {
@@ -80,7 +78,7 @@ public static class ValidationTerminal
 
     private static void WriteEntry(IAnsiConsole console, int number, IReadOnlyList<Finding> entry, string directory)
     {
-        var (finding, story) = (entry[0], entry[0].Result.Occurrence!.Story);
+        var (finding, story) = (entry[0], entry[0].Example.Story);
         var style = StyleOf(finding.Expected is null ? Validity.Invalid : Validity.Unknown);
         console.Write(new Text($"\n✗ {number}. {EntryText.Title(finding)}\n", style));
         if (number <= MaxTimelines && finding.Expected is null)
@@ -91,14 +89,14 @@ public static class ValidationTerminal
             .. EntryText.Notes(finding), ("seen by", EntryText.Places(finding)), .. entry.Skip(1)
                 .Select(e => ("also", EntryText.AsSymptom(e))),
         ]);
-        WriteFact(console, "repeat", EntryText.CommandOf(finding, directory));
+        WriteFact(console, "repeat", FindingText.CommandOf(finding, directory));
     }
 
     /// <summary>The first gap, unless there is a next step already. The page has the others.</summary>
-    private static List<string> Untested(ValidationSummary answer, bool showsFirst)
+    private static List<string> Untested(ValidationSummary outcome, bool showsFirst)
     {
-        var shown = answer.Gaps.Where(gap => gap.IsMajor).Take(showsFirst ? 1 : 0).Select(EntryText.GapLine).ToList();
-        var rest = answer.Gaps.Count - shown.Count;
+        var shown = outcome.Gaps.Where(gap => gap.IsMajor).Take(showsFirst ? 1 : 0).Select(gap => gap.Sentence!).ToList();
+        var rest = outcome.Gaps.Count - shown.Count;
         return rest == 0 ? shown
             : [.. shown, $"The report lists {English.Count(rest, shown is [] ? "gap" : "more gap")} in coverage."];
     }

@@ -26,23 +26,23 @@ public static class ValidationText
     private static readonly JsonSerializerOptions QuotedYaml = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>A line for each method that has run.</summary>
-    public static IEnumerable<(Method Method, string Text)> Tested(ValidationSummary answer)
+    internal static IEnumerable<(Method Method, string Text)> Tested(ValidationCoverage coverage)
     {
-        if (answer.Rules.Count > 0)
-            yield return (Method.Rules, $"{Passed(answer.Rules)} Raft rules passed{Failed(answer.Rules, "failed")}");
-        if (answer.Activities.Count > 0)
+        if (coverage.Rules.Count > 0)
+            yield return (Method.Rules, $"{Passed(coverage.Rules)} Raft rules passed{Failed(coverage.Rules, "failed")}");
+        if (coverage.Activities.Count > 0)
         {
-            var ((tried, all), combined) = (answer.Pairs, Count(answer.Combined, "random sequence"));
-            var reached = answer.Activities.Count(item => item.Validity != Validity.Unknown);
-            var share = all == 0 ? "no fault tried"
-                : $"{(answer.Classes.All > 0 ? $"{answer.Classes}; " : "")}{Count(tried, "distinct fault")} and {combined} tried";
-            var activities = $"{reached} of {answer.Activities.Count} activities reached{Failed(answer.Activities, "failed")}";
+            var combined = Count(coverage.Activities.Sum(item => item.Combined), "random sequence");
+            var reached = coverage.Activities.Count(item => item.Validity != Validity.Unknown);
+            var share = coverage.FaultsTried is not { } tried ? "no fault tried"
+                : $"{(coverage.Classes.All > 0 ? $"{coverage.Classes}; " : "")}{Count(tried, "distinct fault")} and {combined} tried";
+            var activities = $"{reached} of {coverage.Activities.Count} activities reached{Failed(coverage.Activities, "failed")}";
             yield return (Method.Fuzz, $"{share}; {activities}");
         }
 
-        if (answer.ResultsOf(Method.Run) is [_, ..] runs)
+        if (coverage.ResultsOf(Method.Run) is [_, ..] runs)
         {
-            var situations = answer.Situations.GroupBy(each => each.Name).ToList();
+            var situations = coverage.Situations.GroupBy(each => each.Name).ToList();
             var sizes = runs.Select(run => run.Details?.Nodes).OfType<int>().Distinct().Order().ToList();
             var nodes = sizes is [] ? "" : sizes is [var size] ? $" with {size} nodes" : $" with {sizes[0]} to {sizes[^1]} nodes";
             yield return (Method.Run, $"{Count(runs.Count, "run")}{nodes} "
@@ -51,8 +51,8 @@ public static class ValidationText
                 + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));
         }
 
-        if (answer.CrashPoints.Count > 0)
-            yield return (Method.Points, $"{Passed(answer.CrashPoints)} crash points passed{Failed(answer.CrashPoints, "failed")}");
+        if (coverage.CrashPoints.Count > 0)
+            yield return (Method.Points, $"{Passed(coverage.CrashPoints)} crash points passed{Failed(coverage.CrashPoints, "failed")}");
 
         static string Passed(IReadOnlyList<TestedItem> items) => $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
 
@@ -61,28 +61,27 @@ public static class ValidationText
     }
 
     /// <summary><c>summary.md</c>.</summary>
-    public static string Markdown(CampaignSummary outcome, IReadOnlyList<FindingLife> lives, bool isComplete = true)
+    public static string Markdown(ValidationSummary outcome, IReadOnlyList<FindingLife> lives)
     {
-        var (answer, validity) = (outcome.Answer!, CampaignPage.ValidityOf(outcome, isComplete));
-        var text = new StringBuilder($"### {VerdictWords.Symbol(validity)} {VerdictWords.Word(validity)}: ")
-            .Append($"{MarkdownText.Of(outcome.Plan.Systems[0])}\n\n{MarkdownText.Of(answer.Summary)}\n");
-        if (answer.CheckLines is [_, ..] steps)
+        var text = new StringBuilder($"### {VerdictWords.Symbol(outcome.Validity)} {VerdictWords.Word(outcome.Validity)}: ")
+            .Append($"{MarkdownText.Of(outcome.Plan.Systems[0])}\n\n{MarkdownText.Of(outcome.Summary)}\n");
+        if (outcome.Coverage.CheckLines is [_, ..] steps)
             text.Append($"\n{MarkdownText.Fenced("", string.Join('\n', steps))}");
-        Section("Retest", answer.IsRetest ? answer.Retests.Select(RetestLine) : []);
-        foreach (var entry in EntryText.EntriesOf(answer))
+        Section("Retest", outcome.IsRetest ? outcome.Retests.Select(e => e.Sentence) : []);
+        foreach (var entry in outcome.DetailedEntries)
         {
             var symptoms = entry.Skip(1).Select(finding => $"\nalso: {EntryText.AsSymptom(finding)}");
             text.Append($"\n#### ✗ {MarkdownText.Of(EntryText.Title(entry[0]) + EntryText.Status(entry[0], lives))}\n\n")
                 .Append(MarkdownText.Fenced("", EntryText.Details(entry[0]) + string.Concat(symptoms)));
         }
 
-        foreach (var (heading, lines) in Remarks(answer, lives))
+        foreach (var (heading, lines) in Remarks(outcome, lives))
             Section(heading, lines);
-        if (ToExpect(answer) is { } yaml)
+        if (ToExpect(outcome) is { } yaml)
             text.Append($"\n**{ExpectHeading}**\n\n{MarkdownText.Fenced("yaml", string.Join('\n', yaml))}");
-        Section("Tested", Tested(answer).Select(each => $"{each.Method.Word()}: {each.Text}"));
-        Section(GapsHeading, GapLines(answer));
-        Section(UnknownHeading, isComplete ? Undecided(outcome, isComplete) : [Interruption]);
+        Section("Tested", Tested(outcome.Coverage).Select(each => $"{each.Method.Word()}: {each.Text}"));
+        Section(GapsHeading, GapLines(outcome));
+        Section(UnknownHeading, outcome.IsComplete ? Undecided(outcome) : [Interruption]);
         return text.ToString();
 
         void Section(string heading, IEnumerable<string> items) =>
@@ -90,25 +89,25 @@ public static class ValidationText
     }
 
     /// <summary>A failure for each finding, and an error for each reservation. What failed with a finding is not listed again.</summary>
-    internal static IReadOnlyList<Trial> TestCases(CampaignSummary outcome, bool isComplete)
+    internal static IReadOnlyList<Trial> TestCases(ValidationSummary outcome)
     {
-        var (answer, name) = (outcome.Answer!, outcome.Plan.Name);
+        var (coverage, name) = (outcome.Coverage, outcome.Plan.Name);
         (Method Method, IReadOnlyList<TestedItem> Items)[] items =
-            [(Method.Rules, answer.Rules), (Method.Fuzz, answer.Activities), (Method.Points, answer.CrashPoints)];
+            [(Method.Rules, coverage.Rules), (Method.Fuzz, coverage.Activities), (Method.Points, coverage.CrashPoints)];
         return
         [
-            .. answer.Findings.Select(finding => new Trial(
+            .. outcome.Findings.Select(finding => new Trial(
                 name, finding.Id, finding.Expected is null ? Validity.Invalid : Validity.Unknown, finding.Id, EntryText.Title(finding))
             {
                 IsSkipped = finding.Expected is not null,
                 Details = EntryText.Details(finding),
-                File = $"{finding.Result.Directory}/{finding.Result.Occurrence!.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
+                File = $"{finding.Directory}/{finding.Example.Report.Replace(CampaignPage.FileName, "history.jsonl")}",
             }),
-            .. answer.Retests.Where(result => answer.IsRetest && result.Status == RetestStatus.Fixed)
+            .. outcome.Retests.Where(result => outcome.IsRetest && result.Status == RetestStatus.Fixed)
                 .Select(result => Create(name, result.Finding.Signature, Validity.Valid, result.Evidence)),
-            .. (!isComplete ? [Interruption] : answer is { IsRetest: true, HasUnexpected: true } ? [] : outcome.Reservations).Select(
-                (why, n) => Create(name, $"undecided {n + 1}", Validity.Unknown, why) with { IsSkipped = false }),
-            .. answer.LeftOut.Select(each => Create(name, each.Method.Word(), Validity.Unknown, each.Why)),
+            .. (!outcome.IsComplete ? [Interruption] : outcome.IsRetest && outcome.Verdict.HasUnexpected ? [] : outcome.Reservations)
+                .Select((why, n) => Create(name, $"undecided {n + 1}", Validity.Unknown, why) with { IsSkipped = false }),
+            .. coverage.Skipped.Select(each => Create(name, each.Method.Word(), Validity.Unknown, each.Why)),
             .. from each in items
                from item in each.Items
                where item.Validity != Validity.Invalid
@@ -123,9 +122,10 @@ public static class ValidationText
     }
 
     /// <summary>The lines of the whole section <c>expected</c>, with what it has already; null if nothing is to be added.</summary>
-    internal static string[]? ToExpect(ValidationSummary answer)
+    internal static string[]? ToExpect(ValidationSummary outcome)
     {
-        return answer.ToExpect is { } all ? ["expected:", .. Lines("findings", all.Findings), .. Lines("gaps", all.Gaps)] : null;
+        return ExpectedSection.Propose(outcome) is { } all
+            ? ["expected:", .. Lines("findings", all.Findings), .. Lines("gaps", all.Gaps)] : null;
 
         static IEnumerable<string> Lines(string name, IReadOnlyDictionary<string, string> reasons) =>
             reasons.Count == 0 ? [] : reasons.Select(each => $"    {Scalar(each.Key)}: {Scalar(each.Value)}").Prepend($"  {name}:");
@@ -140,29 +140,25 @@ public static class ValidationText
     /// <summary>Rounded down, so that a part never reads as all; and never to 0, so that it does not read as nothing.</summary>
     internal static string Percent(int part, int all) => part > 0 && 100 * part < all ? "under 1" : $"{100 * part / all}";
 
-    internal static string FindingsHeading(ValidationSummary answer) =>
-        answer.Entries.Count > 1 ? "Findings, in the order to fix them" : "Finding";
-
-    internal static string RetestLine(RetestResult result) => $"{result.Finding.Signature} is {result.Word}. {result.Evidence}";
+    internal static string FindingsHeading(ValidationSummary outcome) =>
+        outcome.Entries.Count > 1 ? "Findings, in the order to fix them" : "Finding";
 
     /// <summary>What became of the findings of earlier validations that did not show, and what concerns the target file.</summary>
     internal static IEnumerable<(string Heading, IEnumerable<string> Lines)> Remarks(
-        ValidationSummary answer, IReadOnlyList<FindingLife> lives) =>
+        ValidationSummary outcome, IReadOnlyList<FindingLife> lives) =>
     [
-        ("Gone", InStage(answer.IsRetest ? [] : lives, FindingTrend.Gone)),
-        ("Known findings that need more replays", InStage(answer.IsRetest ? [] : lives, FindingTrend.NotTried)),
-        ("Saved reproducers", answer.IsRetest ? [] : SavedLines([.. answer.Retests.Where(result => result.Finding.IsSaved)])),
-        ("Expected", answer.ExpectationNotes),
-        ("Warnings", answer.CheckWarnings),
-        ("Notices", answer.Warnings),
+        ("Gone", InStage(outcome.IsRetest ? [] : lives, FindingTrend.Gone)),
+        ("Known findings that need more replays", InStage(outcome.IsRetest ? [] : lives, FindingTrend.NotTried)),
+        ("Saved reproducers", outcome.IsRetest ? [] : SavedLines([.. outcome.Retests.Where(result => result.Finding.IsSaved)])),
+        ("Expected", ExpectedSection.Notes(outcome)),
+        ("Warnings", outcome.Ledger.Combined.Warnings.Select(warning => warning.Describe())),
+        ("Notices", outcome.Coverage.Notices),
     ];
 
     /// <summary>Beside a finding they do not matter, because the verdict is certain.</summary>
-    internal static IEnumerable<string> Undecided(CampaignSummary outcome, bool isComplete) =>
-        isComplete && outcome.Validity == Validity.Unknown
-        && outcome.Answer is { IsRetest: false, FailedCheck: null or { Details: null or { Items: [] } } }
-            ? outcome.Reservations
-            : [];
+    internal static IEnumerable<string> Undecided(ValidationSummary outcome) =>
+        outcome is { IsComplete: true, IsRetest: false, Validity: Validity.Unknown }
+        && outcome.Coverage.FailedCheck is not { Details.Items: [_, ..] } ? outcome.Reservations : [];
 
     private static IEnumerable<string> InStage(IReadOnlyList<FindingLife> lives, FindingTrend stage) =>
         lives.Where(life => life.IsNews && life.Stage == stage)
@@ -171,13 +167,13 @@ public static class ValidationText
     private static IEnumerable<string> SavedLines(List<RetestResult> saved) => saved.Count == 0 ? [] :
     [
         $"{saved.Count(result => result.Status == RetestStatus.Fixed)} of {saved.Count} passed.",
-        .. saved.Where(result => result.Status is RetestStatus.NotTriggered or RetestStatus.FailingDifferently).Select(RetestLine),
+        .. saved.Where(result => result.Status is RetestStatus.NotTriggered or RetestStatus.FailingDifferently).Select(e => e.Sentence),
     ];
 
-    private static IEnumerable<string> GapLines(ValidationSummary answer)
+    private static IEnumerable<string> GapLines(ValidationSummary outcome)
     {
-        var rest = answer.Gaps.Where(gap => !gap.IsMajor).Sum(gap => Math.Max(1, gap.Names.Count));
-        return answer.Gaps.Where(gap => gap.IsMajor).Select(EntryText.GapLine)
+        var rest = outcome.Gaps.Where(gap => !gap.IsMajor).Sum(gap => Math.Max(1, gap.Names.Count));
+        return outcome.Gaps.Where(gap => gap.IsMajor).Select(gap => gap.Sentence!)
             .Concat(rest == 0 ? [] : [$"The report explains {rest} more."]);
     }
 }

@@ -89,7 +89,7 @@ public sealed class RecordedFilesTests
         var schedule = new ValidationSchedule(plan, Shard.Whole, journal.Results, () => TimeSpan.Zero);
 
         Assert.That(schedule.TakeNext([], limit: 1), Has.Property("Number").EqualTo(1).And.Property("Method").EqualTo(Method.Rules));
-        Assert.That(schedule.Answer.Findings.Select(finding => finding.Expected), Is.EqualTo(["ticket 18"]));
+        Assert.That(schedule.SoFar.Findings.Select(finding => finding.Expected), Is.EqualTo(["ticket 18"]));
         Assert.That(FindingLife.Of(trend).Select(life => life.Stage), Is.EqualTo([FindingTrend.Ongoing]));
         AssertKept("validation/interrupted/cases.jsonl", Written(journal.Results));
         AssertKept("validation/trend.jsonl", Written(trend));

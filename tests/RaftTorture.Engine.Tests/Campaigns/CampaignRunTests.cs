@@ -33,8 +33,8 @@ public class CampaignRunTests
 
         Assert.That(player.Played, Is.EqualTo(new[] { 0, 1, 2, 3, 1, 1, 1 }));
         Assert.That((outcome.Validity, outcome.Systems[0].Invalid, outcome.Systems[0].Unknown), Is.EqualTo((Validity.Invalid, 1, 0)));
-        var failureGroup = outcome.Findings.Single().Seen.Single();
-        Assert.That((failureGroup.Repeated, failureGroup.Reruns.Count), Is.EqualTo((1, 3)));
+        var finding = outcome.Findings.Single();
+        Assert.That((finding.RerunRate!.Failed, finding.Reruns.Count), Is.EqualTo((1, 3)));
     }
 
     [Test]
@@ -47,7 +47,7 @@ public class CampaignRunTests
         var outcome = await PlayAsync(player);
 
         Assert.That(player.Played, Is.EqualTo(new[] { 1, 1 }));
-        Assert.That((outcome.Validity, outcome.Findings.Single().Seen[0].Reruns.Count), Is.EqualTo((Validity.Invalid, 3)));
+        Assert.That((outcome.Validity, outcome.Findings.Single().Reruns.Count), Is.EqualTo((Validity.Invalid, 3)));
     }
 
     [Test]
@@ -58,7 +58,7 @@ public class CampaignRunTests
         var outcome = await PlayAsync(player);
 
         Assert.That(outcome.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(outcome.Findings.Single().Seen[0].Reruns, Has.All.Matches<CaseResult>(again => again.Validity == Validity.Unknown));
+        Assert.That(outcome.Findings.Single().Reruns, Has.All.Matches<CaseResult>(again => again.Validity == Validity.Unknown));
     }
 
     [Test]
@@ -70,7 +70,7 @@ public class CampaignRunTests
         var outcome = await PlayAsync(player, tell: told.Add);
 
         Assert.That(told, Has.One.Contains("seed 2 could not be shrunk: no such fault"));
-        Assert.That(outcome.Findings.Single().Seen[0].Reruns, Has.Count.EqualTo(3));
+        Assert.That(outcome.Findings.Single().Reruns, Has.Count.EqualTo(3));
     }
 
     [Test]
@@ -104,7 +104,7 @@ public class CampaignRunTests
         var merged = ShardMerger.Merge([In("sound"), In("broken")], In("merged"), _ => { });
 
         Assert.That(merged.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(merged.Findings.Single().Result.Directory, Is.EqualTo(Path.Combine("..", "broken", "runs", "x")), "it is found from where the results are");
+        Assert.That(merged.Findings.Single().Directory, Is.EqualTo(Path.Combine("..", "broken", "runs", "x")), "it is found from where the results are");
     }
 
     [Test]

@@ -1,0 +1,42 @@
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>Advises how to update the section <c>expected</c> of the target file after a validation.</summary>
+internal static class ExpectedSection
+{
+    /// <summary>Says of each expected gap, and each expected id that did not occur, whether its entry is still needed.</summary>
+    public static IEnumerable<string> Notes(ValidationSummary validation) =>
+        validation.Coverage.FailedCheck is not null || validation.Verdict.HasStopped ? [] :
+        [
+            .. validation.Verdict.Expected.Findings.Keys.Select(id => NoteOn(id, validation)).OfType<string>(),
+            .. validation.Verdict.Expected.Gaps.Select(gap => validation.Verdict.IsOpen(gap.Key)
+                ? $"{gap.Key} was not tested: {gap.Value}"
+                : $"{gap.Key} was tested: remove it from the expected gaps"),
+        ];
+
+    /// <summary>Returns the section that accepts all findings under today's ids, and the tests that they block.</summary>
+    /// <returns>Null if the target file accepts them already, or if there is no target file.</returns>
+    public static Expectations? Propose(ValidationSummary validation)
+    {
+        var (verdict, plan) = (validation.Verdict, validation.Plan);
+        var findings = validation.Findings.Select(each => KeyValuePair.Create(each.Id, each.Expected ?? "open"));
+        var unseen = verdict.Expected.Findings.Where(each => validation.Ids.SeenAs(each.Key) is null);
+        var gaps = verdict.Blocked.Where(each => !verdict.IsExpectedGap(each.Name) && !verdict.IsExpectedGap(each.Method))
+            .Select(each => KeyValuePair.Create(each.Name, $"blocked by {string.Join(", ", each.Findings)}")).ToList();
+        return (!verdict.HasUnexpected && gaps is []) || plan.IsRetest || !plan.Methods!.Contains(Method.Check) ? null
+            : new(new OrderedDictionary<string, string>([.. findings, .. unseen]),
+                new OrderedDictionary<string, string>([.. verdict.Expected.Gaps, .. gaps]));
+    }
+
+    private static string? NoteOn(string id, ValidationSummary validation)
+    {
+        var isFixed = validation.Known.FirstOrDefault(each => each.Signature == id) is { } known
+            ? validation.Replays.IsFixed(known)
+            : validation.Coverage.Rules.Any(rule => rule.Name == id && rule.HasPassed);
+        return validation.Ids.NewIdOf(id) is { } today ? $"{id} is now called {today}: list the new id, which is more specific"
+            : validation.Ids.SeenAs(id) is not null || (validation.IsRetest && !isFixed) ? null
+            : isFixed ? $"{id} no longer reproduces: remove it from the expected findings"
+            : $"{id} did not reproduce, but it has not been replayed often enough to count as fixed";
+    }
+}

@@ -1,0 +1,24 @@
+namespace RaftTorture.Campaigns;
+
+/// <summary>Maps the former ids of findings, which target files and trends may still have, to their ids in this validation.</summary>
+/// <remarks>An id changes when a version makes it more specific, or when experiments narrow down the trigger.</remarks>
+internal sealed class FormerIds(ValidationLedger ledger, IReadOnlyList<KnownFinding> knownFindings, ReplayTally replays)
+{
+    /// <summary>Returns the id of the failure that used to have this id; null if there is none.</summary>
+    /// <remarks>A broad id covers only one of today's: the one that its own replay hits, or else the least harmful.</remarks>
+    public string? NewIdOf(string former)
+    {
+        var known = knownFindings.FirstOrDefault(each => each.Signature == former);
+        if (known is not null && replays.Of(known).FailedAgainAs is { } id)
+            return id == former ? null : id;
+
+        // Only findings with a broad id lack a trigger. Any other id, and that of a fixed bug, must not pass to a new failure.
+        if (known is not null && (known.Trigger is not null || replays.IsFixed(known)))
+            return null;
+        return ledger.Occurrences.Select(each => each.Seen).Where(seen => seen.Id != former && seen.FormerIds.Contains(former))
+            .OrderByDescending(seen => seen.Harm).ThenBy(seen => seen.Id, StringComparer.Ordinal).FirstOrDefault()?.Id;
+    }
+
+    /// <summary>Returns the id under which a finding has occurred, which is its own or a newer one; null if it has not.</summary>
+    public string? SeenAs(string id) => ledger.Occurrences.Any(each => each.Seen.Id == id) ? id : NewIdOf(id);
+}

@@ -1,0 +1,103 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Faults.Paced;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Campaigns.English;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>What the methods of a validation have tested, summed over their cases. Replays of known findings do not count.</summary>
+internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, CaseResult> results, ValidationLedger ledger)
+{
+    public ILookup<Method, CaseResult> Results => results;
+
+    public IReadOnlyList<TestedItem> Rules => field ??= Merge(Method.Rules);
+
+    public IReadOnlyList<TestedItem> Activities => field ??= Merge(Method.Fuzz);
+
+    public IReadOnlyList<TestedItem> CrashPoints => field ??= Merge(Method.Points);
+
+    /// <summary>The situations of all real-time tests, each as often as it was listed.</summary>
+    public IEnumerable<SituationCoverage> Situations => ResultsOf(Method.Run).SelectMany(result => result.Coverage ?? []);
+
+    /// <summary>The result of <c>target check</c> if it could not start or reach the cluster. Nothing else has run then.</summary>
+    public CaseResult? FailedCheck => results[Method.Check].FirstOrDefault(result =>
+        result.Details is not { IsInterrupted: true } && (result.Validity == Validity.Unknown || result.Details is { IsUnusable: true }));
+
+    /// <summary>The output of <c>target check</c>, if a step failed without being a finding.</summary>
+    public IReadOnlyList<string> CheckLines =>
+        [.. (FailedCheck ?? results[Method.Check].FirstOrDefault())?.Details?.Items.Select(item => item.Why) ?? []];
+
+    /// <summary>How many single faults have taken effect; null if the search has not yet counted the steps of any activity.</summary>
+    public int? FaultsTried => Activities.Sum(item => item.Accidents.Values.Sum()) is var tried
+        && (tried > 0 || Activities.Any(item => item.Pairs > 0)) ? tried : null;
+
+    /// <summary>The fault classes of the activities whose steps were counted. Journals of earlier versions have none.</summary>
+    public ClassCoverage Classes => ClassCoverage.Sum([.. Activities.Select(item => item.Coverage).OfType<ClassCoverage>()]);
+
+    /// <summary>The settings of the target file that lockstep has ignored.</summary>
+    public IEnumerable<string> Notices => results.SelectMany(same => same).SelectMany(each => each.Details?.Warnings ?? []).Distinct();
+
+    /// <summary>The methods that could not run, each with the reason.</summary>
+    public IEnumerable<(Method Method, string Why)> Skipped =>
+        results.Where(same => ResultsOf(same.Key) is []).Select(same => (same.Key, same.First().Sentence));
+
+    /// <summary>Each test that was inconclusive, and whether it still is.</summary>
+    public IEnumerable<(string Why, bool IsOpen)> InconclusiveTests =>
+        from tests in ValidationLedger.MainMethods.Select(method => ledger[method])
+        from entry in tests.Entries.Where(each => each.Outcome is TrialOutcome.Inconclusive).DistinctBy(each => (each.Subject, each.Trial))
+        select (((TrialOutcome.Inconclusive)entry.Outcome).Why,
+            tests.InconclusiveOf(entry.Subject).Any(open => open.Trial == entry.Trial));
+
+    /// <summary>False if no rule or activity has a result, and something other than time has blocked one.</summary>
+    public bool MayTestMore => Rules.Concat(Activities).Where(item => !item.IsSkipped).ToList() is var items
+        && (items.Exists(item => item.Validity != Validity.Unknown) || items.TrueForAll(IsLate));
+
+    /// <summary>The results of a method, without the cases that could not run.</summary>
+    public IReadOnlyList<CaseResult> ResultsOf(Method method) => [.. results[method].Where(each => each.Details?.IsLeftOut != true)];
+
+    /// <summary>Suggests a budget in which every test would get its turn, at the pace of the slowest method so far.</summary>
+    public string BudgetAdvice()
+    {
+        var situations = Situations.ToLookup(each => each.Name, each => each.WhyNot);
+        var setUp = situations.Where(reasons => reasons.Contains(null)).ToList();
+        var factor = new[] { Rules, Activities }
+            .Select(items => (Done: items.Count(item => !item.IsSkipped && !IsLate(item)), Late: items.Count(IsLate)))
+            .Append((Done: setUp.Count, Late: situations.Except(setUp).Count(reasons => reasons.Contains(Coverage.NoTurn))))
+            .Max(each => each.Done == 0 ? 1 : 1 + ((double)each.Late / each.Done));
+        return factor > 1 ? $"set --budget to about {Math.Ceiling(plan.BudgetMinutes * factor):0} minutes"
+            : $"set --budget to more than {Count(plan.BudgetMinutes, "minute")}";
+    }
+
+    private static bool IsLate(TestedItem item) => item is { Validity: Validity.Unknown, LackedTime: true, Obstacle: null };
+
+    /// <summary>Joins what all cases say of each item. The most conclusive case gives the reason, and the ledger the result.</summary>
+    private TestedItem[] Merge(Method method) =>
+        [.. results[method].SelectMany(result => result.Details?.Items ?? []).GroupBy(item => item.Name).Select(e => Merge(method, e))];
+
+    private TestedItem Merge(Method method, IGrouping<string, TestedItem> same)
+    {
+        var best = same.MaxBy(item => (item.Validity == Validity.Invalid, item.HasPassed, item.IsSkipped, !item.LackedTime))!;
+        if (best.Validity != Validity.Invalid && method != Method.Points)
+        {
+            best = ledger[method].InconclusiveOf(same.Key).FirstOrDefault()?.Outcome is TrialOutcome.Inconclusive open
+                ? best with { Validity = Validity.Unknown, Why = open.Why, IsSkipped = false }
+                : best with { Validity = ledger[method].IsDecided(same.Key) ? Validity.Valid : Validity.Unknown };
+        }
+
+        var hits = same.SelectMany(item => item.Accidents).AggregateBy(each => each.Key, 0, (sum, each) => sum + each.Value);
+        var (pairs, tried) = (same.Max(item => item.Pairs), same.SelectMany(item => item.Tried).Distinct().ToList());
+        var combined = same.Sum(item => item.Combined);
+        var counts = Count(tried.Count, "distinct fault") + (combined > 0 ? $" and {Count(combined, "random sequence")}" : "");
+        return best with
+        {
+            Why = pairs > 0 && best.HasPassed ? $"no finding in {counts}" : best.Why,
+            Combined = combined,
+            Coverage = same.Select(item => item.Coverage).Where(each => each?.All > 0).MinBy(each => each!.Open),
+            LackedTime = same.All(item => item.LackedTime),
+            Accidents = hits.ToDictionary(),
+            Pairs = pairs,
+            Tried = tried,
+        };
+    }
+}

@@ -1,0 +1,123 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Lockstep;
+using RaftTorture.Lockstep.Fuzz;
+using RaftTorture.Scenarios.Plans;
+using static RaftTorture.Campaigns.English;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>Compares each method's ledger with what the target file expects, to find what has failed or is undecided.</summary>
+internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, ValidationLedger ledger, ValidationCoverage coverage, FormerIds ids)
+{
+    /// <summary>The methods that can leave the verdict unknown. Crash points cannot, because they only fill spare time.</summary>
+    private static readonly Method[] GapMethods = [Method.Check, .. ValidationLedger.MainMethods];
+
+    /// <summary>All that a target file can list under <c>gaps</c>.</summary>
+    public static IEnumerable<string> GapNames =>
+    [
+        .. GapMethods.Select(NameOf), .. Rule.All.Select(rule => rule.Name), .. Activity.Names,
+        .. Activity.All.Select(activity => activity.Id), .. Waivers.All.Where(waiver => waiver.Abandons).Select(waiver => waiver.Check.Id),
+    ];
+
+    public Expectations Expected => plan.Expected ?? Expectations.None;
+
+    /// <summary>Whether a test has failed with an id that the target file does not list. The verdict is invalid then.</summary>
+    public bool HasUnexpected => Enum.GetValues<Method>().SelectMany(method => ledger[method].Failures).Any(e => WhyExpected(e.Id) is null);
+
+    /// <summary>Whether a finding has ended the validation, as the user had asked.</summary>
+    public bool HasStopped => plan.RunFlags.Contains(Validation.StopFlag) && HasUnexpected;
+
+    /// <summary>The rules that need another attempt. Those that a finding blocks matter only if all findings are expected.</summary>
+    public IEnumerable<string> OpenRules => UnexpectedGaps(Method.Rules)
+        .Where(rule => rule != Ledger.WholeMethod && !(HasUnexpected && ledger[Method.Rules].Blockers(rule).Any()));
+
+    /// <summary>Whether real-time tests have ended, and the verdict still waits for one that passes.</summary>
+    public bool LacksRun =>
+        !HasUnexpected && coverage.ResultsOf(Method.Run).Count > 0 && !ledger[Method.Run].HasDecidedSubject && !IsExpectedGap(Method.Run);
+
+    /// <summary>The rules, activities and methods that are undecided because their tests fail, with the ids of those failures.</summary>
+    public IEnumerable<(Method Method, string Name, string[] Findings)> Blocked =>
+        from method in ValidationLedger.MainMethods
+        let tests = ledger[method]
+        let open = tests.OpenSubjects().Except([Ledger.WholeMethod]).Select(name => (Name: name, Ids: tests.Blockers(name))).ToList()
+        from each in tests.HasDecidedSubject || !open.TrueForAll(each => each.Ids.Any())
+            ? open
+            : [(NameOf(method), tests.Failures.Select(failure => failure.Id).Distinct())]
+        where each.Ids.Any() && !HasStopped
+        select (method, each.Name, each.Ids.ToArray());
+
+    /// <summary>Gives a reason for each method that is undecided. A test that lacks a prerequisite does not count.</summary>
+    public IEnumerable<string> Undecided()
+    {
+        var reasons = GapMethods.Where(method => !IsExpectedGap(method) && !IsDecided(method, IsExcused)).Select(WhyUndecided);
+        var hasTested = ValidationLedger.MainMethods.Any(method => ledger[method].HasDecidedSubject);
+        return hasTested ? reasons : reasons.DefaultIfEmpty("nothing was tested");
+    }
+
+    /// <summary>Returns the reason that the target file gives for an id, or for its former id; null if it lists neither.</summary>
+    public string? WhyExpected(string id) =>
+        Expected.Findings.GetValueOrDefault(id) ?? Expected.Findings.FirstOrDefault(entry => ids.NewIdOf(entry.Key) == id).Value;
+
+    public bool IsExpectedGap(Method method) => Expected.Gaps.ContainsKey(NameOf(method));
+
+    public bool IsExpectedGap(string subject) => Expected.Gaps.Keys.Any(gap => Covers(gap, subject));
+
+    /// <summary>Whether one of the <see cref="GapNames"/> is still untested, so that the target file needs its entry.</summary>
+    public bool IsOpen(string gap)
+    {
+        if (GapMethods.Where(method => NameOf(method) == gap).ToList() is [var method])
+            return !IsDecided(method, isExcused: _ => false);
+        if (Waivers.All.Any(waiver => waiver.Check.Id == gap))
+            return !ledger.Combined.HasCompleted(gap);
+        var open = ledger[Method.Rules].OpenSubjects(requiresPrerequisites: true)
+            .Concat(ledger[Method.Fuzz].OpenSubjects(requiresPrerequisites: true));
+        return open.Any(name => Covers(gap, name)) || !coverage.Rules.Concat(coverage.Activities).Any(item => Covers(gap, item.Name));
+    }
+
+    private static string NameOf(Method method) => method == Method.Check ? "check" : method.Word();
+
+    private static bool Covers(string gap, string subject) => subject == gap || subject.Split('/')[0] == gap;
+
+    private IEnumerable<string> UnexpectedGaps(Method method) => ledger[method].OpenSubjects().Where(subject => !IsExpectedGap(subject));
+
+    /// <summary>Whether a gap is expected, or is a check that another method has completed.</summary>
+    private bool IsExcused(string gap) => IsExpectedGap(gap) || ledger.Combined.HasCompleted(gap);
+
+    /// <summary>Whether a method would be valid if all its findings were expected.</summary>
+    private bool IsDecided(Method method, Func<string, bool> isExcused) => Validity.Valid == ledger[method].Decide(
+        new VerdictPolicy { IsExpectedFinding = _ => true, IsExpectedGap = isExcused, NeedsResult = NeedsResult(method) });
+
+    /// <summary>A method whose prerequisites are missing need not pass, unless that leaves all of lockstep untested.</summary>
+    private bool NeedsResult(Method method)
+    {
+        var isPlanned = coverage.Results[method].Any() || (shard == Shard.Whole && plan.Methods!.Contains(method));
+        var hasLockstep = ledger[Method.Rules].HasDecidedSubject || ledger[Method.Fuzz].HasDecidedSubject;
+        return method != Method.Check && isPlanned && !(ledger[method].AllLackPrerequisites && (hasLockstep || method == Method.Run));
+    }
+
+    /// <summary>Explains why the ledger of a method is neither valid nor invalid.</summary>
+    private string WhyUndecided(Method method)
+    {
+        var (tests, name, subjects) = (ledger[method], method.Word(), UnexpectedGaps(method).ToList());
+        if (subjects.SelectMany(tests.InconclusiveOf).FirstOrDefault() is { Outcome: TrialOutcome.Inconclusive doubt } entry)
+            return method == Method.Check ? doubt.Why : $"{name} had an inconclusive test{Of(entry.Subject)}: {doubt.Why}";
+        if (subjects.Count > 0)
+        {
+            var (names, items) = (string.Join(", ", subjects), method == Method.Rules ? coverage.Rules : coverage.Activities);
+            var first = items.Where(item => subjects.Contains(item.Name)).MinBy(item => (item.Obstacle is null, item.LackedTime));
+            return first is null or { LackedTime: true, Obstacle: null }
+                ? $"{name} did not test {names}, because the time was up{(coverage.MayTestMore ? $": {coverage.BudgetAdvice()}" : "")}"
+                : $"{name} did not test {names}{(subjects is [_] ? "" : $". It could not test {first.Name}")}, because {first.Why}";
+        }
+
+        if (tests.AbandonedChecks.FirstOrDefault(each => !IsExcused(each.AbandonedCheck!)) is { } abandoned)
+            return $"{Ledger.Describe(abandoned)}. To accept that, list '{abandoned.AbandonedCheck}' under 'expected.gaps'";
+        if (coverage.Results[method].ToList() is not [var result, ..] results)
+            return $"{name} did not run, because the time was up";
+        return result.Details is { IsLeftOut: true }
+            ? $"{name} could not run: {result.Sentence}. To accept that, list '{name}' under 'expected.gaps'"
+            : $"{name} passed no test in {Count(results.Count, "attempt")}: {result.Sentence}";
+
+        static string Of(string subject) => subject == Ledger.WholeMethod ? "" : $" of {subject}";
+    }
+}
