@@ -12,33 +12,31 @@ namespace RaftTorture.Campaigns;
 /// <param name="Seed">The seed of everything else.</param>
 public sealed record CampaignCase(int Number, string World, string System, string? Workload, string? Nemesis, long Seed)
 {
-    /// <summary>
-    /// Decides the shard of the case. It shifts by one with each seed, so that a shard does not get the same systems for every seed.
-    /// </summary>
+    /// <summary>Decides the shard. It shifts by one with each seed, so that each shard gets every system.</summary>
     public int Turn { get; init; }
 
-    /// <summary>The finding of an earlier campaign that it runs again; null for a new seed.</summary>
+    /// <summary>The finding of an earlier campaign that this case replays; null for a new seed.</summary>
     public KnownFinding? Known { get; init; }
 
-    /// <summary>Of a sweep of known findings, as it is run: all that it replays. Empty for any other case.</summary>
+    /// <summary>The known findings that a case of <c>rules</c> or <c>fuzz</c> replays together. The schedule sets them.</summary>
     public IReadOnlyList<KnownFinding> Replays { get; init; } = [];
 
-    /// <summary>Null unless the campaign is a <see cref="Validation"/>. The world is that of its paced runs, for all methods.</summary>
+    /// <summary>The method of a validation; null in any other campaign. <see cref="World"/> applies only to real-time tests.</summary>
     public Method? Method { get; init; }
 
-    /// <summary>Of a case with a method, as it is run; null before that.</summary>
+    /// <summary>The time that the schedule of a validation gives the case when it starts; null before that.</summary>
     public int? TimeLimitSeconds { get; init; }
 
-    /// <summary>Whether it runs for a second time and alone, because the first was unresolved.</summary>
+    /// <summary>Whether the case runs a second time, and alone, because its first attempt was inconclusive.</summary>
     public bool IsRepeat { get; init; }
 
-    /// <summary>Of a sweep of rules, as it is run: those that earlier ones have left undecided; null for all.</summary>
+    /// <summary>The rules that a further case of <c>rules</c> tests, because they are still undecided; null for all rules.</summary>
     public IReadOnlyList<string>? Rules { get; init; }
 
-    /// <summary>Of a search of <c>fuzz</c>, as it is run: the episodes that earlier ones have tried.</summary>
+    /// <summary>The episodes that earlier searches have tried, which a case of <c>fuzz</c> therefore tries last.</summary>
     public IReadOnlyList<string> Tried { get; init; } = [];
 
-    /// <summary>Of a search of <c>fuzz</c>, as it is run: the ids of the findings that are expected, or were explained before.</summary>
+    /// <summary>The ids of expected or explained findings, with which a case of <c>fuzz</c> compares its failures.</summary>
     public IReadOnlyList<string> Explained { get; init; } = [];
 
     /// <summary>
@@ -64,9 +62,7 @@ public sealed record CampaignCase(int Number, string World, string System, strin
         return [.. known.Concat(cases).Select((each, number) => each with { Number = number })];
     }
 
-    /// <summary>
-    /// The cluster of the n-th run, from 0: the default size, the smallest, and an even one, in which half is not a majority.
-    /// </summary>
+    /// <summary>The nodes of the n-th run, from 0: five, three, and then four, of which half are not a majority.</summary>
     public static ImmutableArray<string> NodesInTurn(long number) =>
         [.. Enumerable.Range(1, (number % 3) switch { 0 => 5, 1 => 3, _ => 4 }).Select(n => $"n{n}")];
 

@@ -12,7 +12,7 @@ public sealed record CampaignPlan
     /// <summary>The simulated world, where the seed also decides the workload and the faults.</summary>
     public const string SimulatedWorld = "sim";
 
-    /// <summary>Null while the file does not name them.</summary>
+    /// <summary>These fields are null unless the plan sets them, so that <see cref="Defaults"/> can fill them in.</summary>
     private readonly ImmutableArray<string>? _worlds, _workloads, _nemeses;
     private readonly long? _firstSeed;
     private readonly IReadOnlyList<KnownFinding>? _known;
@@ -30,20 +30,20 @@ public sealed record CampaignPlan
     /// <summary>The systems under test.</summary>
     public ImmutableArray<string> Systems { get; init; } = [Plan.ReferenceSystem];
 
-    /// <summary>If there are any, each system is played in each of these, as <see cref="InVersions"/> has them. They must be target files.</summary>
+    /// <summary>The versions in which each system is tested. With any, the systems must be target files.</summary>
     public ImmutableArray<string> Versions { get; init; } = [];
 
-    /// <summary>Systems that are known to have a bug. They must be found: if they are not, the campaign's valid results prove little.</summary>
+    /// <summary>Systems with a known bug. If the campaign does not find those bugs, its valid results prove little.</summary>
     public ImmutableArray<string> Controls { get; init; } = [];
 
-    /// <summary>Empty if each run takes its default, and these differ.</summary>
+    /// <summary>The workloads of real runs; empty if each system keeps its own default.</summary>
     public ImmutableArray<string> Workloads
     {
         get => _workloads ?? Defaults?.Workloads ?? [PlanDefaults.Mixed];
         init => _workloads = value;
     }
 
-    /// <summary>Each entry is one nemesis or several with commas, as for <c>run --nemesis</c>. Empty as for workloads.</summary>
+    /// <summary>The values of <c>run --nemesis</c> for real runs; empty if each system keeps its own default.</summary>
     public ImmutableArray<string> Nemeses { get => _nemeses ?? Defaults?.Nemeses ?? [PlanDefaults.Paced]; init => _nemeses = value; }
 
     /// <summary>The time limit for running and shrinking together, minutes.</summary>
@@ -55,17 +55,17 @@ public sealed record CampaignPlan
     /// <summary>Flags of <c>run</c> for real worlds, such as <c>--time-limit=30</c>.</summary>
     public ImmutableArray<string> RunFlags { get; init; } = [];
 
-    /// <summary>The findings of earlier campaigns, which run again before the new seeds; null for none. A file cannot name them.</summary>
+    /// <summary>The findings of earlier campaigns, which are replayed first; null for none. A plan file cannot set them.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<KnownFinding>? Known { get => _known ?? Defaults?.Known; init => _known = value; }
 
-    /// <summary>Of a <see cref="Validation"/>: the <see cref="TriedFaults"/> of earlier ones; null for none.</summary>
+    /// <summary>The <see cref="TriedFaults"/> of earlier validations; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<string>? Tried { get => field ?? Defaults?.Tried; init; }
 
-    /// <summary>Those of a <see cref="Validation"/>; null for any other campaign. A file cannot name them.</summary>
+    /// <summary>The methods of a <see cref="Validation"/>; null for any other campaign. A plan file cannot set them.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<Method>? Methods { get; init; }
@@ -75,22 +75,22 @@ public sealed record CampaignPlan
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool IsRetest { get; init; }
 
-    /// <summary>Of a <see cref="Validation"/>: the kinds of its runs besides the default; null for none.</summary>
+    /// <summary>The workloads and faults that a validation's real-time tests use besides the default; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<RunLoad>? Loads { get => Defaults is { Methods: not null } begun ? begun.Loads : field; init; }
 
-    /// <summary>Of a <see cref="Validation"/>: what the target file lists as expected; null for nothing.</summary>
+    /// <summary>The findings and gaps that the target file of a validation expects; null for none.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Expectations? Expected { get => Defaults is { Methods: not null } begun ? begun.Expected : field; init; }
 
-    /// <summary>Has what this plan does not name: the defaults of its runs and the next seeds, or what it began with.</summary>
+    /// <summary>Supplies the values that this plan does not set. When a campaign resumes, it is the plan that it began with.</summary>
     internal CampaignPlan? Defaults { get; init; }
 
     internal bool HasPoints => Methods?.Contains(Method.Points) is true;
 
-    /// <summary>Which of these the plan names.</summary>
+    /// <summary>Whether the plan itself sets its worlds, its workloads and its nemeses.</summary>
     internal (bool Worlds, bool Workloads, bool Nemeses) Has => (_worlds is not null, _workloads is not null, _nemeses is not null);
 
     /// <summary>The same plan with a system for each version: <c>my-raft.yaml@1.3</c>, <c>my-raft.yaml@1.4</c>.</summary>
@@ -116,7 +116,6 @@ public sealed record CampaignPlan
     internal CampaignPlan ContinueAfter(IReadOnlyList<string>? tried) =>
         _firstSeed is null && tried is not null ? this with { Defaults = (Defaults ?? new()) with { Tried = tried } } : this;
 
-    /// <summary>Whether the system is a control.</summary>
     public bool IsControl(string system) => Controls.Contains(system);
 
     /// <summary>Invalid values, one message each. Whether the systems and worlds are available is checked by the runner.</summary>

@@ -8,14 +8,15 @@ namespace RaftTorture.Campaigns;
 /// <param name="Results">Results of cases. If a case ran twice, the worse verdict counts.</param>
 /// <param name="Reruns">Results of repeated failures in real worlds.</param>
 /// <param name="Stories">Results of shrinking.</param>
-public sealed record CampaignResults(IReadOnlyList<CaseResult> Results, IReadOnlyList<CaseResult> Reruns, IReadOnlyList<ShrunkFailure> Stories)
+public sealed record CampaignResults(
+    IReadOnlyList<CaseResult> Results, IReadOnlyList<CaseResult> Reruns, IReadOnlyList<ShrunkFailure> Stories)
 {
     public static CampaignResults Joined(IReadOnlyCollection<CampaignResults> parts) => new(
         [.. parts.SelectMany(part => part.Results)],
         [.. parts.SelectMany(part => part.Reruns)],
         [.. parts.SelectMany(part => part.Stories)]);
 
-    /// <summary>The result of each case, by its number. One that ran to its end has all that its earlier attempts have found.</summary>
+    /// <summary>The result of each case, by its number. A finished attempt includes the findings of the interrupted ones.</summary>
     internal IReadOnlyDictionary<int, CaseResult> Verdicts() => Results.GroupBy(result => result.Case)
         .ToDictionary(same => same.Key, same => same.MaxBy(
             result => (result.Details is not { IsInterrupted: true }, result.Validity, result.Details?.SpentSeconds))!);
@@ -29,9 +30,7 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>Identifies the bug behind an invalid run. Failures of a system with the same signature count as one bug.</summary>
     public string? Signature { get; init; }
 
-    /// <summary>
-    /// The likely cause of a real run's first incident; null if none is known. It tells bugs apart better than the signature.
-    /// </summary>
+    /// <summary>The likely cause of a real run's first incident, or null. It tells bugs apart better than the signature.</summary>
     public LikelyCause? Cause { get; init; }
 
     /// <summary>The situations of a paced run; null for any other.</summary>
@@ -40,7 +39,7 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>What happened, in one sentence.</summary>
     public string Sentence { get; init; } = "";
 
-    /// <summary>Whether the harness failed or the cluster did not start. Such a run is unknown, and says nothing of the system's guarantees.</summary>
+    /// <summary>Whether the harness failed or the cluster did not start. Such a run says nothing about the system.</summary>
     public bool IsHarnessFailure { get; init; }
 
     /// <summary>The duration in real time.</summary>
@@ -55,11 +54,11 @@ public sealed record CaseResult(int Case, Validity Validity)
     /// <summary>The run's directory, relative to the campaign's; null if the seed alone repeats the run.</summary>
     public string? Directory { get; init; }
 
-    /// <summary>Null unless the campaign is a <see cref="Validation"/>.</summary>
+    /// <summary>What the method of a <see cref="Validation"/> has found and tested; null in any other campaign.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MethodResult? Details { get; init; }
 
-    /// <summary>The same with all its paths changed.</summary>
+    /// <summary>Returns a copy in which every path is changed.</summary>
     public CaseResult WithPaths(Func<string, string> change) => this with
     {
         Directory = Directory is null ? null : change(Directory),
@@ -74,9 +73,7 @@ public sealed record CaseResult(int Case, Validity Validity)
 /// <param name="IsSmallest">False if the time was up while more could perhaps be removed.</param>
 /// <param name="Lines">The run, described step by step; a real run in one sentence.</param>
 /// <param name="Plan">A plan file that repeats it.</param>
-/// <param name="Symptoms">
-/// The signatures of all violations that the run shows when earlier ones are ignored. Failures with one of these signatures are the same bug.
-/// </param>
+/// <param name="Symptoms">The signatures of all violations in the run. Failures with any of them count as the same bug.</param>
 public sealed record ShrunkFailure(
     int Case, string Size, bool IsSmallest, IReadOnlyList<string> Lines, string Plan, IReadOnlyList<string> Symptoms)
 {
@@ -90,20 +87,18 @@ public sealed record ShrunkFailure(
 /// <summary>How many of some runs of a plan showed a failure.</summary>
 public sealed record FailureRate(int Failed, int Runs)
 {
-    /// <param name="runs">Those without a verdict do not count.</param>
+    /// <summary>Counts the invalid runs among those that are valid or invalid.</summary>
     public static FailureRate Of(IEnumerable<Validity?> runs) =>
         new(runs.Count(run => run == Validity.Invalid), runs.Count(run => run is Validity.Invalid or Validity.Valid));
 
-    /// <summary>
-    /// So many runs must pass before a failure counts as gone: one that is still there passes them less than once in twenty times.
-    /// </summary>
-    /// <param name="rate">Null if it was not measured. It is taken for 3 of 10 then.</param>
+    /// <summary>How many replays must pass to show a fix. A bug that is still there passes them less than one time in twenty.</summary>
+    /// <param name="rate">Null if it was not measured. The default is 3 of 10.</param>
     public static int PassesToClear(FailureRate? rate)
     {
         const double falseShare = 0.05, maxPasses = 30;
         var (failed, runs) = rate is { Runs: > 0 } ? rate : new(3, 10);
 
-        // The further run keeps a few failures in as many runs from counting as certain.
+        // One run is added, so that a rate such as 3 of 3 does not count as certain.
         return (int)Math.Min(Math.Ceiling(Math.Log(falseShare) / Math.Log(1 - (Math.Max(failed, 0.5) / (runs + 1)))), maxPasses);
     }
 

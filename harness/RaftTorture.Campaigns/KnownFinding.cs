@@ -9,39 +9,37 @@ namespace RaftTorture.Campaigns;
 /// <param name="Signature">See <see cref="Finding.Id"/>.</param>
 public sealed record KnownFinding(string World, string System, string Signature, long Seed)
 {
-    /// <summary>A run takes a minute, and a trial seconds. What is left of the replays comes in the next nights.</summary>
-    private const int MaxRunsOfNight = 3, MaxTrialsOfNight = 10;
+    /// <summary>Limits the replays in one campaign, because a real-time test takes a minute. Later campaigns run the rest.</summary>
+    private const int MaxRealTimeReplays = 3, MaxLockstepReplays = 10;
 
     public string? Workload { get; init; }
 
     public string? Nemesis { get; init; }
 
-    /// <summary>See <see cref="CampaignCase.NodesIn"/>.</summary>
+    /// <summary>The cluster size of a real-time test; null if the flags of the plan decide it.</summary>
     public int? Nodes { get; init; }
 
     /// <summary>The text of the shrunk plan; null if the case itself runs again.</summary>
     public string? Plan { get; init; }
 
-    /// <summary>See <see cref="Occurrence.ReplayFlags"/>. Those of a shrunk plan are ignored, because the campaign has today's.</summary>
+    /// <summary>The flags that select its rule or its episodes. With a shrunk plan, today's flags are used instead.</summary>
     public IReadOnlyList<string> Flags { get; init; } = [];
 
-    /// <summary>See <see cref="CampaignCase.Method"/>.</summary>
+    /// <summary>The method that replays the finding; null unless a validation found it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Method? Method { get; init; }
 
-    /// <summary>How often it has shown when it was run again; null if that was not measured.</summary>
+    /// <summary>How often its replays have failed; null if that was not measured.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FailureRate? Rate { get; init; }
 
-    /// <summary>See <see cref="Occurrence.Title"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Title { get; init; }
 
-    /// <summary>See <see cref="Occurrence.Trigger"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TriggerEvidence? Trigger { get; init; }
 
-    /// <summary>Of the real-time run that showed it; null for any other finding, and in trends of earlier versions.</summary>
+    /// <summary>The length of the real-time test that hit it; null for other methods, and in trends of earlier versions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? TimeLimitSeconds { get; init; }
 
@@ -56,25 +54,25 @@ public sealed record KnownFinding(string World, string System, string Signature,
     [JsonIgnore]
     public string SystemName => SystemCount.NameOf(World, System, isControl: false);
 
-    /// <summary>Whether the search met it, and none of its replays failed. Their passes say nothing about a fix then.</summary>
+    /// <summary>Whether <c>fuzz</c> hit it, but no replay did. Passing replays then say nothing about a fix.</summary>
     [JsonIgnore]
     public bool NeverReproduced => this is { Method: Campaigns.Method.Fuzz, Rate: { Runs: > 0, Failed: 0 } };
 
-    /// <summary>How many replays must pass in all. A simulated run is the same each time, and the check runs only once a night.</summary>
+    /// <summary>How many replays must pass in all. One simulated run is enough, because the simulator is deterministic.</summary>
     [JsonIgnore]
     public int PassesToClear => World == CampaignPlan.SimulatedWorld ? 1
-        : Method == Campaigns.Method.Check ? MaxRunsOfNight
+        : Method == Campaigns.Method.Check ? MaxRealTimeReplays
         : FailureRate.PassesToClear(Rate);
 
-    /// <summary>Earlier versions replayed an episode three times and all else once, and their campaigns must resume.</summary>
-    private int ReplaysOfNight => Method is Campaigns.Method.Rules or Campaigns.Method.Fuzz
-        ? Math.Min(PassesLeft ?? (Method == Campaigns.Method.Fuzz ? 3 : 1), MaxTrialsOfNight)
-        : Math.Min(PassesLeft ?? 1, MaxRunsOfNight);
+    /// <summary>How often one campaign replays it. The fallbacks let the campaigns of earlier versions resume.</summary>
+    private int ReplaysPerCampaign => Method is Campaigns.Method.Rules or Campaigns.Method.Fuzz
+        ? Math.Min(PassesLeft ?? (Method == Campaigns.Method.Fuzz ? 3 : 1), MaxLockstepReplays)
+        : Math.Min(PassesLeft ?? 1, MaxRealTimeReplays);
 
     /// <summary>The known findings of a plan, each as often as it is replayed. Each has a turn before any has a second.</summary>
     internal static IEnumerable<KnownFinding> InTurns(CampaignPlan plan) =>
         from finding in plan.Known ?? []
-        from turn in Enumerable.Range(0, plan.IsRetest ? finding.PassesLeft ?? 1 : finding.ReplaysOfNight)
+        from turn in Enumerable.Range(0, plan.IsRetest ? finding.PassesLeft ?? 1 : finding.ReplaysPerCampaign)
         orderby finding.PassesLeft is null ? 0 : turn
         select finding;
 
@@ -85,6 +83,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
     /// <summary>The <see cref="Flags"/> of a finding in the scenario of a rule.</summary>
     public static string[] FlagsOf(Rule rule, int? trial) => ["--rule", rule.Name, .. Flag("--trial", trial)];
 
+    /// <summary>Records how to replay a finding of a campaign, and how often it has failed so far.</summary>
     public static KnownFinding Create(Finding bug, CampaignSummary outcome)
     {
         var (plan, first, shrunk) = (outcome.Plan, bug.Case, bug.Shrunk is { Rate: not null } story ? story : null);
@@ -108,17 +107,17 @@ public sealed record KnownFinding(string World, string System, string Signature,
         };
     }
 
-    /// <summary>Whether the same test shows both.</summary>
+    /// <summary>Whether one test replays both findings.</summary>
     internal bool SharesReplayWith(KnownFinding other) =>
         (Method, Plan) == (other.Method, other.Plan) && Flags.SequenceEqual(other.Flags)
         && (Plan is not null || Flags.Count > 0
         || (Seed, Workload, Nemesis, Nodes) == (other.Seed, other.Workload, other.Nemesis, other.Nodes));
 
-    /// <summary>For a finding in lockstep. A validation leaves some of the passes of a rare one to the next nights.</summary>
+    /// <summary>Describes how to replay a finding of <c>rules</c> or <c>fuzz</c>. Only a retest runs all required replays.</summary>
     internal Replay ToReplay(bool isRetest = false)
     {
         var flags = Flags.Chunk(2).ToLookup(pair => pair[0], pair => pair[^1]);
-        return new(Signature, isRetest ? PassesLeft ?? 1 : ReplaysOfNight)
+        return new(Signature, isRetest ? PassesLeft ?? 1 : ReplaysPerCampaign)
         {
             Episodes = [.. flags["--episode"].Select(Episode.Parse)],
             Rule = Rule.Find(flags["--rule"].FirstOrDefault()),
@@ -134,7 +133,7 @@ public sealed record KnownFinding(string World, string System, string Signature,
     private static string[] Flag(string name, int? value) => value is { } number ? [name, number.ToString(CultureInfo.InvariantCulture)]
         : [];
 
-    /// <summary>A finding that most runs of a validation had needs fewer replays than one whose rate is unknown.</summary>
+    /// <summary>The share of real-time tests that hit a finding; null unless that rate needs fewer replays than the default.</summary>
     private static FailureRate? ShareOfRuns(Finding bug, CampaignSummary outcome)
     {
         var failed = bug.Occurrences.Where(run => run.Case is { Method: Campaigns.Method.Run, Known: null });

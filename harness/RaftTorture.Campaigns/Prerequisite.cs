@@ -64,7 +64,7 @@ public sealed record Prerequisite(string Id, string Advice, string? AlsoEnables 
         Situations = situation => Needs(situation, FaultKind.Power) || Needs(situation, FaultKind.Disk),
     };
 
-    /// <param name="kind">The family of faults that needs it; null if paced runs do not use that by default.</param>
+    /// <param name="kind">The fault family that needs the command; null if real-time tests do not use it by default.</param>
     private static Prerequisite Command(string id, string fields, string command, FaultKind? kind) =>
         new(id, $"Add {fields} under 'operator' in the target file")
         {

@@ -8,7 +8,7 @@ namespace RaftTorture.Campaigns;
 /// <param name="ended">The cases that have a result.</param>
 internal sealed class ReplayTally(IReadOnlyList<(CampaignCase Case, CaseResult Result)> ended)
 {
-    /// <summary>What all its replays have shown.</summary>
+    /// <summary>Joins the results of all replays of a finding.</summary>
     public ReplayResult Of(KnownFinding known)
     {
         var all = ended.SelectMany(each => ResultsOf(known, each.Case, each.Result)).ToList();
@@ -42,7 +42,7 @@ internal sealed class ReplayTally(IReadOnlyList<(CampaignCase Case, CaseResult R
         return isOwn ? [OfCase(known, result)] : [];
     }
 
-    /// <summary>The check goes on after a wrong answer, so only a crash or a step that it could not do hides a known finding.</summary>
+    /// <summary><c>target check</c> continues after a wrong response, so only a crash or a failed step can hide a finding.</summary>
     private static ReplayResult OfCheck(KnownFinding known, CaseResult check)
     {
         var isComplete = check.Validity != Validity.Unknown

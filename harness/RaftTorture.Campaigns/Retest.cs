@@ -21,7 +21,7 @@ public enum RetestStatus
 /// <param name="Evidence">What was observed, as a sentence.</param>
 public sealed record RetestResult(KnownFinding Finding, RetestStatus Status, string Evidence)
 {
-    /// <summary>If it still fails, that of today's failure. A rule can be broken again by another bug, which has another trigger.</summary>
+    /// <summary>The title of today's failure, if there is one. Another bug, with another trigger, can break the same rule.</summary>
     public string? Title { get; init; } = Finding.Title;
 
     /// <summary>Whether the target file expects it, so that it does not change the verdict.</summary>
@@ -51,6 +51,7 @@ public static class Retest
     /// <summary>A retest ends as soon as all is decided. Only findings of real-time runs take minutes.</summary>
     public const int DefaultMinutes = 15;
 
+    /// <summary>Makes the plan that replays these findings, the cheapest first.</summary>
     /// <param name="validation">Has the system, and what its target file expects.</param>
     /// <param name="areNamed">Whether the user has named these findings. They decide the verdict then, also if they are expected.</param>
     public static CampaignPlan Create(CampaignPlan validation, IReadOnlyCollection<KnownFinding> findings, bool areNamed)
@@ -75,6 +76,7 @@ public static class Retest
         group result by (result.Word, IsExpected: result is { IsExpected: true, Status: RetestStatus.StillFailing }) into same
         select $"{same.Count()} {same.Key.Word}{(same.Key.IsExpected ? " as expected" : "")}");
 
+    /// <summary>Decides from its replays whether a known finding is fixed.</summary>
     /// <param name="seen">The finding that it is in this campaign, under its own id or a newer one; null if it did not show.</param>
     internal static RetestResult Decide(KnownFinding known, ReplayResult replays, Finding? seen)
     {

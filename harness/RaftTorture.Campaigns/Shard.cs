@@ -10,7 +10,7 @@ public sealed record Shard(int Index, int Count)
 {
     public static readonly Shard Whole = new(1, 1);
 
-    /// <summary>Every shard checks the description.</summary>
+    /// <summary>Whether this shard runs a case. Every shard runs <c>target check</c>.</summary>
     public bool Has(CampaignCase each) => each.Method == Method.Check || each.Turn % Count == Index - 1;
 
     /// <summary>

@@ -9,16 +9,17 @@ namespace RaftTorture.Campaigns;
 /// <param name="Operations">The total number of operations that clients started.</param>
 /// <param name="Detection">The cost of the first invalid run; null if there was none.</param>
 public sealed record SystemCount(
-    string World, string System, bool IsControl, int Asked, int Valid, int Invalid, int Unknown, double Seconds, long Operations, DetectionCost? Detection)
+    string World, string System, bool IsControl, int Asked, int Valid, int Invalid, int Unknown, double Seconds, long Operations,
+    DetectionCost? Detection)
 {
     public int Played => Valid + Invalid + Unknown;
 
-    /// <summary>How many of the unknown runs were not played to their end, because the harness failed or the cluster did not start.</summary>
+    /// <summary>How many runs are unknown because the harness failed or the cluster did not start.</summary>
     public int HarnessFailures { get; private init; }
 
-    /// <summary>The runs by verdict. Those that the harness failed to play are named separately.</summary>
-    public string Words =>
-        $"{Valid} valid, {Invalid} invalid, {Unknown - HarnessFailures} unknown{(HarnessFailures == 0 ? "" : $", {HarnessFailures} harness failure{(HarnessFailures == 1 ? "" : "s")}")}";
+    /// <summary>The number of runs with each verdict, and of harness failures.</summary>
+    public string Words => $"{Valid} valid, {Invalid} invalid, {Unknown - HarnessFailures} unknown"
+        + (HarnessFailures == 0 ? "" : $", {English.Count(HarnessFailures, "harness failure")}");
 
     /// <summary>The first unknown run and its reason; null if there is none.</summary>
     public string? FirstUnknown { get; private init; }
@@ -44,7 +45,8 @@ public sealed record SystemCount(
             DetectionCost.Of(played))
         {
             HarnessFailures = played.Count(result => result is { Validity: Validity.Unknown, IsHarnessFailure: true }),
-            FirstUnknown = runs.Where(run => run.Result?.Validity == Validity.Unknown).Select(run => $"{run.Case}: {run.Result!.Sentence}").FirstOrDefault(),
+            FirstUnknown = runs.Where(run => run.Result?.Validity == Validity.Unknown)
+                .Select(run => $"{run.Case}: {run.Result!.Sentence}").FirstOrDefault(),
         };
 
         int Count(Validity validity) => played.Count(result => result.Validity == validity);

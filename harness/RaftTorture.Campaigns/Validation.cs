@@ -22,20 +22,20 @@ public static class Validation
 {
     public const int DefaultMinutes = 10, MaxMinutes = 7 * 24 * 60;
 
-    /// <summary>A strike takes seconds, and a system has hundreds, so a shorter budget is better spent on the other methods.</summary>
+    /// <summary>The smallest budget that includes <c>points</c>. A system has hundreds of crash points, and each takes seconds.</summary>
     public const int MinutesForPoints = 60;
 
-    /// <summary>Among the flags of its runs, it ends the whole validation at the first finding.</summary>
+    /// <summary>The flag that ends the whole validation at the first finding.</summary>
     public const string StopFlag = "--stop-at-violation";
 
-    /// <summary>Two of each size of cluster.</summary>
+    /// <summary>A round has two real-time tests for each cluster size.</summary>
     private const int RunsOfRound = 6;
 
     /// <summary>The verdict waits for each rule, so slow rules may exceed their share if the other methods keep this time.</summary>
     private const int SecondsBesideRules = 300;
 
-    /// <param name="world">That of the paced runs.</param>
-    /// <param name="methods">Those that the system allows.</param>
+    /// <param name="world">The world of the real-time tests.</param>
+    /// <param name="methods">The methods that the system supports.</param>
     /// <exception cref="PlanException">The budget is out of range.</exception>
     public static CampaignPlan Create(string name, string system, string world, int minutes, IEnumerable<Method> methods) => new()
     {
@@ -64,7 +64,7 @@ public static class Validation
         };
     }
 
-    /// <summary>The description is checked first. Known findings come next, so that the time limit never makes one look gone.</summary>
+    /// <summary>Lists the cases. Known findings follow <c>target check</c>, so that the time limit never makes one look fixed.</summary>
     internal static IEnumerable<CampaignCase> Cases(CampaignPlan plan)
     {
         var first = new CampaignCase(0, plan.Worlds[0], plan.Systems[0], null, null, plan.FirstSeed);
@@ -121,18 +121,18 @@ public static class Validation
     }
 }
 
-/// <summary>A kind of paced run besides the default one, for something that the system's description has.</summary>
+/// <summary>A kind of paced run besides the default one, for something that the target file has.</summary>
 /// <param name="Workload">Null for the default.</param>
 /// <param name="Nemesis">As for <c>--nemesis</c>; null for the default.</param>
 public sealed record RunLoad(string? Workload, string? Nemesis);
 
 /// <summary>
-/// The pairs of a step and an accident that the nights so far have tried, in one text for each activity:
+/// The single faults that the validations so far have tried, in one text for each activity:
 /// <c>catch-up/behind: lost m1 m4, power-cut d2 e</c>.
 /// </summary>
 public static class TriedFaults
 {
-    /// <summary>Those of a validation and of the ones before it.</summary>
+    /// <summary>Lists the faults that a validation and those before it have tried.</summary>
     /// <returns>Null if all have had their turn, so that the next one begins again.</returns>
     public static IReadOnlyList<string>? After(ValidationSummary validation)
     {

@@ -38,7 +38,7 @@ internal sealed class ValidationLedger
         var details = result.Details ?? new();
         var entries = details.Ledger ?? EntriesFromFields(each, result, details);
 
-        // A process that has failed may have met anything. A run whose cluster did not start has a record, and has met nothing.
+        // A process that crashed may have hit a bug, so it is inconclusive. A run whose cluster did not start has hit none.
         return isLastAttempt && result.IsHarnessFailure && (each.Method != Method.Run || result.Directory is null)
             ? entries.Append(new(Ledger.WholeMethod, new TrialOutcome.Inconclusive(result.Sentence)) { Trial = $"case {each.Number}" })
             : entries;

@@ -7,7 +7,7 @@ public class CampaignCaseTests
     private static readonly CampaignPlan Plan = new() { Seeds = 20, Systems = ["reference", "other"], Controls = ["C1", "C2"], Worlds = ["sim", "local"], Workloads = ["register", "set"] };
 
     [Test]
-    public void Simulated_seeds_draw_what_real_ones_are_told()
+    public void Only_real_worlds_have_a_case_for_each_workload_and_nemesis()
     {
         var cases = CampaignCase.Of(Plan);
 
@@ -38,5 +38,5 @@ public class CampaignCaseTests
     [TestCase("0/0")]
     [TestCase("1")]
     [TestCase("a/b")]
-    public void What_is_no_part_of_a_whole_is_refused(string text) => Assert.That(() => Shard.Parse(text), Throws.TypeOf<PlanException>());
+    public void A_malformed_shard_is_refused(string text) => Assert.That(() => Shard.Parse(text), Throws.TypeOf<PlanException>());
 }

@@ -11,7 +11,7 @@ namespace RaftTorture.Campaigns.Tests;
 public class FindingGroupTests : ValidationFixture
 {
     [Test]
-    public async Task A_missing_fsync_that_three_methods_meet_is_one_entry_with_a_test_case_for_each_id()
+    public async Task A_missing_fsync_that_three_methods_hit_is_one_entry_with_a_test_case_for_each_id()
     {
         var outcome = await PlayAsync(each => each.Method switch
         {
@@ -39,7 +39,7 @@ public class FindingGroupTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_rule_stands_under_the_one_that_it_follows_from() =>
+    public async Task A_broken_rule_is_grouped_under_the_rule_that_it_follows_from() =>
         Assert.That(await EntriesAsync(Broken("read-quorum", "a"), Broken("deposed-read", "b")), Is.EqualTo(["deposed-read read-quorum"]));
 
     [Test]

@@ -22,7 +22,7 @@ public class RetestTests : ValidationFixture
     [TestCase(RetestStatus.StillFailing, Validity.Invalid, FindingTrend.Ongoing)]
     [TestCase(RetestStatus.FailingDifferently, Validity.Invalid, FindingTrend.NotTried)]
     [TestCase(RetestStatus.NotTriggered, Validity.Unknown, FindingTrend.NotTried)]
-    public async Task A_retest_has_four_answers_and_the_trend_remembers_them(RetestStatus status, Validity validity, FindingTrend stage)
+    public async Task Each_retest_status_sets_the_verdict_and_the_trend(RetestStatus status, Validity validity, FindingTrend stage)
     {
         await ValidateAsync(each => each.Method == Method.Fuzz ? Found(each, Lost) : null);
 
@@ -53,7 +53,7 @@ public class RetestTests : ValidationFixture
     }
 
     [Test]
-    public async Task The_cheapest_come_first_and_one_sweep_has_all_of_its_method()
+    public async Task A_retest_replays_the_cheapest_findings_first_with_one_case_for_each_lockstep_method()
     {
         await ValidateAsync(each => each switch
         {
@@ -73,7 +73,7 @@ public class RetestTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_run_counts_for_every_id_that_it_had()
+    public async Task A_real_time_replay_counts_for_every_finding_of_the_original_run()
     {
         Occurrence[] both = [Seen("lost-write") with { Rate = new(3, 10) }, Seen("progress") with { Rate = new(3, 3) }];
         await ValidateAsync(each => each is { Method: Method.Run, Seed: 1 } ? Found(each, both) : null);

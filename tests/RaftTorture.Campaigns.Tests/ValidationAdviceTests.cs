@@ -22,7 +22,7 @@ public class ValidationAdviceTests : ValidationFixture
     }
 
     [Test]
-    public async Task An_obstacle_comes_first_and_no_budget_is_advised_while_nothing_works()
+    public async Task A_blocker_is_listed_first_and_no_budget_is_advised_while_nothing_works()
     {
         var hindered = new TestedItem("one-vote", Validity.Unknown, "n2 did not win") { Obstacle = "the leader keeps campaigning" };
 

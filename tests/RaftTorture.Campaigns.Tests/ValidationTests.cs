@@ -11,7 +11,7 @@ namespace RaftTorture.Campaigns.Tests;
 public class ValidationTests : ValidationFixture
 {
     [Test]
-    public async Task A_sound_system_gets_each_method_within_the_budget_and_is_valid()
+    public async Task A_correct_system_gets_each_method_within_the_budget_and_is_valid()
     {
         var outcome = await PlayAsync(_ => null);
 
@@ -23,7 +23,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task Hours_bring_new_seeds_other_sizes_and_points()
+    public async Task A_long_validation_uses_new_seeds_all_cluster_sizes_and_crash_points()
     {
         Campaign = PlanOf(240);
 
@@ -38,7 +38,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task An_id_that_three_methods_meet_is_one_finding_with_the_shortest_story_of_a_trial()
+    public async Task An_id_that_three_methods_hit_is_one_finding_with_the_shortest_lockstep_timeline()
     {
         string[][] stories = [[], ["a", "b", "c"], ["d", "e"], ["f"]];
 
@@ -50,7 +50,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task The_worst_finding_comes_first_whichever_was_met_first()
+    public async Task The_worst_finding_comes_first_whichever_was_hit_first()
     {
         var outcome = await PlayAsync(each => each.Method switch
         {
@@ -81,7 +81,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_finding_of_the_check_does_not_end_the_validation()
+    public async Task A_finding_of_target_check_does_not_end_the_validation()
     {
         var outcome = await PlayAsync(each => each.Method == Method.Check ? Found(each, Seen("follower-read")) : null);
 
@@ -91,7 +91,7 @@ public class ValidationTests : ValidationFixture
 
     [TestCase(1, Validity.Valid)]
     [TestCase(int.MaxValue, Validity.Unknown)]
-    public async Task A_sweep_that_the_harness_made_fail_is_tried_again(int failures, Validity expected)
+    public async Task A_case_is_retried_once_after_a_harness_failure(int failures, Validity expected)
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules && failures-- > 0
             ? new(each.Number, Validity.Unknown) { IsHarnessFailure = true, Sentence = "its process failed" }
@@ -125,7 +125,7 @@ public class ValidationTests : ValidationFixture
 
     [TestCase(true)]
     [TestCase(false)]
-    public async Task The_next_night_leaves_out_what_was_tried_until_all_pairs_have_had_their_turn(bool lackedTime)
+    public async Task The_next_validation_skips_tried_faults_until_all_have_been_tried(bool lackedTime)
     {
         string[] pairs = ["lost at message 12", "lost at repeat 1", "power-cut at disk 2", "power-cut at end"];
         string[] tried = [.. pairs.Select(pair => $"{Hit.Name}: {pair}")];
@@ -141,7 +141,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task The_runs_take_turns_with_all_that_the_description_has()
+    public async Task Real_time_tests_rotate_through_the_workloads_and_faults_of_the_target_file()
     {
         Campaign = PlanOf(240) with { Loads = [new(null, "paced,membership"), new("txn-append", null)] };
 
@@ -267,7 +267,7 @@ public class ValidationTests : ValidationFixture
 
     [TestCase(Validity.Unknown, "figure-8 was not tested: pre-votes")]
     [TestCase(Validity.Valid, "figure-8 was tested: remove it from the expected gaps")]
-    public async Task An_expected_gap_keeps_the_verdict_valid_and_the_answer_says_what_is_no_longer_needed(Validity rule, string note)
+    public async Task An_expected_gap_keeps_the_verdict_valid_and_the_report_says_what_is_no_longer_needed(Validity rule, string note)
     {
         Campaign = Campaign with
         {
@@ -285,7 +285,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task After_a_wrong_description_nothing_is_tested_and_the_verdict_is_unknown()
+    public async Task After_a_failed_target_check_nothing_is_tested_and_the_verdict_is_unknown()
     {
         var outcome = await PlayAsync(each => new(each.Number, Validity.Unknown) { Sentence = "no node starts" });
 
@@ -354,7 +354,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task What_is_missing_is_named_with_what_it_unlocks_and_root_comes_first()
+    public async Task Each_missing_prerequisite_is_listed_with_its_tests_and_root_comes_first()
     {
         var outcome = await PlayAsync(each => each.Method switch
         {
@@ -390,7 +390,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_sweep_that_was_interrupted_after_a_finding_runs_again_and_keeps_it()
+    public async Task A_case_that_was_interrupted_after_a_finding_runs_again_and_keeps_it()
     {
         using var interrupt = new CancellationTokenSource();
         await PlayAsync(each => each.Method == Method.Rules ? Interrupted(each) : null, interrupt: interrupt.Token);
@@ -412,7 +412,7 @@ public class ValidationTests : ValidationFixture
     [TestCase(Validity.Invalid, FindingTrend.Ongoing)]
     [TestCase(Validity.Valid, FindingTrend.Gone)]
     [TestCase(Validity.Unknown, FindingTrend.NotTried)]
-    public async Task The_next_night_has_new_seeds_and_tries_the_finding_first(Validity replay, FindingTrend expected)
+    public async Task The_next_validation_has_new_seeds_and_replays_findings_first(Validity replay, FindingTrend expected)
     {
         var trend = Path.Combine(Folder.FullName, "trend.jsonl");
         var always = Broken("durable-vote", "a") with { Rate = new(20, 20) };
@@ -451,7 +451,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task Shards_each_check_the_description_and_share_no_other_case()
+    public async Task Shards_each_run_target_check_and_share_no_other_case()
     {
         foreach (var index in new[] { 1, 2 })
         {
@@ -467,7 +467,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task The_words_of_a_node_stay_text()
+    public async Task Text_from_a_node_is_escaped_in_the_page_and_the_summary()
     {
         var outcome = await PlayAsync(each => each.Method == Method.Rules ? Found(each, Broken("majority", "<script>\e[2J")) : null);
 
@@ -509,7 +509,7 @@ public class ValidationTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_wrong_step_of_the_check_that_is_no_finding_lets_the_rest_run_but_is_not_valid()
+    public async Task A_failed_step_of_target_check_that_is_no_finding_lets_the_rest_run_but_is_not_valid()
     {
         var outcome = await PlayAsync(each => each.Method != Method.Check ? null
             : new(each.Number, Validity.Valid) { Details = new() { FailedStep = "large value: no answer" } });

@@ -24,7 +24,7 @@ public class ValidationVerdictTests : ValidationFixture
 
     /// <summary>A valid validation with drawn expectations is run again, with one more trial in one attempt of a drawn case.</summary>
     [Test]
-    public async Task A_further_failed_or_unresolved_trial_leaves_the_verdict_valid_only_if_its_own_id_is_listed()
+    public async Task A_further_failed_or_inconclusive_test_leaves_the_verdict_valid_only_if_its_own_id_is_listed()
     {
         var verdicts = new HashSet<Validity>();
         for (var number = 0; number < TestSize.Cases(quick: 300, full: 3000); number++)
@@ -169,7 +169,7 @@ public class ValidationVerdictTests : ValidationFixture
     }
 
     [Test]
-    public async Task A_check_that_was_given_up_is_named_with_how_often()
+    public async Task A_skipped_check_is_reported_with_the_number_of_tests()
     {
         var skipped = new LedgerEntry(Hit.Name, new Skipped("whether each majority serves", "the voters changed")) { Count = 9 };
 
@@ -226,7 +226,7 @@ public class ValidationVerdictTests : ValidationFixture
 
     [TestCase(Validity.Valid, "install")]
     [TestCase(Validity.Invalid, "install", "handover")]
-    public async Task An_id_of_an_earlier_version_excuses_one_of_the_places_that_it_named(Validity validity, params string[] places)
+    public async Task A_former_crash_id_excuses_only_one_of_the_crashes_that_had_it(Validity validity, params string[] places)
     {
         Campaign = Expecting(NilPointer);
 
@@ -234,7 +234,8 @@ public class ValidationVerdictTests : ValidationFixture
 
         Assert.That((outcome.Validity, outcome.Findings.Count(each => each.Expected is not null)), Is.EqualTo((validity, 1)));
         Assert.That(ExpectedSection.Notes(outcome).Single(), Does.StartWith($"{NilPointer} is now called {outcome.Findings[^1].Id}"));
-        Assert.That(ExpectedSection.Propose(outcome)?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Findings.Select(each => each.Id)));
+        Assert.That(
+            ExpectedSection.Propose(outcome)?.Findings.Keys, Is.EqualTo(places is [_] ? null : outcome.Findings.Select(each => each.Id)));
     }
 
     [Test]

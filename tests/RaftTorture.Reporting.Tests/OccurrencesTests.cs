@@ -35,7 +35,8 @@ public class OccurrencesTests
         Assert.That(
             occurrences.Select(seen => (seen.Id, seen.FormerIds.Single())),
             Is.EqualTo([("stale-read", "follower-read"), ("the-cluster-did-not-recover", "the-cluster-did-not-recover")]));
-        Assert.That(occurrences.Select(seen => seen.Story[^1].Contains("out of order", StringComparison.Ordinal)), Is.EqualTo([false, true]));
+        Assert.That(
+            occurrences.Select(seen => seen.Story[^1].Contains("out of order", StringComparison.Ordinal)), Is.EqualTo([false, true]));
     }
 
     [Test]

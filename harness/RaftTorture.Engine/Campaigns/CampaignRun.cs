@@ -159,7 +159,9 @@ internal sealed class FailureTriage(
         using var reruns = JsonLines.Continue<CaseResult>(directory.In(CampaignDirectory.RerunsFile));
         var journal = directory.Journal();
         var shrunk = journal.Stories.Select(story => story.Case).ToHashSet();
-        var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Findings; // Without shrunk runs, each signature is a bug of its own.
+
+        // Without shrunk runs, each signature is a bug of its own.
+        var bugs = CampaignSummary.Of(plan, shard, journal with { Stories = [] }).Findings;
         Finding[] open =
         [
             .. bugs.Where(bug => !shrunk.Contains(bug.Case.Number) && (bug.Case.Method is null || ValidationSchedule.NeedsShrinking(bug)))

@@ -225,7 +225,7 @@ public sealed class MethodRun
     private IEnumerable<Occurrence> OccurrencesOf(PointResult strike)
     {
         var (record, directory) = (RunDirectory.Load(strike.Directory), Path.GetRelativePath(_files.Path, strike.Directory));
-        IEnumerable<Occurrence> occurrences = !RunVerdict.IsFailedStart(record.Verdict) ? Occurrences.FromRun(record, strike.Trigger, directory) :
+        var occurrences = !RunVerdict.IsFailedStart(record.Verdict) ? Occurrences.FromRun(record, strike.Trigger, directory) :
         [
             Occurrences.FromCrash(
                 record.Verdict.Parts[0].NodeFailures?[0] ?? new("a node", 0, IsAtStart: true) { HasEnded = true },

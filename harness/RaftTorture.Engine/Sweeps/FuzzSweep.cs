@@ -53,7 +53,8 @@ internal sealed class FuzzSweep : Sweep
             [
                 (Prerequisite.Leader, !has.ReportsLeader),
                 (Prerequisite.Root, restarts && NetnsReexec.IsWithoutRoot),
-                (Prerequisite.Data, restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
+                (Prerequisite.Data,
+                    restarts && !NetnsReexec.IsWithoutRoot && has.WhyNoPowerCut is not null && system is { NeedsImages: true }),
                 (Prerequisite.WorkingDigest, isDescribed && Profile.DigestProblem is not null),
                 (Prerequisite.Digest, isDescribed && !system!.Ask(Plan, made => made.HasDigests)),
                 (Prerequisite.Term, has.ReportsLeader && has.ChecksOneLeader

@@ -51,7 +51,8 @@ public static class FindingText
         finding.Shrunk is { } story ? $"raft-torture {Runner(story)} {In(CampaignFiles.ShrunkPlanOf(finding), directory)}"
         : finding.Case.Method is not null ? finding.Example.Repeat
         : finding.Directory is { } run ? In($"{run}/{RunExports.Script}", directory)
-        : $"raft-torture shrink {finding.Case.Seed}{(finding.Case.System == Plan.ReferenceSystem ? "" : $" --mutant {finding.Case.System}")}";
+        : $"raft-torture shrink {finding.Case.Seed}"
+            + (finding.Case.System == Plan.ReferenceSystem ? "" : $" --mutant {finding.Case.System}");
 
     private static string Runner(ShrunkFailure story) =>
         story.Rate is null ? "replay" : string.Join(' ', ["run", .. story.Flags.Select(RepeatCommand.Quoted), "--plan"]);

@@ -104,7 +104,8 @@ public class CampaignRunTests
         var merged = ShardMerger.Merge([In("sound"), In("broken")], In("merged"), _ => { });
 
         Assert.That(merged.Validity, Is.EqualTo(Validity.Invalid));
-        Assert.That(merged.Findings.Single().Directory, Is.EqualTo(Path.Combine("..", "broken", "runs", "x")), "it is found from where the results are");
+        Assert.That(merged.Findings.Single().Directory, Is.EqualTo(Path.Combine("..", "broken", "runs", "x")),
+            "it is found from where the results are");
     }
 
     [Test]

@@ -1,0 +1,81 @@
+using System.Text.Json.Serialization;
+using RaftTorture.Lockstep;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Campaigns;
+
+/// <summary>One failure in one test.</summary>
+/// <param name="Where">The rule, the episode, the seed or the crash point.</param>
+/// <param name="Cause">The broken rule or the crash; for a real-time run it may be a guess.</param>
+/// <param name="Story">The timeline, whose last sentence is the failure.</param>
+/// <param name="Directory">The files of the test, relative to the campaign's directory.</param>
+/// <param name="Repeat">The command that reproduces it.</param>
+public sealed record Occurrence(string Where, LikelyCause Cause, IReadOnlyList<string> Story, string Directory, string Repeat)
+{
+    private static readonly LikelyCause NoCause = new("", "", "", "");
+
+    /// <summary>Names what was observed, never a guess. In a validation, occurrences with the same id are one finding.</summary>
+    public string Id { get => field ?? Cause.Id; init; }
+
+    /// <summary>The symptom that was observed, and the trigger if that was tested.</summary>
+    public string Title { get => field ?? Cause.Sentence; init; }
+
+    /// <summary>The ids that earlier versions gave it, which target files and trends may still have.</summary>
+    public IReadOnlyList<string> FormerIds { get => field ?? [FormerId ?? Cause.Id]; init; }
+
+    /// <summary>The single former id that journals of earlier versions have.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? FormerId { get; init; }
+
+    /// <summary>A field in journals of earlier versions, which is kept but not used.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? ExplainedBy { get; init; }
+
+    /// <summary>What is known of the events that the failure needs; null in journals of earlier versions.</summary>
+    public TriggerEvidence? Trigger { get; init; }
+
+    /// <summary>The name of the rule that it breaks; null for any other failure.</summary>
+    public string? BrokenRule { get; init; }
+
+    /// <summary>Whether experiments have shown what causes the failure.</summary>
+    [JsonIgnore]
+    public bool IsExplained => BrokenRule is not null || Trigger is { IsTested: true };
+
+    /// <summary>The last sentence of its timeline, for places that show no other.</summary>
+    [JsonIgnore]
+    public string Observation => Story[^1].Replace("Finding: ", "Observed: ", StringComparison.Ordinal);
+
+    /// <summary>What the faults and responses of a real-time run suggest as its cause; null for nothing.</summary>
+    public string? Guess { get; init; }
+
+    public Harm Harm { get; init; } = Harm.Other;
+
+    /// <summary>How often the test failed when it was replayed; null if that was not measured.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FailureRate? Rate { get; init; }
+
+    /// <summary>The file in <see cref="Directory"/> that shows the failure.</summary>
+    public string Report { get; init; } = "report.html";
+
+    /// <summary>The last log lines of a node that has crashed.</summary>
+    public IReadOnlyList<string> Log { get; init; } = [];
+
+    /// <summary>A mistake in the target file that would also explain the failure; null if none could.</summary>
+    public string? SecondReading { get; init; }
+
+    /// <summary>Whether its run has another failure, and shrinking keeps only that one.</summary>
+    public bool IsSecondary { get; init; }
+
+    /// <summary>The flags that select the rule or the episodes when the failure is replayed.</summary>
+    public IReadOnlyList<string> ReplayFlags { get; init; } = [];
+
+    /// <summary>The text of the plan that replays a failure at a crash point; otherwise null.</summary>
+    public string? ReplayPlan { get; init; }
+
+    /// <summary>Creates a template with only the location, which all failures of one test share.</summary>
+    public static Occurrence At(string where, string directory, string repeat) => new(where, NoCause, [], directory, repeat);
+
+    /// <summary>The failure of an invalid case that has recorded no timeline.</summary>
+    internal static Occurrence Of(CampaignCase each, CaseResult result) =>
+        new($"seed {each.Seed}", result.Cause ?? NoCause, [result.Sentence], result.Directory ?? "", "") { Id = result.Signature ?? "" };
+}
