@@ -47,7 +47,7 @@ public sealed record CampaignPlan
     public ImmutableArray<string> Nemeses { get => _nemeses ?? Defaults?.Nemeses ?? [PlanDefaults.Paced]; init => _nemeses = value; }
 
     /// <summary>The time limit for running and shrinking together, minutes.</summary>
-    public int BudgetMinutes { get; init; } = 60;
+    public double BudgetMinutes { get; init; } = 60;
 
     /// <summary>How often a failure in a real world is repeated to measure how often it occurs. The verdict does not change.</summary>
     public int Reruns { get; init; } = 3;
@@ -125,7 +125,7 @@ public sealed record CampaignPlan
             yield return $"the name '{Name}' cannot be a folder: use letters, digits and dashes";
         if (FirstSeed < 0 || Seeds < 1)
             yield return $"seeds is {Seeds} and first-seed is {FirstSeed}: seeds must be at least 1, and first-seed at least 0";
-        if (BudgetMinutes < 1 || Reruns < 0)
+        if (BudgetMinutes is not (>= 1 and <= int.MaxValue) || Reruns < 0)
             yield return "budget-minutes must be at least 1, and reruns at least 0";
         if (Systems.IsEmpty && Controls.IsEmpty)
             yield return "there is no system: name one, such as reference";

@@ -82,7 +82,7 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
         if (open > 0 && coverage.Classes.Covered is > 0 and var covered)
         {
             var minutes = Math.Ceiling(coverage.ResultsOf(Method.Fuzz).Average(result => result.Seconds) / 60 * open / covered);
-            var time = minutes < 120 ? Count((long)Math.Max(1, minutes), "minute") : $"{minutes / 60:0} hours";
+            var time = minutes < 120 ? Count(Math.Max(1, minutes), "minute") : $"{minutes / 60:0} hours";
             yield return Advice($"Add at least {time} to the budget", [], Count(open, "more fault class", "more fault classes"));
         }
     }

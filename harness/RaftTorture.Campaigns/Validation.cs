@@ -37,7 +37,7 @@ public static class Validation
     /// <param name="world">The world of the real-time tests.</param>
     /// <param name="methods">The methods that the system supports.</param>
     /// <exception cref="PlanException">The budget is out of range.</exception>
-    public static CampaignPlan Create(string name, string system, string world, int minutes, IEnumerable<Method> methods) => new()
+    public static CampaignPlan Create(string name, string system, string world, double minutes, IEnumerable<Method> methods) => new()
     {
         Name = name,
         Systems = [system],
@@ -45,7 +45,7 @@ public static class Validation
         BudgetMinutes = minutes is >= 1 and <= MaxMinutes
             ? minutes
             : throw new PlanException($"a budget of {minutes} minutes is out of range: give 1 to {MaxMinutes}, which is a week"),
-        Seeds = (minutes + 8) * RunsOfRound, // More than the time allows.
+        Seeds = ((int)minutes + 8) * RunsOfRound, // More than the time allows.
         Methods = [.. methods.Where(method => method != Method.Points || minutes >= MinutesForPoints)],
     };
 
@@ -54,7 +54,7 @@ public static class Validation
     /// <summary>The time limit of a case, unless the budget has less left.</summary>
     public static int TimeLimitSeconds(CampaignPlan plan, Method method)
     {
-        var budget = 60 * plan.BudgetMinutes;
+        var budget = (int)(60 * plan.BudgetMinutes);
         return method switch
         {
             Method.Rules => Math.Min(Math.Clamp(budget - SecondsBesideRules, budget * 35 / 100, budget / 2), 600),
@@ -85,7 +85,7 @@ public static class Validation
             return Enumerable.Repeat(first with { Method = Method.Check }, checks).Concat(known);
         }
 
-        var runs = RunsOfRound * Math.Clamp(plan.BudgetMinutes / DefaultMinutes, 1, 4);
+        var runs = RunsOfRound * Math.Clamp((int)plan.BudgetMinutes / DefaultMinutes, 1, 4);
         var rounds =
             from round in Enumerable.Range(0, plan.Seeds / runs)
             from each in Round(round).Index()

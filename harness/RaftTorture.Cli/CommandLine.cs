@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using System.Globalization;
 using System.Text.RegularExpressions;
 using RaftTorture.Cli.Commands;
 using RaftTorture.Cli.Help;
@@ -148,13 +149,20 @@ public static partial class CommandLine
         {
             // System.CommandLine puts each choice on a line of its own.
             var oneLine = problem.Message.ReplaceLineEndings("\n").Replace(":\n\t", ": ", StringComparison.Ordinal);
-            Failure.Say(NoNumber().Replace(oneLine.Replace("\n\t", ", ", StringComparison.Ordinal), "$2 $1 is not a number"), error);
+            Failure.Say(NoNumber().Replace(oneLine.Replace("\n\t", ", ", StringComparison.Ordinal), WhyNoNumber), error);
         }
 
         if (parsed.UnmatchedTokens.Select(word => Typing.Meant(word, parsed.CommandResult.Command)).FirstOrDefault(name => name is not null) is { } meant)
             Failure.Say($"did you mean {meant}?", error);
         error.WriteLine($"raft-torture: `{HelpOf(parsed.CommandResult.Command)}` shows all options");
         return ExitCode.BadArguments;
+    }
+
+    private static string WhyNoNumber(Match error)
+    {
+        var (value, flag) = (error.Groups[1].Value, error.Groups[2].Value);
+        var isFraction = value.Contains('.') && double.TryParse(value, CultureInfo.InvariantCulture, out _);
+        return $"{flag} {value} is not a {(isFraction ? "whole " : "")}number";
     }
 
     /// <summary>How System.CommandLine says it.</summary>

@@ -28,7 +28,7 @@ public abstract class ValidationFixture
     [TearDown]
     public void Remove() => Folder.Delete(recursive: true);
 
-    private protected static CampaignPlan PlanOf(int minutes) =>
+    private protected static CampaignPlan PlanOf(double minutes) =>
         Validation.Create("test", "my.yaml", "netns", minutes, Enum.GetValues<Method>());
 
     private protected static CampaignPlan Expecting(params string[] ids) =>

@@ -206,9 +206,10 @@ public class ValidationTests : ValidationFixture
 
     [TestCase(1, 21)]
     [TestCase(9, 240)]
+    [TestCase(9.5, 270)]
     [TestCase(10, 300)]
     [TestCase(240, 600)]
-    public async Task Rules_exceed_their_share_only_where_the_search_keeps_five_minutes(int minutes, int seconds)
+    public async Task Rules_exceed_their_share_only_where_the_search_keeps_five_minutes(double minutes, int seconds)
     {
         Campaign = PlanOf(minutes);
 

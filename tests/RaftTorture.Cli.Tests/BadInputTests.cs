@@ -67,6 +67,7 @@ public class BadInputTests
     [TestCase("runn", "did you mean run?")]
     [TestCase("run --time-limt 5", "did you mean --time-limit?")]
     [TestCase("serve --port 99999", "--port 99999 is not a port: give 0 to 65535")]
+    [TestCase("serve --port 3.5", "--port 3.5 is not a whole number")]
     [TestCase("serve --port eighty", "--port eighty is not a number")]
     [TestCase("sim --test-count many", "--test-count many is not a number")]
     [TestCase("explore --nodes few", "--nodes few is not a number")]

@@ -22,9 +22,6 @@ internal sealed class ValidationOptions
 {
     private const string SystemHeading = "The system", RunHeading = "Real-time tests";
 
-    /// <summary>More ids would push the running methods off the progress line.</summary>
-    private const int MaxIdsInProgress = 2;
-
     /// <summary>The flags of <c>run</c> that it passes on, each with another description or null.</summary>
     private static readonly (string Heading, string Flag, string? Description)[] PassedOn =
     [
@@ -59,7 +56,7 @@ internal sealed class ValidationOptions
 
     /// <summary>Reads the target file, and makes the plan of its validation.</summary>
     /// <exception cref="PlanException">The target file or a flag is wrong.</exception>
-    public PreparedValidation Prepare(ParseResult parsed, int minutes, params string[] moreFlags)
+    public PreparedValidation Prepare(ParseResult parsed, double minutes, params string[] moreFlags)
     {
         var system = parsed.GetRequiredValue(System);
         string[] flags =
@@ -107,14 +104,6 @@ internal sealed class ValidationOptions
             ? $"its process failed: {child.LastError}"
             : null;
 
-    private static string Describe(CampaignCase each) => each switch
-    {
-        { Replays.Count: > 0 and var count } => $"retesting {English.Count(count, "known finding")}",
-        { Known: { } known } => $"retesting {known.Signature}",
-        { Method: Method.Run } => $"real-time test (seed {each.Seed})",
-        _ => each.Method!.Value.Word(),
-    };
-
     private async Task<bool> RunCasesAsync(
         ParseResult parsed, ValidationSubject subject, CampaignDirectory directory, CancellationToken interrupt)
     {
@@ -128,21 +117,13 @@ internal sealed class ValidationOptions
         var (output, error) = (parsed.InvocationConfiguration.Output, parsed.InvocationConfiguration.Error);
         using var line = new ProgressLine(Terminal.Open(Terminal.IsTerminal(output) ? output : error), TimeSpan.FromMinutes(1));
         var running = Task.Run(() => run.PlayAsync(interrupt), CancellationToken.None);
-        string[] ids = []; // They are kept here, because a sweep that has just ended is not yet in the answer.
+        var progress = new ValidationProgress(cases.ProgressOf);
         while (await Task.WhenAny(running, Task.Delay(TimeSpan.FromSeconds(0.5), CancellationToken.None)) != running)
         {
             if (run.Schedule is not { Elapsed: var elapsed, SoFar: var soFar })
                 continue;
-            var sweep = run.Running.Select(cases.ProgressOf).FirstOrDefault(progress => progress is not null && !plan.IsRetest);
-            ids = [.. ids.Union(soFar.Findings.Select(finding => finding.Id)).Union(sweep?.Findings ?? [])];
-            var found = plan.IsRetest ? Retest.Summarize(soFar.Retests.Where(result => result.Status != RetestStatus.NotTriggered))
-                : ids is [] ? ""
-                : ids.Length <= MaxIdsInProgress ? $"found {string.Join(", ", ids)}"
-                : $"found {ids[^1]} and {ids.Length - 1} more";
-            var doing = run.Running.OrderByDescending(each => each.Method).Select(Describe).Distinct();
-            var state = $"{(found == "" ? "" : $"{found}; ")}{string.Join(", ", doing.DefaultIfEmpty("finishing"))}";
-            var time = $"{(int)elapsed.TotalMinutes}:{elapsed.Seconds:00}{(plan.IsRetest ? "" : $" of {plan.BudgetMinutes}:00")}";
-            line.Show(VisibleText.Of($"{time}  {state}{(sweep is var (counts, _) ? $": {counts}" : "")}"), state);
+            var (text, state) = progress.Describe(elapsed, soFar, run.Running);
+            line.Show(VisibleText.Of(text), state);
         }
 
         return await running;

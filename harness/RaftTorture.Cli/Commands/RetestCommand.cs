@@ -29,7 +29,7 @@ public sealed class RetestCommand
             + "Findings from real-time tests take minutes to replay, so they are saved only if you name them.",
     };
 
-    private readonly Option<int> _budget = new("--budget")
+    private readonly Option<double> _budget = new("--budget")
     {
         HelpName = "MIN",
         Description = $"The time limit in minutes. Default: {Retest.DefaultMinutes}.",

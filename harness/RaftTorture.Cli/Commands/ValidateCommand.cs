@@ -15,7 +15,7 @@ public sealed class ValidateCommand
 {
     internal const string MethodCommand = "validate-case";
 
-    private readonly Option<int> _budget = new("--budget")
+    private readonly Option<double> _budget = new("--budget")
     {
         HelpName = "MIN",
         Description = $"The total time limit in minutes. With {Validation.MinutesForPoints} or more, "

@@ -32,7 +32,7 @@ public sealed class ValidationSubject(Plan template, SystemFactory? system, Func
     /// <summary>The campaign that tests all that the system's description has.</summary>
     /// <param name="name">Of the system, as the answer is to have it.</param>
     /// <exception cref="PlanException">The budget is out of range, or the description expects a gap that does not exist.</exception>
-    public CampaignPlan CreateCampaign(string name, int minutes)
+    public CampaignPlan CreateCampaign(string name, double minutes)
     {
         string[] known = [.. ValidationVerdict.GapNames];
         if (system?.Expected?.Gaps.Keys.FirstOrDefault(gap => !known.Contains(gap)) is { } unknown)
