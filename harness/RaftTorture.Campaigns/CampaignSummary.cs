@@ -67,7 +67,7 @@ public record CampaignSummary
         .Concat(Systems.All(system => system is { IsControl: true, Played: 0 }) ? ["no run was played"] : []);
 
     /// <summary>The reservations about one system. A control only has to be found, which another shard may do.</summary>
-    public IEnumerable<string> WhyUndecided(SystemCount system)
+    private IEnumerable<string> WhyUndecided(SystemCount system)
     {
         if (system is { Unknown: > 0 } and not { IsControl: true, Invalid: > 0 })
             yield return $"{system.Name}: {system.Words}; the first without a verdict is {system.FirstUnknown}";

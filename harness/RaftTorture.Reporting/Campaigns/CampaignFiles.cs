@@ -72,19 +72,20 @@ public static class CampaignTrials
 {
     public static IReadOnlyList<Trial> Of(CampaignSummary outcome) => outcome is ValidationSummary all ? ValidationText.TestCases(all) :
     [
-        .. outcome.Systems.Select(system => OfSystem(system, outcome.Plan.Name)),
+        .. outcome.Systems.Select(system => OfSystem(system, outcome)),
         .. outcome.Findings.Where(finding => !finding.IsControl).Select(finding => OfFinding(finding, outcome)),
         .. outcome.MissingShards.Select(shard =>
             new Trial(outcome.Plan.Name, $"shard {shard}", Validity.Unknown, "missing", "its results are missing") { File = CampaignFiles.Results }),
     ];
 
-    private static Trial OfSystem(SystemCount system, string campaign)
+    private static Trial OfSystem(SystemCount system, CampaignSummary outcome)
     {
         var words = $"{system.Words} of {system.Played} runs";
         var isSound = system.IsControl ? system.Invalid > 0 : system.Unknown == 0 && system.Played > 0;
         var name = system.IsControl ? $"{system.Name} is found" : $"{system.Name} could be judged";
-        return new Trial(campaign, name, isSound ? Validity.Valid : Validity.Unknown, "undecided", words)
+        return new Trial(outcome.Plan.Name, name, isSound ? Validity.Valid : Validity.Unknown, "undecided", words)
         {
+            IsSkipped = !isSound && outcome.Validity == Validity.Valid, // Another shard may find the control.
             Seconds = system.Seconds,
             File = CampaignFiles.Results,
         };
