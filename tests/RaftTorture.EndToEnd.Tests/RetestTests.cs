@@ -34,6 +34,23 @@ public class RetestTests : SweepFixture
         Assert.That(onFreshCheckout.Statuses, Does.Contain("still-failing"));
     }
 
+    [Test, Slow, UsesAllCores]
+    public async Task A_finding_of_a_standalone_rules_fails_its_retest_until_it_is_fixed()
+    {
+        var system = TinyRaft(("self.reads == \"local\"", "self.role == \"leader\""));
+        using var rules = TortureRun.StartRules([], system, "--rule", "first-read");
+        await rules.EndAsync();
+
+        using var before = rules.StartRetestHere(system, "first-read");
+        var buggy = await before.EndAsync();
+        File.Delete(system);
+        using var after = rules.StartRetestHere(TinyRaft(), "first");
+        var cured = await after.EndAsync();
+
+        Assert.That((buggy.ExitCode, cured.ExitCode), Is.EqualTo((ExitCode.Invalid, ExitCode.Valid)), buggy.Error + cured.Output);
+        Assert.That(buggy.Output + cured.Output, Does.Contain("still failing: first-read").And.Contain("fixed: first-read"));
+    }
+
     [Test]
     public async Task Without_a_validation_or_a_reproducer_nothing_is_tested_and_nothing_passes()
     {

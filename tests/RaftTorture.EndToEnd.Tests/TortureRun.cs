@@ -14,11 +14,11 @@ internal sealed class TortureRun : IDisposable
     private readonly Task<string> _output;
     private readonly Task<string> _error;
 
-    private TortureRun(string? mutant, string[] flags, string[]? under = null, string command = "run")
+    private TortureRun(string? mutant, string[] flags, string[]? under = null, string command = "run", string? store = null)
     {
         // A session of its own, as in a terminal: its process group is the harness and its nodes, and not the tests.
         string[] words = command == "target" ? [command, "check", "--logs"] : [.. command.Split(' '), "--store"];
-        string[] harness = ["dotnet", Beside("raft-torture.dll"), .. words, _store.FullName, .. flags];
+        string[] harness = ["dotnet", Beside("raft-torture.dll"), .. words, store ?? _store.FullName, .. flags];
         var start = new ProcessStartInfo("setsid", [.. DefaultSignals.Prefix, .. under ?? [], .. harness])
         {
             RedirectStandardOutput = true,
@@ -69,6 +69,9 @@ internal sealed class TortureRun : IDisposable
     public static TortureRun StartValidateUnder(string[] program, params string[] flags) => new(null, flags, program, "validate");
 
     public static TortureRun StartRetest(params string[] flags) => new(null, flags, null, "retest");
+
+    /// <summary>Starts <c>retest</c> with the store of this run.</summary>
+    public TortureRun StartRetestHere(params string[] flags) => new(null, flags, null, "retest", Store);
 
     public static TortureRun StartBlackBox(params string[] flags) => new(null, flags, null, "mutants black-box");
 

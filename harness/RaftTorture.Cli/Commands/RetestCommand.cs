@@ -19,8 +19,8 @@ public sealed class RetestCommand
     {
         HelpName = "ID",
         Arity = ArgumentArity.ZeroOrMore,
-        Description =
-            "The ids of the findings to replay, which may be fixed or expected ones. Default: all open findings and saved reproducers.",
+        Description = "The findings to replay, by id or by a unique prefix. They may be fixed or expected, or come from `rules` or `fuzz`. "
+            + "Default: all open findings of validations, and all saved reproducers.",
     };
 
     private readonly Option<bool> _saves = new("--save")
@@ -42,7 +42,7 @@ public sealed class RetestCommand
         var common = flags._options.Campaign;
         common.Jobs.Description = "The maximum number of parallel clusters. Default: the number of CPUs plus two, if memory allows.";
         common.Trend.Description = "The trend file in which `validate` recorded the findings. Default: the one in the store.";
-        var command = new DocumentedCommand("retest", "Replay the findings of earlier validations, and report whether each one is fixed.")
+        var command = new DocumentedCommand("retest", "Replay earlier findings, and report whether each one is fixed.")
         {
             flags._options.System,
             flags._ids,
@@ -70,11 +70,19 @@ public sealed class RetestCommand
         static bool IsSame(string one, string other) => Path.GetFullPath(one) == Path.GetFullPath(other);
     }
 
-    private static KnownFinding Find(string id, List<KnownFinding> all) => all.Find(each => each.Signature == id)
-        ?? throw new PlanException($"there is no finding '{id}'" + (
-            all.Count == 0 ? ": no validation in this store has reported a finding, and no reproducer is saved"
-            : NearestName.Of(id, all.ConvertAll(each => each.Signature)) is { } near ? $": did you mean {near}?"
-            : $": choose from {string.Join(", ", all.Select(each => each.Signature))}"));
+    /// <summary>Returns the finding with this id, or else the only one whose id begins with it.</summary>
+    /// <exception cref="PlanException">There is no such finding, or there are several.</exception>
+    internal static KnownFinding Find(string id, List<KnownFinding> all)
+    {
+        var matches = all.FindAll(each => id != "" && each.Signature.StartsWith(id, StringComparison.Ordinal));
+        return matches.Find(each => each.Signature == id || matches.Count == 1) ?? throw new PlanException(
+            matches is not [] ? $"several findings begin with '{id}': {Choices(matches)}"
+            : all is [] ? $"there is no finding '{id}': this store has no finding of the system, and no reproducer is saved"
+            : NearestName.Of(id, all.ConvertAll(each => each.Signature)) is { } near ? $"there is no finding '{id}': did you mean {near}?"
+            : $"there is no finding '{id}': {Choices(all)}");
+
+        static string Choices(List<KnownFinding> findings) => $"choose from {string.Join(", ", findings.Select(each => each.Signature))}";
+    }
 
     private static void Save(IEnumerable<KnownFinding> findings, string folder, bool areNamed, TextWriter output)
     {
@@ -104,13 +112,18 @@ public sealed class RetestCommand
 
         // A finding of another world belongs to another line of the trend, which a retest in this one cannot close.
         if (history.Where(each => each.IsOpen).Select(each => each.Finding.World).Except(plan.Worlds).FirstOrDefault() is { } world)
-            Failure.Say(
-                $"Some findings were found with --world {world}. Give that flag to retest them.", parsed.InvocationConfiguration.Error);
+            Warn($"Some findings were found with --world {world}. Give that flag to retest them.");
         history.RemoveAll(each => each.Finding.World != plan.Worlds[0]);
         List<KnownFinding> all = [.. saved.UnionBy(history.Select(each => each.Finding), finding => finding.Signature)];
+        var standalone = StandaloneFindings.Read(parsed.GetRequiredValue(_options.Campaign.Store), plan, Warn);
+
+        // If an id was fixed and has been found again, the test that found it again is the one to replay.
+        var open = saved.Concat(history.Where(each => each.IsOpen).Select(each => each.Finding));
+        var candidates = open.Concat(standalone).UnionBy(all, finding => finding.Signature).ToList();
+        var named = ids.Select(id => Find(id, candidates)).Distinct().ToList();
         if (saves)
-            Save(ids is [] ? all : [.. ids.Select(id => Find(id, all))], folder, areNamed: ids is not [], output);
-        var chosen = ids is not [] ? [.. ids.Distinct().Select(id => Find(id, all))]
+            Save(ids is [] ? all : named, folder, areNamed: ids is not [], output);
+        var chosen = ids is not [] ? named
             : all.FindAll(finding => finding.IsSaved || (saves && finding.Method != Method.Run) || history.Contains((finding, true)));
         if (chosen.Count > 0)
             return await _options.RunAsync(parsed, validation with { Plan = Retest.Create(plan, chosen, areNamed: ids is not []) });
@@ -120,6 +133,10 @@ public sealed class RetestCommand
             ? $"There is nothing to retest: {validation.Plan.Systems[0]} has no open finding, and there is no reproducer in {folder}."
             : $"There is nothing to retest: {trend} has no validation of {plan.Systems[0]}, and there is no reproducer in {folder}. "
                 + "Run `raft-torture validate` first."));
+        if (string.Join(", ", standalone.Select(finding => finding.Signature)) is not "" and var others)
+            output.WriteLine(VisibleText.Of($"To retest a finding of `rules` or `fuzz`, give its id: {others}"));
         return hasValidated ? ExitCode.Valid : ExitCode.Unknown;
+
+        void Warn(string line) => Failure.Say(line, parsed.InvocationConfiguration.Error);
     }
 }

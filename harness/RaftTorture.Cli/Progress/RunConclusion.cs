@@ -1,3 +1,5 @@
+using RaftTorture.Checking.Checkers;
+using RaftTorture.Engine.Campaigns;
 using RaftTorture.Engine.Sweeps;
 using RaftTorture.Reporting.Exports;
 using RaftTorture.Reporting.Terminal;
@@ -89,7 +91,10 @@ internal static class SweepProgress
         var sweep = Sweep.For(run);
         using var progress = new ProgressLine(console, LineInterval);
         (sweep.Jobs, sweep.Progress) = (jobs, line => progress.Show(line));
-        return await sweep.RunAsync(interrupt);
+        var result = await sweep.RunAsync(interrupt);
+        if (result.Record.Verdict.Validity == Validity.Invalid)
+            StandaloneFindings.Save(sweep, result, run.Warn);
+        return result;
 
         IRunObserver Announce(RunDirectory directory)
         {

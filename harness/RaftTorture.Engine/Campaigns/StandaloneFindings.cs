@@ -1,0 +1,65 @@
+using System.Text.Json;
+using RaftTorture.Campaigns;
+using RaftTorture.Engine.Sweeps;
+using RaftTorture.Running.Files;
+using RaftTorture.Scenarios.Plans;
+
+namespace RaftTorture.Engine.Campaigns;
+
+/// <summary>Records the findings of a standalone <c>rules</c> or <c>fuzz</c> for <c>retest</c>, since those have no trend file.</summary>
+public static class StandaloneFindings
+{
+    private const string FileName = "replays.jsonl";
+
+    /// <summary>Writes how to replay each finding into the directory of a sweep that has ended.</summary>
+    public static void Save(Sweep sweep, TestRunResult result, Action<string> warn)
+    {
+        var plan = result.Record.Plan;
+        var findings = sweep.Result.Occurrences.Select(seen => new KnownFinding(plan.World, plan.System, seen.Id, plan.Seed)
+        {
+            Method = plan.IsFuzz ? Method.Fuzz : Method.Rules,
+            Flags = seen.ReplayFlags,
+            Rate = seen.Rate,
+            Title = seen.Title,
+            Trigger = seen.Trigger,
+        });
+        try
+        {
+            var lines = findings.Select(each => $"{JsonSerializer.Serialize(each, RunJson.Line)}\n");
+            AtomicFile.Write(Path.Combine(result.Directory.Path, FileName), lines);
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            warn(refused.Message);
+        }
+    }
+
+    /// <summary>Reads the latest record of each finding that the store has for the system of a retest.</summary>
+    /// <param name="warn">Receives a line for each file that cannot be read, which is then ignored.</param>
+    public static IReadOnlyList<KnownFinding> Read(string store, CampaignPlan retest, Action<string> warn)
+    {
+        var findings =
+            from method in (Method[])[Method.Rules, Method.Fuzz]
+            let folder = new DirectoryInfo(Path.Combine(store, Plan.UsualName(retest.Systems[0], method.Word())))
+            where folder.Exists
+            from run in folder.EnumerateDirectories()
+            where run.LinkTarget is null
+            orderby run.Name descending
+            from finding in ReadFile(Path.Combine(run.FullName, FileName), warn)
+            select finding with { World = retest.Worlds[0], System = retest.Systems[0] };
+        return [.. findings.DistinctBy(finding => finding.Signature)];
+    }
+
+    private static List<KnownFinding> ReadFile(string path, Action<string> warn)
+    {
+        try
+        {
+            return [.. JsonLines.Read<KnownFinding>(path, warn)];
+        }
+        catch (Exception damage) when (damage is IOException or UnauthorizedAccessException or JsonException)
+        {
+            warn($"{path} is ignored: {damage.Message}");
+            return [];
+        }
+    }
+}
