@@ -8,6 +8,8 @@ namespace RaftTorture.Campaigns;
 /// <remarks>Entries only shape the report. Each id keeps its own place in the verdict, under <c>expected</c> and in the trend.</remarks>
 internal static class FindingGroups
 {
+    private const string StaleRead = "stale-read", FailedWriteApplied = "failed-write-applied";
+
     /// <summary>Joins the failed runs that share a likely cause or a signature, or whose signatures one run shows together.</summary>
     /// <param name="runs">The cases of one system in one world. The result is null if the case has not run.</param>
     public static IEnumerable<Finding> OfRuns(IEnumerable<(CampaignCase Case, CaseResult? Result)> runs, CampaignResults journal)
@@ -60,12 +62,14 @@ internal static class FindingGroups
         foreach (var finding in findings.OrderBy(RankAsTitle).ThenBy(finding => finding.Case.Number))
         {
             var alike = entries.FindAll(entry => entry[0].Expected is null == finding.Expected is null);
-            var entry = alike.Find(entry => entry.Exists(other => HaveOneCause(finding, other)))
-                ?? alike.Find(entry => entry.Exists(other => MayBeSymptomOf(finding, other)));
+            var entry = Find(HaveOneCause) ?? Find(HaveOneSymptom) ?? Find(MayBeSymptomOf)
+                ?? alike.Find(entry => ShareTest(finding, entry[0]));
             if (entry is null)
                 entries.Add([finding]);
             else
                 entry.Add(finding with { GroupedUnder = entry[0].Id });
+
+            List<Finding>? Find(Func<Finding, Finding, bool> fits) => alike.Find(entry => entry.Exists(other => fits(finding, other)));
         }
 
         return entries.OrderBy(RankToFix);
@@ -89,7 +93,8 @@ internal static class FindingGroups
     /// <summary>Whether one test had both, a rule follows from the other, or experiments have given both the same trigger.</summary>
     private static bool HaveOneCause(Finding finding, Finding other)
     {
-        if (other.Occurrences.Any(each => each.Seen.Directory == finding.Directory))
+        // A real-time test has dozens of faults, so its failures may well come from different bugs.
+        if (finding.Case.Method != Method.Run && ShareTest(finding, other))
             return true;
         if (RuleOf(other) is { } rule && (RuleOf(finding) == rule || OriginsOf(RuleOf(finding)).Contains(rule)))
             return true;
@@ -97,15 +102,27 @@ internal static class FindingGroups
             && (other.Trigger.IsTested || RuleOf(other)?.Prevents.Contains(finding.Harm) is true);
     }
 
-    /// <summary>A failure that nothing has narrowed down goes with one that does the same harm, and whose trigger it contains.</summary>
-    /// <remarks>Crashes with different errors are told apart by those.</remarks>
-    private static bool MayBeSymptomOf(Finding finding, Finding other) =>
-        !finding.Example.IsExplained && finding.Harm != Harm.NodeEnds && finding.Harm == other.Harm && finding.Trigger is { } own
-        && (other.Example.IsExplained
-            ? own.Classes.WithImplied().HasFlag(other.Trigger?.Classes ?? TriggerClass.None)
-            : SymptomOf(finding) == SymptomOf(other));
+    private static bool ShareTest(Finding finding, Finding other) => other.Occurrences.Any(e => e.Seen.Directory == finding.Directory);
 
-    private static string SymptomOf(Finding finding) => Triggers.ParseId(finding.Id)?.Symptom ?? finding.Id;
+    private static bool HaveOneSymptom(Finding finding, Finding other) => SymptomOf(finding) == SymptomOf(other) && Fits(finding, other);
+
+    /// <summary>Whether an explained bug could also have this other symptom. A bug in reads or responses damages no data.</summary>
+    private static bool MayBeSymptomOf(Finding finding, Finding other) => other.Example.IsExplained && Fits(finding, other)
+        && SymptomOf(other) is not (StaleRead or FailedWriteApplied) && SymptomOf(finding) != FailedWriteApplied;
+
+    /// <summary>Whether an unexplained failure does the same harm as another finding, in a test that contained its trigger.</summary>
+    /// <remarks>Crashes never fit, because their errors tell them apart.</remarks>
+    private static bool Fits(Finding finding, Finding other) =>
+        finding is { Example.IsExplained: false, Harm: not Harm.NodeEnds, Trigger: { } own } && finding.Harm == other.Harm
+        && (!other.Example.IsExplained || own.Classes.WithImplied().HasFlag(other.Trigger?.Classes ?? TriggerClass.None));
+
+    /// <summary>Gives a symptom one name, although each method has its own ids for it.</summary>
+    private static string SymptomOf(Finding finding) => (Triggers.ParseId(finding.Id)?.Symptom ?? finding.Id) switch
+    {
+        "inversion" or "follower-read" or "early-read" or "first-read" or "deposed-read" or "read-quorum" => StaleRead,
+        "aborted-read" => FailedWriteApplied,
+        var symptom => symptom,
+    };
 
     private static Rule? RuleOf(Finding finding) => Rule.Find(finding.Example.BrokenRule);
 

@@ -51,6 +51,23 @@ public class FindingGroupTests : ValidationFixture
             await EntriesAsync(stall, Unexplained("stale-read", None) with { Directory = "run" }), Is.EqualTo(["stale-read progress"]));
     }
 
+    [TestCase(true, "deposed-read stale-read", "failed-write-applied-after-leader-change aborted-read", "lost-write")]
+    [TestCase(false, "deposed-read stale-read", "aborted-read lost-write")]
+    public async Task A_failure_of_a_real_time_test_joins_the_entry_with_its_symptom(bool hasFuzzFinding, params string[] entries)
+    {
+        string[] ids = ["stale-read", "aborted-read", "lost-write"];
+
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Found(each, Broken("deposed-read", "seen") with { Harm = Harm.WrongData }),
+            Method.Fuzz when hasFuzzFinding => Found(each, Explained("failed-write-applied", LeaderChange)),
+            Method.Run => Found(each, [.. ids.Select(id => Unexplained(id, LeaderChange) with { Directory = "run" })]),
+            _ => null,
+        });
+
+        Assert.That(Entries(outcome), Is.EqualTo(entries));
+    }
+
     [Test]
     public async Task A_run_without_the_trigger_is_not_taken_for_a_symptom_of_it() =>
         Assert.That(await EntriesAsync(Explained("wrong-data", PowerCut), Unexplained("lost-write", Restart)), Has.Length.EqualTo(2));
