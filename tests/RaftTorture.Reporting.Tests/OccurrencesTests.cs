@@ -109,6 +109,20 @@ public class OccurrencesTests
         Assert.That(title.Contains("a log conflict"), Is.EqualTo(trigger.HasFlag(TriggerClass.LogConflict)), title);
     }
 
+    [TestCase("(the trigger is not known yet)")]
+    [TestCase("(it needs a snapshot and a power cut; shrinking is not finished)", TriggerClass.PowerCut, TriggerClass.Snapshot)]
+    public void The_title_says_what_unfinished_experiments_have_shown(string ending, params TriggerClass[] passesWithout)
+    {
+        var trial = new ScriptedRun().Write("n2", "k", 1, at: 1).Diagnosed();
+        var failure = TrialFailure.AllIn(Verdict.Compose("run", [new("liveness", Validity.Invalid, "n3 is behind")]), episode: null)[0];
+        var trigger = new TriggerEvidence(TriggerClass.Snapshot | TriggerClass.PowerCut | TriggerClass.NetworkFault, IsTested: false)
+        {
+            PassingTests = [.. passesWithout.Select(each => new PassingTest(each, "catch-up/behind"))],
+        };
+
+        Assert.That(Occurrences.FromEpisodes(trial, failure, trigger, Occurrence.At("", "", "")).Title, Does.EndWith(ending));
+    }
+
     private static Occurrence InRule(int writes, bool isBroken)
     {
         var trial = Enumerable.Range(1, writes).Aggregate(new ScriptedRun(), (run, n) => run.Write("n1", "k", n, at: n / 10.0))

@@ -66,7 +66,7 @@ internal static class EntryText
             if (!outcome.IsRetest && retestFlags is not null && first.Case.Method == Method.Fuzz
                 && first.Example is { Trigger.IsTested: false, Rate: null or { Failed: > 0 } })
             {
-                return ("The trigger of the first finding is not known yet. To shrink the test and isolate the trigger, run:",
+                return ("The first finding is not fully shrunk. To finish that and confirm its trigger, run:",
                     Command("retest", first.Id));
             }
 

@@ -52,7 +52,9 @@ public static class Occurrences
     /// <param name="place">Has the id of the finding, and says how it is run again.</param>
     internal static Occurrence FromEpisodes(RunRecord trial, TrialFailure failure, TriggerEvidence trigger, Occurrence place)
     {
-        var title = FindingTitle.Of(trial, failure, trigger, " (the trigger is not known yet)");
+        var needed = trigger.PassingTests.Aggregate(TriggerClass.None, (all, test) => all | test.Without);
+        var soFar = needed == TriggerClass.None ? "the trigger is not known yet" : $"it needs {needed.Words()}; shrinking is not finished";
+        var title = FindingTitle.Of(trial, failure, trigger, $" ({soFar})");
         return InTrial(trial, failure with { Id = place.Id }, title, place) with { FormerIds = place.FormerIds, Trigger = trigger };
     }
 
