@@ -17,6 +17,9 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
 
     public bool IsMajor => Sentence is not null;
 
+    /// <summary>Whether a longer validation would close the gap.</summary>
+    public bool NeedsTime { get; private init; }
+
     /// <summary>Groups what was not tested by its blocker or its missing prerequisite, and the rest by the reason.</summary>
     internal static IReadOnlyList<CoverageGap> Find(ValidationSummary validation)
     {
@@ -40,7 +43,8 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
                 .Select(each => Major("A test was inconclusive", each.Why, [], $"A test was inconclusive: {each.Why}")),
             .. missing.Where(each => each.AlsoEnables is not null || byPrerequisite.Contains(each))
                 .Select(each => Advice(each.Advice, [.. byPrerequisite[each]], each.AlsoEnables)),
-            .. ForLackOfTime(validation, [.. byPrerequisite[null].Where(item => item.LackedTime)]),
+            .. ForLackOfTime(validation, [.. byPrerequisite[null].Where(item => item.LackedTime)])
+                .Select(gap => gap with { NeedsTime = true }),
             .. validation.Plan.HasPoints || !coverage.MayTestMore || lacks.Contains(Prerequisite.PointsId) ? Array.Empty<CoverageGap>()
                 : [Advice($"Set --budget to {Validation.MinutesForPoints} minutes", [], "a crash at each fsync (points)")],
             .. validation.Ledger.Combined.SkippedChecks().Select(each => NotChecked(each.Check, Count(each.Count, "test"))),

@@ -24,9 +24,9 @@ internal sealed class ValidationCoverage(CampaignPlan plan, ILookup<Method, Case
     public CaseResult? FailedCheck => results[Method.Check].FirstOrDefault(result =>
         result.Details is not { IsInterrupted: true } && (result.Validity == Validity.Unknown || result.Details is { IsUnusable: true }));
 
-    /// <summary>The output of <c>target check</c>, if a step failed without being a finding.</summary>
-    public IReadOnlyList<string> CheckLines =>
-        [.. (FailedCheck ?? results[Method.Check].FirstOrDefault())?.Details?.Items.Select(item => item.Why) ?? []];
+    /// <summary>The output of <c>target check</c> without the steps that passed, if a step failed that is not a finding.</summary>
+    public IReadOnlyList<string> CheckLines => (FailedCheck ?? results[Method.Check].FirstOrDefault())?.Details?.Items
+        .Select(item => item.Why).Where(line => !line.StartsWith("ok ", StringComparison.Ordinal)).ToList() ?? [];
 
     /// <summary>How many single faults have taken effect; null if the search has not yet counted the steps of any activity.</summary>
     public int? FaultsTried => Activities.Sum(item => item.Accidents.Values.Sum()) is var tried

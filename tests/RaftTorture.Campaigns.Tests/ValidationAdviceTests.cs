@@ -1,4 +1,7 @@
+using System.Text.RegularExpressions;
 using RaftTorture.Checking.Checkers;
+using RaftTorture.Reporting.Campaigns;
+using Spectre.Console;
 
 namespace RaftTorture.Campaigns.Tests;
 
@@ -55,6 +58,42 @@ public class ValidationAdviceTests : ValidationFixture
             : new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = [lacks] } });
 
         Assert.That(outcome.Gaps.Any(gap => gap.Gain.Contains("(points)", StringComparison.Ordinal)), Is.EqualTo(isAdvised));
+    }
+
+    [Test]
+    public async Task The_advice_on_the_budget_and_the_first_finding_are_visible_without_a_click()
+    {
+        var outcome = await PlayAsync(each => each.Method switch
+        {
+            Method.Rules => Tested(each, Held, Late("old-vote")),
+            Method.Fuzz => new(each.Number, Validity.Valid) { Details = new() { Items = [Hit], Lacks = ["digest", "cas"] } },
+            Method.Run => Found(each, Seen("lost-write") with { Story = ["n1 loses a write."] }),
+            _ => null,
+        });
+
+        var unfolded = Regex.Replace(FileOf(outcome, "report.html"), """(?s)<details class="more">(.*?</summary>).*?</details>""", "$1");
+        Assert.That(new[] { TerminalOf(outcome), unfolded }, Has.All.Contain("set --budget to about 20 minutes"));
+        Assert.That(unfolded, Does.Contain("n1 loses a write.").And.Contain("Add &#39;digest&#39;"));
+    }
+
+    [Test]
+    public async Task Only_the_failed_steps_of_target_check_are_shown()
+    {
+        string[] lines = ["ok     write: fine", "WRONG  digest: it never changes", "       -> hash all keys", "ok     restart: fine"];
+        var check = new MethodResult { FailedStep = "digest", Items = [.. lines.Select(e => new TestedItem("", Validity.Unknown, e))] };
+
+        var outcome = await PlayAsync(each => each.Method == Method.Check ? new(each.Number, Validity.Valid) { Details = check } : null);
+
+        Assert.That(TerminalOf(outcome).ReplaceLineEndings("\n").Split('\n').Intersect(lines), Is.EqualTo(lines[1..3]));
+    }
+
+    private static string TerminalOf(ValidationSummary outcome)
+    {
+        using var text = new StringWriter();
+        var console = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(text), ColorSystem = ColorSystemSupport.NoColors });
+        (console.Profile.Width, console.Profile.Capabilities.Ansi) = (200, false);
+        ValidationTerminal.Write(console, outcome, [], "files");
+        return text.ToString();
     }
 
     private static TestedItem Late(string name) => new(name, Validity.Unknown, "the time limit was reached") { LackedTime = true };

@@ -46,7 +46,7 @@ internal static class EntryText
     ]);
 
     /// <summary>A further finding of an entry in one paragraph.</summary>
-    public static string AsSymptom(Finding finding) => $"{Title(finding)} ({finding.Id}). {finding.Example.Observation}";
+    public static string AsSymptom(Finding finding) => $"{finding.Id}: {Title(finding)}. {finding.Example.Observation}";
 
     /// <summary>Such as " [new]"; empty without a trend.</summary>
     public static string Status(Finding finding, IReadOnlyList<FindingLife> lives) =>

@@ -8,7 +8,7 @@ using RaftTorture.Reporting.Summaries;
 
 namespace RaftTorture.Reporting.Campaigns;
 
-/// <summary><c>report.html</c> of a validation. Folded, it has a line for each entry, the next step, and a line for each method.</summary>
+/// <summary><c>report.html</c> of a validation. The first finding is open, and each other entry and method is folded.</summary>
 internal static class ValidationPage
 {
     /// <inheritdoc cref="CampaignPage.Render"/>
@@ -37,7 +37,7 @@ internal static class ValidationPage
             {ValidationText.Remarks(outcome, lives).Select(each => Section(each.Heading, [.. each.Lines.Select(Line)]))}
             {(ValidationText.ToExpect(outcome) is { } yaml ? ToExpect(yaml) : Html.Empty)}
             {Section("Tested", [.. ValidationText.Tested(outcome.Coverage).Select(each => Tested(outcome, each.Method, each.Text))])}
-            {(Gaps(outcome) is [_, ..] gaps ? Fold(Html.Of($"{ValidationText.GapsHeading}"), Html.Of($"{gaps}")) : Html.Empty)}
+            {Section(ValidationText.GapsHeading, Gaps(outcome))}
             {(trend.Count < 2 ? Html.Empty : Fold(Html.Of($"Trend of {trend.Count} validations"), TrendSection.Render(trend, lives)))}
             </div>
             """));
@@ -46,8 +46,8 @@ internal static class ValidationPage
     private static Html Section(string heading, Html[] parts) =>
         parts.Length == 0 ? Html.Empty : Html.Of($"<section><h2>{heading}</h2>\n{parts}</section>\n");
 
-    private static Html Fold(Html summary, Html content) =>
-        Html.Of($"<details class=\"more\"><summary>{summary}</summary><div>{content}</div></details>\n");
+    private static Html Fold(Html summary, Html content, bool isOpen = false) => Html.Of(
+        $"<details class=\"more\"{Html.Trusted(isOpen ? " open" : "")}><summary>{summary}</summary><div>{content}</div></details>\n");
 
     private static Html Link(string directory, string text, string file = CampaignPage.FileName, string anchor = "") =>
         Html.Of($"""<a href="{PageTemplate.Address($"{directory}/{file}")}{anchor}">{text}</a>""");
@@ -78,13 +78,13 @@ internal static class ValidationPage
     {
         var symptoms = entry.Count == 1 ? Html.Empty : Html.Of(
             $"""
-            <p class="hint">These may be the same bug. They have the same trigger, come from the same test, or follow from this rule:</p>
-            {entry.Skip(1).Select(finding => RenderFinding("", finding, lives, Html.Empty, 0))}
+            <p class="hint">These may be the same bug. They share its trigger, symptom or test, or follow from its rule:</p>
+            {entry.Skip(1).Select(finding => RenderFinding(number: null, finding, lives, Html.Empty, 0))}
             """);
-        return RenderFinding($"{number}. ", entry[0], lives, symptoms, entry.Count - 1);
+        return RenderFinding(number, entry[0], lives, symptoms, entry.Count - 1);
     }
 
-    private static Html RenderFinding(string number, Finding finding, IReadOnlyList<FindingLife> lives, Html symptoms, int symptomCount)
+    private static Html RenderFinding(int? number, Finding finding, IReadOnlyList<FindingLife> lives, Html symptoms, int symptomCount)
     {
         var (seen, all) = (finding.Example, finding.Occurrences);
         var status = finding.Expected is not null ? Html.Of($"<span class=\"status\">expected</span>")
@@ -99,7 +99,8 @@ internal static class ValidationPage
             select Html.Of($"<li>{each.Case.Method!.Value.Word()}: {Link(place.Directory, place.Where, place.Report, anchor)}{other}</li>");
         var more = symptomCount == 0 ? "" : $"; {English.Count(symptomCount, "further symptom")}";
         var about = Html.Of($"<small>{finding.Id}, seen by {methods}{more}</small>");
-        return Fold(Html.Of($"{status} <b class=\"invalid\">{number}{EntryText.Title(finding)}</b> {about}"), Html.Of(
+        var title = $"{(number is null ? "" : $"{number}. ")}{EntryText.Title(finding)}";
+        return Fold(Html.Of($"{status} <b class=\"invalid\">{title}</b> {about}"), Html.Of(
             $"""
             <ol>{seen.Story.Select(sentence => Html.Of($"<li>{sentence}</li>"))}</ol>
             {Listing(seen.Log)}
@@ -111,7 +112,7 @@ internal static class ValidationPage
             <p class="hint">Diagrams, histories and logs:</p>
             <ul>{places}</ul>
             {symptoms}
-            """));
+            """), isOpen: number == 1 && finding.Expected is null);
     }
 
     private static Html Tested(ValidationSummary outcome, Method method, string text)

@@ -21,6 +21,8 @@ public static class ValidationTerminal
         IReadOnlyList<string>? retestFlags = null)
     {
         var (validity, entries, next) = (outcome.Validity, outcome.DetailedEntries, EntryText.NextStep(outcome, retestFlags));
+        if (outcome.Coverage.CheckLines is not [])
+            WriteHeading(console, "Target check");
         foreach (var line in outcome.Coverage.CheckLines)
             console.Profile.Out.Writer.WriteLine(VisibleText.Of(line));
         if (outcome.IsRetest)
@@ -43,7 +45,7 @@ public static class ValidationTerminal
         }
 
         WriteSection(console, "Tested", ValidationText.Tested(outcome.Coverage).Select(each => (each.Method.Word(), each.Text)));
-        WriteSection(console, "Not tested", Untested(outcome, showsFirst: next is null).Select(line => ("-", line)));
+        WriteSection(console, "Not tested", Untested(outcome, next?.Sentence).Select(line => ("-", line)));
         console.WriteLine();
         WriteFact(console, "report", Path.Combine(directory, CampaignPage.FileName));
 
@@ -92,10 +94,11 @@ public static class ValidationTerminal
         WriteFact(console, "repeat", FindingText.CommandOf(finding, directory));
     }
 
-    /// <summary>The first gap, unless there is a next step already. The page has the others.</summary>
-    private static List<string> Untested(ValidationSummary outcome, bool showsFirst)
+    /// <summary>The advice on the budget and the first other gap, unless the next step has them. The page has the rest.</summary>
+    private static List<string> Untested(ValidationSummary outcome, string? nextStep)
     {
-        var shown = outcome.Gaps.Where(gap => gap.IsMajor).Take(showsFirst ? 1 : 0).Select(gap => gap.Sentence!).ToList();
+        var shown = outcome.Gaps.Where(gap => gap.IsMajor).DistinctBy(gap => gap.NeedsTime)
+            .Select(gap => gap.Sentence!).Where(sentence => sentence != nextStep).ToList();
         var rest = outcome.Gaps.Count - shown.Count;
         return rest == 0 ? shown
             : [.. shown, $"The report lists {English.Count(rest, shown is [] ? "gap" : "more gap")} in coverage."];
@@ -116,7 +119,7 @@ public static class ValidationTerminal
     {
         var grid = new Grid().AddColumn(new GridColumn().NoWrap().PadLeft(2).PadRight(1)).AddColumn();
         foreach (var (name, text) in rows)
-            grid.AddRow(new Text(name.Any(char.IsLetter) ? name.PadRight(9) : name, new Style(decoration: Decoration.Dim)), Words(text));
+            grid.AddRow(new Text(name.Any(char.IsLetter) ? name.PadRight(8) : name, new Style(decoration: Decoration.Dim)), Words(text));
         console.Write(grid);
     }
 }

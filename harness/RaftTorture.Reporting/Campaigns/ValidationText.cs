@@ -29,14 +29,14 @@ public static class ValidationText
     internal static IEnumerable<(Method Method, string Text)> Tested(ValidationCoverage coverage)
     {
         if (coverage.Rules.Count > 0)
-            yield return (Method.Rules, $"{Passed(coverage.Rules)} Raft rules passed{Failed(coverage.Rules, "failed")}");
+            yield return (Method.Rules, $"{Passed(coverage.Rules)} Raft rules passed{Failed(coverage.Rules)}{Untested(coverage.Rules)}");
         if (coverage.Activities.Count > 0)
         {
             var combined = Count(coverage.Activities.Sum(item => item.Combined), "random sequence");
             var reached = coverage.Activities.Count(item => item.Validity != Validity.Unknown);
             var share = coverage.FaultsTried is not { } tried ? "no fault tried"
                 : $"{(coverage.Classes.All > 0 ? $"{coverage.Classes}; " : "")}{Count(tried, "distinct fault")} and {combined} tried";
-            var activities = $"{reached} of {coverage.Activities.Count} activities reached{Failed(coverage.Activities, "failed")}";
+            var activities = $"{reached} of {coverage.Activities.Count} activities reached{Failed(coverage.Activities)}";
             yield return (Method.Fuzz, $"{share}; {activities}");
         }
 
@@ -48,16 +48,20 @@ public static class ValidationText
             yield return (Method.Run, $"{Count(runs.Count, "run")}{nodes} "
                 + $"set up {situations.Count(same => same.Any(each => each.WhyNot is null))} of {situations.Count} situations; "
                 + $"{Count(runs.Sum(run => run.Operations), "operation")} checked"
+                + (runs.Count(run => run.Validity == Validity.Invalid) is > 0 and var failed ? $"; {Count(failed, "run")} failed" : "")
                 + (runs.Count(run => run.Validity == Validity.Unknown) is > 0 and var open ? $"; {open} inconclusive" : ""));
         }
 
         if (coverage.CrashPoints.Count > 0)
-            yield return (Method.Points, $"{Passed(coverage.CrashPoints)} crash points passed{Failed(coverage.CrashPoints, "failed")}");
+            yield return (Method.Points, $"{Passed(coverage.CrashPoints)} crash points passed{Failed(coverage.CrashPoints)}");
 
         static string Passed(IReadOnlyList<TestedItem> items) => $"{items.Count(item => item.Validity == Validity.Valid)} of {items.Count}";
 
-        static string Failed(IReadOnlyList<TestedItem> items, string word) =>
-            items.Count(item => item.Validity == Validity.Invalid) is > 0 and var count ? $", {count} {word}" : "";
+        static string Failed(IReadOnlyList<TestedItem> items) => Also(items.Count(item => item.Validity == Validity.Invalid), "failed");
+
+        static string Untested(IReadOnlyList<TestedItem> items) => Also(items.Count(e => e.Validity == Validity.Unknown), "not tested");
+
+        static string Also(int count, string what) => count > 0 ? $", {count} {what}" : "";
     }
 
     /// <summary><c>summary.md</c>.</summary>
