@@ -9,7 +9,8 @@ namespace RaftTorture.Running;
 
 /// <summary>The steps of a <see cref="SmokeTest"/> that need a growing log: the digests, and the commands of the operator.</summary>
 /// <param name="timeLimit">That of each step.</param>
-internal sealed class OperatorSmokeTest(ICluster cluster, TimeSpan timeLimit)
+/// <param name="namesSuccessor">See <see cref="SmokeTest.NamesSuccessor"/>.</param>
+internal sealed class OperatorSmokeTest(ICluster cluster, TimeSpan timeLimit, bool namesSuccessor)
 {
     private const string Key = "rehearsal-load";
 
@@ -50,15 +51,21 @@ internal sealed class OperatorSmokeTest(ICluster cluster, TimeSpan timeLimit)
         (FaultKind Kind, string What, Func<string, Fault> Create)[] all =
         [
             (FaultKind.Snapshot, "'snapshot' of 'operator'", node => new Fault.TakeSnapshot([node])),
-            (FaultKind.Transfer, "'transfer' of 'operator'", node => new Fault.Transfer(node)),
+            (FaultKind.Transfer, "'transfer' of 'operator'", node => new Fault.Transfer(namesSuccessor ? node : null)),
             (FaultKind.Membership, "'remove' and 'add' of 'operator'", node => new Fault.Replace(node)),
         ];
-        foreach (var (_, what, create) in all.Where(each => isUsable && cluster.WhyUnsupported(each.Kind) is null))
+        foreach (var (kind, what, create) in all.Where(each => isUsable && cluster.WhyUnsupported(each.Kind) is null))
         {
             await WriteAsync(cancellation);
             var leaders = (await cluster.ObserveAsync(cancellation)).Where(status => status.IsLeader).Select(status => status.Node);
             var effect = await ApplyUnderLoadAsync(create(cluster.Nodes.Except(leaders).LastOrDefault(cluster.Nodes[^1])), cancellation);
-            yield return new(effect.Confirmed, what, effect.Evidence) { Meaning = StepMeaning.Doubt };
+            var picksSuccessor = kind == FaultKind.Transfer && namesSuccessor && !effect.Confirmed
+                && (await ApplyUnderLoadAsync(new Fault.Transfer(null), cancellation)).Confirmed;
+            yield return new(effect.Confirmed, what, effect.Evidence)
+            {
+                Meaning = StepMeaning.Doubt,
+                Remedy = picksSuccessor ? "if the system picks the successor, set 'named-successor: false' under 'status-checks'" : null,
+            };
         }
     }
 

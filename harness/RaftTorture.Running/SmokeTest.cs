@@ -41,6 +41,9 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
     /// <summary>The node that has served a write whose outcome another node had left open; null if that never happened.</summary>
     private string? _writer;
 
+    /// <summary>Whether a leadership transfer must reach the node that it names. Otherwise any new leader will do.</summary>
+    public bool NamesSuccessor { get; init; } = true;
+
     private string First => cluster.Nodes[0];
 
     /// <summary>
@@ -72,7 +75,7 @@ public sealed class SmokeTest(ICluster cluster, TimeSpan timeLimit)
 
     private async IAsyncEnumerable<SmokeTestStep> StepsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
-        var operated = new OperatorSmokeTest(cluster, timeLimit);
+        var operated = new OperatorSmokeTest(cluster, timeLimit, NamesSuccessor);
         yield return await ExpectAsync("read of a key that is absent", First, Read(Key), new Completion.Ok(Value.Absent), cancellation);
         var written = Value.Of("1-amber");
         yield return await ExpectAsync("write", First, new Operation(Functions.Write, Key, written), new Completion.Ok(written), cancellation);

@@ -223,6 +223,27 @@ public sealed class RehearsalTests
         (await PlayAsync(new MemoryCluster { Nodes = Three, UnreadableFields = ["no 'term'"] })).Single(step => !step.IsRight).Words,
         Is.EqualTo("no 'term'"));
 
+    [TestCase(true, true, false, true)]
+    [TestCase(true, false, false, false)]
+    [TestCase(false, true, true, false)]
+    public async Task A_transfer_that_works_only_without_a_named_successor_suggests_that_setting(
+        bool namesSuccessor, bool canTransfer, bool isRight, bool isSuggested)
+    {
+        var cluster = new MemoryCluster
+        {
+            Nodes = Three,
+            Applying = (fault, _) => fault is Fault.Transfer { To: var to } && (to is not null || !canTransfer)
+                ? throw new ClusterException("it did not become leader")
+                : Task.CompletedTask,
+        };
+        await cluster.StartAsync(CancellationToken.None);
+
+        var step = await new SmokeTest(cluster, TimeSpan.FromMinutes(1)) { NamesSuccessor = namesSuccessor }
+            .PlayAsync(CancellationToken.None).FirstAsync(each => each.What == "'transfer' of 'operator'");
+
+        Assert.That((step.IsRight, $"{step.Remedy}".Contains("'named-successor: false'")), Is.EqualTo((isRight, isSuggested)));
+    }
+
     private static async Task<List<SmokeTestStep>> PlayAsync(MemoryCluster cluster, int limitMs = 300)
     {
         await cluster.StartAsync(CancellationToken.None);

@@ -138,7 +138,8 @@ public sealed class DescriptionCheck(TestRun template, Action<string> print)
         {
             await cluster.StartAsync(interrupt);
             print($"ok     {plan.Nodes.Length} nodes run in the {plan.World} world and respond");
-            await foreach (var step in new SmokeTest(cluster, StepTimeout).PlayAsync(interrupt))
+            var namesSuccessor = system?.Checks(plan).Skipped.Contains(StatusVerdict.NamedSuccessor) is not true;
+            await foreach (var step in new SmokeTest(cluster, StepTimeout) { NamesSuccessor = namesSuccessor }.PlayAsync(interrupt))
             {
                 Add(step);
                 if (IsOver || step.Exit is not null)
