@@ -23,38 +23,45 @@ public class MessageStoryTests
     }
 
     [Test]
-    public void Heartbeats_hide_no_vote_in_the_timeline_or_on_the_arrow()
+    public void Heartbeats_hide_no_vote_on_the_arrow()
     {
         var beats = Enumerable.Repeat("beat", 20);
         var moves = Deliver([.. beats, "vote", .. beats]);
 
-        Assert.That(Quoted(Trial([.. moves, Decisive])), Is.EqualTo("vote term=20"));
         Assert.That(HtmlReport.Render(Trial(moves)), Does.Contain("term=20").And.Contain("term=40 (+39)").And.Not.Contain("term=39"));
     }
 
     [Test]
-    public void A_delayed_message_is_quoted_before_a_rarer_one()
+    public void A_step_with_requests_of_several_kinds_quotes_none() =>
+        Assert.That(Quoted(Trial([.. Deliver("hello", "append", "append", "echo"), Decisive])), Is.Null);
+
+    [Test]
+    public void A_rule_quotes_the_message_that_it_has_delayed()
     {
         var moves = Deliver("append", "append", "vote");
 
         Assert.That(Quoted(Trial([moves[0] with { Kind = MoveKind.Park }, Step, .. moves, Decisive])), Is.EqualTo("append term=0"));
     }
 
-    [Test]
-    public void A_rule_that_restarts_a_node_quotes_what_that_node_said_last()
+    [TestCase("granted", "granted term=2")]
+    [TestCase("echo", null)]
+    public void A_rule_that_restarts_a_node_quotes_its_previous_step_if_that_has_one_kind_of_message(string last, string? quoted)
     {
-        var moves = Deliver("beat", "granted", "other");
+        var moves = Deliver("beat", "granted", last, "other");
+        var trial = Trial([moves[0], Step, .. moves[1..3], Step, new(MoveKind.Restart, "n1"), moves[3], Decisive]);
 
-        Assert.That(Quoted(Trial([.. moves[..2], Step, new(MoveKind.Restart, "n1"), moves[2], Decisive])), Is.EqualTo("granted term=1"));
+        Assert.That(Quoted(trial), Is.EqualTo(quoted));
     }
 
-    [Test]
-    public void An_episode_quotes_a_message_at_its_fault()
+    [TestCase(MoveKind.Lose, "append term=2")]
+    [TestCase(MoveKind.Park, "append term=2")]
+    [TestCase(MoveKind.Release, null)]
+    public void An_episode_quotes_only_a_message_that_its_fault_has_hit(MoveKind atFault, string? quoted)
     {
-        var moves = Deliver("early", "snapshot", "beat", "beat", "late");
-        var trial = Trial([moves[0], Step, .. moves[1..4], Step, Decisive, moves[4], Step]);
+        var moves = Deliver("append", "echo", "append", "late");
+        var trial = Trial([.. moves[..2], Step, moves[2] with { Kind = atFault }, Decisive, moves[3], Step]);
 
-        Assert.That(Quoted(trial with { Plan = trial.Plan with { Episodes = ["walk/three"] } }), Is.EqualTo("snapshot term=1"));
+        Assert.That(Quoted(trial with { Plan = trial.Plan with { Episodes = ["walk/three"] } }), Is.EqualTo(quoted));
     }
 
     [TestCase(false, "append term=2")]
