@@ -97,6 +97,15 @@ internal sealed class EpisodeOrderTests
         Assert.That(replay.Hits.Select(each => each.Step), Is.EqualTo(outcome.Hits.Select(each => each.Step)));
     }
 
+    [Test]
+    public void HTTP2_pings_add_no_steps()
+    {
+        Assert.That(Steps(Operated with { SendsPings = true }), Is.Not.Empty.And.EqualTo(Steps(Operated)));
+
+        static StepId[] Steps(MemorySystem system) =>
+            [.. RunEpisodes(system, "catch-up/behind").Trial.Outcomes.Single().Steps.Select(seen => seen.Step)];
+    }
+
     [TestCase("members/grow clients=1", true)]
     [TestCase("members/grow", false)]
     public void The_fsync_of_a_client_write_at_the_only_voter_is_a_step(string episode, bool isStep) => Assert.That(

@@ -398,6 +398,14 @@ internal sealed class MemoryCluster : ILockstepCluster, ISteppedNodes
         if (isOpening && _system.GreetingBytes > 0)
             _held.Add(new MemoryBurst(connection.Id, from, to, step: -1, _system.GreetingBytes) { IsOpening = true });
         var burst = _held.FindLast(each => each.Connection == connection.Id && each.From == from);
+        if (burst?.Step != _step && _system.SendsPings)
+        {
+            const int pingBytes = 17;
+            var within = _step % 5 * pingBytes;
+            _held.Add(new MemoryBurst(connection.Id, from, to, step: -1, pingBytes) { IsControl = true, IsOpening = isOpening });
+            _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step, within) { ControlBytes = within });
+        }
+
         if (burst?.Step != _step)
             _held.Add(burst = new MemoryBurst(connection.Id, from, to, _step) { IsOpening = isOpening && _system.GreetingBytes == 0 });
         var output = new ArrayBufferWriter<byte>();

@@ -149,6 +149,9 @@ internal sealed record MemorySystem(string Name)
     /// <summary>Bytes that come first on each new connection, as those of TLS do.</summary>
     public int GreetingBytes { get; init; }
 
+    /// <summary>Whether pings as those of HTTP/2 come before each burst, and a varying number of them within it.</summary>
+    public bool SendsPings { get; init; }
+
     /// <summary>
     /// Whether the operator can ask for snapshots, transfers and membership changes. Rules then use them in their final checks.
     /// </summary>

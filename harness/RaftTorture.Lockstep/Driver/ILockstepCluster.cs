@@ -288,6 +288,9 @@ internal abstract class Burst(int connection, string from, string to)
     /// <summary>Whether it has only HTTP/2's own frames, such as settings, pings and the cancellation of a call.</summary>
     public bool IsControl { get; set; }
 
+    /// <summary>The size of such frames. They travel with some messages by chance, and must not make those look new.</summary>
+    public int ControlBytes { get; set; }
+
     /// <summary>Whether it may have a part of a request or a reply.</summary>
     public bool HasMessage => Bytes > 0 && !IsControl;
 

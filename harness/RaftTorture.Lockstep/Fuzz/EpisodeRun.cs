@@ -221,11 +221,12 @@ internal sealed class EpisodeRun(Conductor c, Episode episode, Member[] nodes) :
     public void BeforeDelivery(Burst burst)
     {
         var isCounting = _countsMessages && !_isInjecting && !Members.IsWaitingToRetry;
-        if (!isCounting || burst.Bytes == 0 || (burst.From != Node.Name && burst.To != Node.Name))
+        if (!isCounting || !burst.HasMessage || (burst.From != Node.Name && burst.To != Node.Name))
             return;
         if (burst.Bytes >= Clients.LargeBytes)
             _smallBursts.Clear();
-        var (isNew, followsDisk) = (_smallBursts.Add((burst.From, burst.To, burst.Bytes)), _silentLinks.Remove((burst.From, burst.To)));
+        var isNew = _smallBursts.Add((burst.From, burst.To, burst.Bytes - burst.ControlBytes));
+        var followsDisk = _silentLinks.Remove((burst.From, burst.To));
         if ((isNew || followsDisk) && NextStep(new(StepKind.Message, 0) { IsRepeat = !isNew }) is { } step)
         {
             Load.BeforeMessage();

@@ -74,7 +74,7 @@ internal static class Walk
         return Largest();
 
         Burst? Largest() =>
-            c.Network.Waiting([node], c.All).Concat(c.Network.Waiting(c.All, [node])).Where(e => e.Bytes > 0).MaxBy(burst => burst.Bytes);
+            c.Network.Waiting([node], c.All).Concat(c.Network.Waiting(c.All, [node])).Where(e => e.HasMessage).MaxBy(burst => burst.Bytes);
     }
 
     /// <summary>Delivers bursts from randomly chosen connections. Time passes for all nodes when nothing is left to deliver.</summary>
@@ -86,7 +86,7 @@ internal static class Walk
             if (c.Network.Waiting(nodes, nodes).DistinctBy(burst => (burst.Connection, burst.From)).ToList() is [_, ..] oldest)
             {
                 var burst = random.Pick(oldest);
-                (count, empty) = burst.Bytes > 0 ? (count - 1, empty) : (count, empty + 1);
+                (count, empty) = burst.HasMessage ? (count - 1, empty) : (count, empty + 1);
                 if (burst.FillsBuffer)
                     c.Network.Release(burst, burst.Bytes); // The rest stays back, so the next action may find the sender mid-write.
                 else

@@ -158,6 +158,7 @@ internal sealed class HeldLinks(SocketLoop loop, IReadOnlyList<SteppedNode> node
         Capture?.Add(new(connection.Id, from.Name, isFromCaller, offset, last.Bytes, data), chunk);
         last.Append(data);
         last.IsControl = chunk is { HasMessage: false } && (last.IsControl || last.Bytes == data.Length);
+        last.ControlBytes += data.Length - (chunk?.MessageBytes ?? data.Length);
         var heldBytes = _held.Sum(burst => burst.Connection == connection.Id && burst.From == from.Name ? (long)burst.Bytes : 0);
         last.FillsBuffer = heldBytes >= _bufferBytes;
         if (last.FillsBuffer || heldBytes > MaxHeldBytes)
