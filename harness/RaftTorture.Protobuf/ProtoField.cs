@@ -7,7 +7,7 @@ namespace RaftTorture.Protobuf;
 /// <param name="IsElement">Whether the pointer names one element of a list or map.</param>
 internal sealed record ProtoField(FieldDescriptor Descriptor, bool IsElement = false)
 {
-    /// <summary>Whether a default stands in if it is not sent. In a <c>oneof</c> and proto3's <c>optional</c>, absence is a value.</summary>
+    /// <summary>Whether a default stands in if it is not sent. In a oneof and proto3's optional, absence has a meaning.</summary>
     public bool HasDefault => IsScalar && !IsElement && Descriptor.ContainingOneof is null;
 
     private bool IsScalar => Descriptor.FieldType is not (FieldType.Message or FieldType.Group) && (IsElement || !Descriptor.IsRepeated);

@@ -7,10 +7,14 @@ namespace RaftTorture.Systems;
 /// <summary>Notices that a system refuses all writes for lack of space. Some stores want more free space than our disks have.</summary>
 internal sealed partial class SpaceShortage
 {
+    /// <summary>A few refusals prove nothing, because gRPC reports a rate limit with the same status.</summary>
+    public const int MinRefusals = 10;
+
+    private int _refusals;
     private volatile bool _hasWritten;
     private volatile string? _refusal;
 
-    /// <summary>The first error of a write that reports a lack of space; null if there is none, or if any write has succeeded.</summary>
+    /// <summary>The error of a write that reports a lack of space; null if there were few, or if any write has succeeded.</summary>
     public string? Refusal => _hasWritten ? null : _refusal;
 
     /// <summary>Whether a log line or a response has ENOSPC, by its name or by its text.</summary>
@@ -23,8 +27,8 @@ internal sealed partial class SpaceShortage
         var error = (completion as Completion.Fail)?.Error ?? (completion as Completion.Unknown)?.Error;
         if (error is null)
             _hasWritten = true;
-        else if (HasEnospc(error) || Status().IsMatch(error))
-            _refusal ??= error;
+        else if ((HasEnospc(error) || Status().IsMatch(error)) && Interlocked.Increment(ref _refusals) == MinRefusals)
+            _refusal = error;
     }
 
     [GeneratedRegex("ENOSPC|no space left on device", RegexOptions.IgnoreCase)]

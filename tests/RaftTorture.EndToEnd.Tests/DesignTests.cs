@@ -36,6 +36,18 @@ public class DesignTests : SweepFixture
     }
 
     [Test]
+    public async Task Writes_that_are_refused_for_lack_of_space_name_the_size_of_the_disk()
+    {
+        Need.LoopDisks();
+        var system = TinyRaft(("self.node.execute(command)", "self.node.execute(command) if command['do'] == 'read' else (507, '', None)"));
+
+        var (exitCode, output) = await FuzzAsync(system, "disk-size-mib: 400", Undisturbed);
+
+        Assert.That(exitCode, Is.GreaterThan(1), output);
+        Assert.That(output, Does.Contain("400 MiB, which 'disk-size-mib'"));
+    }
+
+    [Test]
     public async Task A_node_with_a_busy_polling_thread_starts_and_is_not_blamed()
     {
         const string poll = "threading.Thread(target=lambda: all(iter(lambda: select.select([], [], [], 0), 0)), daemon=True).start()";

@@ -13,7 +13,12 @@ public sealed class SpaceShortageTests
     {
         var (space, write) = (new SpaceShortage(), new Operation(Functions.Write, "k", Value.Of("v")));
 
-        space.Record(write, new Completion.Unknown(error));
+        for (var n = 0; n < SpaceShortage.MinRefusals; n++)
+        {
+            Assert.That(space.Refusal, Is.Null);
+            space.Record(write, new Completion.Unknown(error));
+        }
+
         space.Record(write with { F = Functions.Read }, new Completion.Ok(Value.Absent));
         Assert.That(space.Refusal, Is.EqualTo(isShort ? error : null));
 

@@ -39,7 +39,7 @@ internal sealed record MachineCapacity(int Cores, long AvailableBytes)
         from depth in Enumerable.Range(0, steps.Length + 1)
         select string.Join('/', steps[..depth].Prepend($"/sys/fs/cgroup/{fields[1]}".TrimEnd('/')));
 
-    /// <summary>What a cgroup of version 2 or 1 has left; null without a limit. The kernel reclaims cached files, so they are free.</summary>
+    /// <summary>What a cgroup of version 2 or 1 has left; null without a limit. Cached files count as free.</summary>
     private static long? AvailableIn(Func<string, string[]> read)
     {
         var (limit, usage) = (Number("max") ?? Number("limit_in_bytes"), Number("current") ?? Number("usage_in_bytes"));
