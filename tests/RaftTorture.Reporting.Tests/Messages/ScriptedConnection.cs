@@ -42,7 +42,8 @@ internal sealed class ScriptedConnection
         foreach (var burst in bursts)
         {
             var offset = Moves.FindLast(move => move.Node == from) is { } last ? last.Offset + last.Amount!.Value : 0;
-            Capture.Add(new(Connection: 1, from, IsFromCaller: from == "n1", offset, OffsetInBurst: 0, burst), Http2?.Read(burst, from == "n1"));
+            var frames = Http2?.Read(burst, isFromClient: from == "n1");
+            Capture.Add(new(Connection: 1, from, IsFromCaller: from == "n1", offset, OffsetInBurst: 0, burst), frames);
             Moves.Add(new(MoveKind.Release, from) { To = to, Connection = 1, Offset = offset, Amount = burst.Length });
         }
 
