@@ -37,10 +37,10 @@ internal static class AvailabilityCheck
     {
         c.Awaited = $"{Names(majority)} to accept requests";
 
-        // Looking for a membership change reconnects all nodes, which may cure a real stall. It therefore precedes the wait in real time
-        // only if such a change is likely.
-        var expectsExcuse = c.IsSearching && !isRepeat && (change is not null || (c.Profile.DropsVoters && MayHideChange()));
-        var deadline = new Deadline(c) { WaitsInRealTime = !expectsExcuse };
+        // A membership change can explain a stall, but looking for one reconnects all nodes, which may cure a real stall. So the slow wait
+        // in real time comes first, unless such a change is likely.
+        var expectsChange = c.IsSearching && !isRepeat && (change is not null || (c.Profile.DropsVoters && MayHaveUnlistedChange()));
+        var deadline = new Deadline(c) { WaitsInRealTime = !expectsChange };
         var write = new ProbeWrite(c, deadline);
         var ofVoters = voters is null ? "" : $" of the voters {Names(voters)}";
         try
@@ -58,20 +58,20 @@ internal static class AvailabilityCheck
         }
         catch (FindingException stall) when (stall.IsUnavailability)
         {
-            // A change counts once it is in a node's log, and may be listed only when it is committed.
+            // A change takes effect once it is in a node's log, but may be listed only when it is committed. Reconnecting lets it commit.
             var wasLinkHeld = c.Links.AreKept;
             c.Links.AreKept = false;
             c.Links.Heal();
             if (change?.Completes() is true)
                 return GiveUp();
             if (wasLinkHeld ? c.Elapse(c.All, 4 * LongestTimeout, () => Voters.Among(c, c.All).Length < c.All.Length)
-                : MayHideChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
+                : MayHaveUnlistedChange() && c.Elapse(c.All, 4 * LongestTimeout, HasLostMajority))
             {
                 c.Profiler.NoteDropsVoters();
                 return GiveUp();
             }
 
-            if (!expectsExcuse || c.KnownStalls.Contains(stall.Symptom.Id))
+            if (!expectsChange || c.KnownStalls.Contains(stall.Symptom.Id))
                 throw;
             var leader = c.TryAwaitWrite(majority, voters, change, isRepeat: true);
             c.WhyInconclusive ??= leader is null ? null : $"{stall.Message}; they accepted writes once all nodes were reconnected";
@@ -86,7 +86,7 @@ internal static class AvailabilityCheck
 
         bool HasLostMajority() => Voters.HasLostMajority(c, majority, voters ?? c.All);
 
-        bool MayHideChange() => majority.Any(node => node.MayBeDropped) && c.Others().Except(majority).Any()
+        bool MayHaveUnlistedChange() => majority.Any(node => node.MayBeDropped) && c.Others().Except(majority).Any()
             && majority.Any(node => c.Cluster.AskMembers(node.Name) is not null);
     }
 
@@ -114,8 +114,7 @@ internal static class AvailabilityCheck
             Require(c, [.. voters.Except([leader]).Take((voters.Length / 2) + 1)], voters, change);
         else if (before > 2)
             c.Checks.Waive(Waivers.VotersChanging);
-        c.Elapse(voters, LongestTimeout, () =>
-            voters.Count(node => node.Leads) == 1 && ClusterActions.LeaderAmong(voters) is not null);
+        c.Elapse(voters, LongestTimeout, () => voters.Count(node => node.Leads) == 1 && ClusterActions.LeaderAmong(voters) is not null);
         return ClusterActions.LeaderAmong(voters) ?? leader;
     }
 

@@ -18,18 +18,16 @@ internal static class DigestCheck
         c.Awaited = "the digests of the nodes";
         var witnesses = c.Profile.Witnesses;
         var byPosition = c.Cluster.ReadDigests().Where(digest => !witnesses.Contains(digest.Node)).GroupBy(each => each.Position).ToList();
-        if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is not { } differing)
+        if (byPosition.Find(same => same.DistinctBy(digest => digest.Value).Count() > 1) is { } differing)
         {
-            if (byPosition.Exists(same => same.Count() > 1))
-                c.Checks.Complete(Definition);
-            return byPosition is [var only] && only.Count() == c.All.Length - witnesses.Count;
+            var values = string.Join(", ", differing.Select(digest => $"{digest.Node} has {digest.Value}"));
+            var message = $"the digests of the nodes differ at position {differing.Key}: {values}";
+            throw new FindingException(Divergence, message) { Investigate = c.IsSearching ? null : () => ReadEachNode(c) };
         }
 
-        var values = string.Join(", ", differing.Select(digest => $"{digest.Node} has {digest.Value}"));
-        throw new FindingException(Divergence, $"the digests of the nodes differ at position {differing.Key}: {values}")
-        {
-            Investigate = c.IsSearching ? null : () => ReadEachNode(c),
-        };
+        if (byPosition.Exists(same => same.Count() > 1))
+            c.Checks.Complete(Definition);
+        return byPosition is [var only] && only.Count() == c.All.Length - witnesses.Count;
     }
 
     /// <summary>Reads the keys on each node, so that the history shows which one differs. A search leaves this to the replay.</summary>

@@ -75,8 +75,8 @@ internal sealed class MembershipCheck(Conductor c, MembershipChanges changes)
         for (var waited = 0; waited < 4 * LongestTimeout && !AreAgreed(); waited++)
             c.Elapse(changes.ActiveNodes, elections: 1);
 
-        bool AreAgreed() =>
-            ClusterActions.LeaderAmong(changes.ActiveNodes) is { } leader && (c.Cluster.AskMembers(leader.Name) is not { } list
-            || list.Voters.All(voter => c.Cluster.AskMembers(voter)?.Voters.SequenceEqual(list.Voters) is not false));
+        bool AreAgreed() => ClusterActions.LeaderAmong(changes.ActiveNodes) is { } leader
+            && (c.Cluster.AskMembers(leader.Name) is not { } list
+                || list.Voters.All(voter => c.Cluster.AskMembers(voter)?.Voters.SequenceEqual(list.Voters) is not false));
     }
 }

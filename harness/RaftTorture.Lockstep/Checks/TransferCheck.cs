@@ -18,7 +18,9 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
             Create = c => new TransferCheck(c),
         };
 
-    private Transfer? _open, _lost;
+    /// <summary>The transfer that is being watched, and the one whose successor did not become the leader.</summary>
+    private Transfer? _pending, _failed;
+
     private bool _isFaultFree;
 
     /// <summary>The longest delay that does not count as a fault.</summary>
@@ -29,17 +31,17 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         switch (clusterEvent)
         {
             case ClusterEvent.ActivityStarted:
-                (_open, _lost, _isFaultFree) = (null, null, c.Profile.HasTerms && c.Abilities.ChecksSuccessor);
+                (_pending, _failed, _isFaultFree) = (null, null, c.Profile.HasTerms && c.Abilities.ChecksSuccessor);
                 break;
             case ClusterEvent.Disrupted or ClusterEvent.NodeStopping:
-            case ClusterEvent.TimePassed when (_isFaultFree || _open is not null) && IsDelayed():
-                NoteFault();
+            case ClusterEvent.TimePassed when (_isFaultFree || _pending is not null) && IsDelayed():
+                StopWatching();
                 break;
             case ClusterEvent.CommandSent(var command, var node, var member):
                 NoteCommand(command, node, member);
                 break;
             case ClusterEvent.RequestSent({ IsWrite: true } write)
-                when _open is { Command.IsOk: true } open && open.Successor.Term > open.Term:
+                when _pending is { Command.IsOk: true } open && open.Successor.Term > open.Term:
                 open.LateWrites.Add(write);
                 break;
             case ClusterEvent.StepEnded:
@@ -49,12 +51,12 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
                 AwaitEnd();
                 break;
             case ClusterEvent.StateVerified:
-                Require();
+                ReportFalseSuccess();
                 break;
         }
     }
 
-    private void NoteFault() => (_open, _isFaultFree) = (null, false);
+    private void StopWatching() => (_pending, _isFaultFree) = (null, false);
 
     /// <summary>Whether a message has been delayed for long, or a node is isolated or blocked on its disk.</summary>
     private bool IsDelayed() => c.Cluster.Nodes.Held.Any(burst => burst.WaitedNs > MaxDelayNs(c))
@@ -63,42 +65,42 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
     private void NoteCommand(Request command, Member node, Member member)
     {
         var isChecked = _isFaultFree && command.Operation.F == Commands.Transfer && node.Leads;
-        NoteFault();
+        StopWatching();
         if (isChecked && command.IsOk)
             c.Checks.Waive(Waivers.TransferIsAsync);
         else if (isChecked)
-            _open = new(command, node, member, node.Term);
+            _pending = new(command, node, member, node.Term);
     }
 
     private void AfterStep()
     {
-        if (_open is not { } open)
+        if (_pending is not { } open)
             return;
         open.HasCampaigned |= open.Successor.Term > open.Term && c.Others(open.Successor).All(node => node.Term <= open.Term);
         if (open.Successor.ClaimsToLead)
             c.Checks.Complete(Definition);
         if (open.Successor.ClaimsToLead || open.Command is { IsOpen: false, IsOk: false })
-            _open = null;
+            _pending = null;
         else if (open.LateWrites.Exists(write => write.IsOk) && open.Leader.Leads && open.Leader.Term == open.Term)
-            (_open, _lost) = (null, open with { Outcome = $"it then committed a write while {open.Successor} campaigned" });
+            (_pending, _failed) = (null, open with { Outcome = $"it then committed a write while {open.Successor} campaigned" });
         else if (c.All.FirstOrDefault(node => node.Leads && node.Term > open.Term) is { } winner)
-            (_open, _lost) = (null, UnlessRefused(open with { Outcome = $"{winner} became the next leader" }));
+            (_pending, _failed) = (null, UnlessRefused(open with { Outcome = $"{winner} became the next leader" }));
     }
 
     /// <summary>Gives the transfer time to finish, and stops watching so that those of the final checks are ignored.</summary>
     private void AwaitEnd()
     {
-        if (_open is not null)
-            c.Elapse(c.All, c.Profile.ElectionsFor(Commands.Transfer) + SystemProfile.LongestTimeout, () => _open is null);
-        _lost ??= UnlessRefused(_open);
-        NoteFault();
+        if (_pending is not null)
+            c.Elapse(c.All, c.Profile.ElectionsFor(Commands.Transfer) + SystemProfile.LongestTimeout, () => _pending is null);
+        _failed ??= UnlessRefused(_pending);
+        StopWatching();
     }
 
-    /// <summary>Reports a lost transfer. A control experiment first rules out a command that merely makes the leader step down.</summary>
+    /// <summary>Reports a failed transfer, unless a control experiment shows that the command never picks the successor.</summary>
     /// <exception cref="FindingException">A failed transfer was reported as a success.</exception>
-    private void Require()
+    private void ReportFalseSuccess()
     {
-        if (_lost is not { Command.IsOk: true } lost)
+        if (_failed is not { Command.IsOk: true } failed)
             return;
         if (!CommandActions.ChoosesSuccessor(c))
         {
@@ -106,17 +108,17 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
             return;
         }
 
-        var message = $"{lost.Leader} reported that its leadership transfer to {lost.Successor} had succeeded, but {lost.Outcome}. "
+        var message = $"{failed.Leader} reported that its leadership transfer to {failed.Successor} had succeeded, but {failed.Outcome}. "
             + "Until then no message was lost, and no node had restarted";
         throw new FindingException(FalseSuccess, message);
     }
 
-    /// <summary>Returns the lost transfer, or null if correct voters may have rejected its successor.</summary>
-    private Transfer? UnlessRefused(Transfer? lost)
+    /// <summary>Returns the failed transfer, or null if correct voters may have rejected its successor.</summary>
+    private Transfer? UnlessRefused(Transfer? failed)
     {
-        if (lost is { HasCampaigned: true, Command.IsOk: true })
+        if (failed is { HasCampaigned: true, Command.IsOk: true })
             c.Checks.Waive(Waivers.SuccessorLost);
-        return lost is { HasCampaigned: true } ? null : lost;
+        return failed is { HasCampaigned: true } ? null : failed;
     }
 
     private sealed record Transfer(Request Command, Member Leader, Member Successor, long Term)
@@ -124,9 +126,7 @@ internal sealed class TransferCheck(Conductor c) : IClusterCheck
         /// <summary>The writes sent after the response, while the successor campaigns. It cannot win if one is committed.</summary>
         public List<Request> LateWrites { get; } = [];
 
-        /// <summary>
-        /// Whether the successor was the first to enter a later term. Voters may still reject it, for example after a restart.
-        /// </summary>
+        /// <summary>Whether the successor was the first to enter a later term. Correct voters may still reject it.</summary>
         public bool HasCampaigned { get; set; }
 
         public string Outcome { get; init; } = $"{Successor} did not become the leader";

@@ -34,8 +34,8 @@ internal static class Waivers
         }),
         QuorumShrank = Add(new("quorum-shrank", QuorumCheck.Definition, "the system may have removed unreachable voters by itself")),
 
-        AppliedMayFall =
-            Add(new("applied-may-fall", AppliedIndexCheck.Definition, "it counts uncommitted entries, or 'rising-applied' is off")
+        AppliedMayFall = Add(new("applied-may-fall", AppliedIndexCheck.Definition,
+            "it counts uncommitted entries, or 'rising-applied' is off")
         {
             Applies = c => c.RunsEpisodes && c.Profile is { IsAppliedComparable: true, AppliedOnlyRises: false },
         }),

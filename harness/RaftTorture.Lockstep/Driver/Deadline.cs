@@ -10,7 +10,7 @@ internal sealed class Deadline(Conductor c)
     private const double HealAfterElections = 2 * LongestTimeout;
 
     private readonly StallCheck _stall = new(c);
-    private long _healedAtNs, _askedAllNs;
+    private long _healedAtNs, _wroteToAllNs;
 
     /// <summary>The last writes that were sent to every node.</summary>
     private Request[] _writesToAll = [];
@@ -39,15 +39,15 @@ internal sealed class Deadline(Conductor c)
             _healedAtNs = TickedNs;
         if (HasPassedElection)
             Voters.Refresh(c);
-        if (TickedNs - _askedAllNs > HealAfterElections * profile.ElectionNs && Symptom is null)
+        if (TickedNs - _wroteToAllNs > HealAfterElections * profile.ElectionNs && Symptom is null)
             WriteToAll(nodes);
         _stall.Check(this, sinceHealNs, nodes, whatFailed);
 
-        // A system may have a timer that is shorter than a tick, such as a candidate's retry. Before it is blamed, it gets small
-        // ticks for a while. A leader may refuse a command for that long by design.
-        var isCareful = profile.IsMeasured && TickedNs / profile.ElectionNs is >= 4 and < 8
+        // A system may have a timer that is shorter than a tick, such as a candidate's retry. It gets short ticks for a while
+        // before it is blamed. That is not needed while a leader refuses a command, which it may do for this long by design.
+        var usesShortTicks = profile.IsMeasured && TickedNs / profile.ElectionNs is >= 4 and < 8
             && !(Symptom == CommandCheck.StuckCommand && nodes.Any(node => node.LastStatus.Leads));
-        var ns = isCareful ? profile.TickNs / 5 : profile.TickAfter(TickedNs);
+        var ns = usesShortTicks ? profile.TickNs / 5 : profile.TickAfter(TickedNs);
         HasPassedElection = (TickedNs + ns) / profile.ElectionNs > TickedNs / profile.ElectionNs;
         TickedNs += ns;
         foreach (var node in nodes)
@@ -71,10 +71,11 @@ internal sealed class Deadline(Conductor c)
     private void WriteToAll(Member[] nodes)
     {
         c.Clients.Abandon(_writesToAll);
-        (_askedAllNs, _writesToAll) = (TickedNs, [.. nodes.Where(node => node.IsPresent).Select(node => c.Clients.Write(node, UnreadKey))]);
+        (_wroteToAllNs, _writesToAll) =
+            (TickedNs, [.. nodes.Where(node => node.IsPresent).Select(node => c.Clients.Write(node, UnreadKey))]);
     }
 
-    /// <summary>Heals all faults and enlarges small buffers. A sender may block on an isolated peer, so the limit is then lifted.</summary>
+    /// <summary>Heals all faults and enlarges small buffers, without limit if a sender could block on an isolated peer.</summary>
     /// <returns>Whether anything has changed.</returns>
     private bool HealAll(Member[] nodes)
     {
