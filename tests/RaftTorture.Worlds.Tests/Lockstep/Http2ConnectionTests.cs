@@ -1,4 +1,4 @@
-using RaftTorture.Worlds.Lockstep;
+using RaftTorture.Scenarios.Nodes;
 
 namespace RaftTorture.Worlds.Tests.Lockstep;
 
