@@ -13,9 +13,12 @@ public sealed class Http2ConnectionTests
         Greeting = [.. Http2Frames.Preface, .. Settings];
 
     [Test]
-    public void A_greeting_a_ping_and_a_cancellation_are_not_messages() => Assert.That(
-        new Http2Connection().Read([.. Greeting, .. PingAck, .. Reset], isFromClient: true),
-        Is.EqualTo(new Http2Chunk(HasMessage: false, EndsStream: false, LastDataByte: null)));
+    public void A_greeting_a_ping_and_a_cancellation_are_not_messages()
+    {
+        var chunk = new Http2Connection().Read([.. Greeting, .. PingAck, .. Reset], isFromClient: true)!.Value;
+
+        Assert.That((chunk.HasMessage, chunk.EndsStream, chunk.LastDataByte), Is.EqualTo((false, false, (int?)null)));
+    }
 
     [Test]
     public void A_response_ends_with_its_last_byte_however_it_is_split([Values(1, 2, 7, 100)] int size)
