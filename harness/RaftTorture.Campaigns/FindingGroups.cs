@@ -111,9 +111,10 @@ internal static class FindingGroups
         && SymptomOf(other) is not (StaleRead or FailedWriteApplied) && SymptomOf(finding) != FailedWriteApplied;
 
     /// <summary>Whether an unexplained failure does the same harm as another finding, in a test that contained its trigger.</summary>
-    /// <remarks>Crashes never fit, because their errors tell them apart.</remarks>
+    /// <remarks>A crash fits only one with the same signal or exit code and no message, because messages tell crashes apart.</remarks>
     private static bool Fits(Finding finding, Finding other) =>
-        finding is { Example.IsExplained: false, Harm: not Harm.NodeEnds, Trigger: { } own } && finding.Harm == other.Harm
+        finding is { Example.IsExplained: false, Trigger: { } own } && finding.Harm == other.Harm
+        && (finding.Harm != Harm.NodeEnds || SymptomOf(finding) == SymptomOf(other))
         && (!other.Example.IsExplained || own.Classes.WithImplied().HasFlag(other.Trigger?.Classes ?? TriggerClass.None));
 
     /// <summary>Gives a symptom one name, although each method has its own ids for it.</summary>

@@ -39,6 +39,17 @@ public class FindingGroupTests : ValidationFixture
     }
 
     [Test]
+    public async Task A_crash_without_a_message_is_listed_under_the_same_signal_with_a_tested_trigger()
+    {
+        var entries = await EntriesAsync(
+            Explained("crash-sigsegv-after-restart", Restart),
+            Unexplained("crash-sigsegv", PowerCut) with { Harm = Harm.NodeEnds },
+            Unexplained("crash-sigabrt", PowerCut) with { Harm = Harm.NodeEnds });
+
+        Assert.That(entries, Is.EqualTo(["crash-sigsegv-after-restart crash-sigsegv", "crash-sigabrt"]));
+    }
+
+    [Test]
     public async Task A_broken_rule_is_grouped_under_the_rule_that_it_follows_from() =>
         Assert.That(await EntriesAsync(Broken("read-quorum", "a"), Broken("deposed-read", "b")), Is.EqualTo(["deposed-read read-quorum"]));
 
