@@ -1,15 +1,10 @@
 using RaftTorture.Checking.Checkers;
-using RaftTorture.Lockstep;
-using RaftTorture.Scenarios.Plans;
 
 namespace RaftTorture.Campaigns;
 
-/// <summary>Groups failures into findings, and the findings of a validation that look like one bug into an entry of the report.</summary>
-/// <remarks>Entries only shape the report. Each id keeps its own place in the verdict, under <c>expected</c> and in the trend.</remarks>
+/// <summary>Groups the failures of a campaign or a validation into findings.</summary>
 internal static class FindingGroups
 {
-    private const string StaleRead = "stale-read", FailedWriteApplied = "failed-write-applied";
-
     /// <summary>Joins the failed runs that share a likely cause or a signature, or whose signatures one run shows together.</summary>
     /// <param name="runs">The cases of one system in one world. The result is null if the case has not run.</param>
     public static IEnumerable<Finding> OfRuns(IEnumerable<(CampaignCase Case, CaseResult? Result)> runs, CampaignResults journal)
@@ -55,78 +50,8 @@ internal static class FindingGroups
             Shrunk = shrinkable.SelectMany(each => shrunk.Where(plan => plan.Case == each.Case.Number)).FirstOrDefault(),
         };
 
-    /// <summary>Returns the entries in the order in which to fix them. The first finding of an entry gives it its title.</summary>
-    public static IEnumerable<List<Finding>> IntoEntries(IEnumerable<Finding> findings)
-    {
-        var entries = new List<List<Finding>>();
-        foreach (var finding in findings.OrderBy(RankAsTitle).ThenBy(finding => finding.Case.Number))
-        {
-            var alike = entries.FindAll(entry => entry[0].Expected is null == finding.Expected is null);
-            var entry = Find(HaveOneCause) ?? Find(HaveOneSymptom) ?? Find(MayBeSymptomOf)
-                ?? alike.Find(entry => ShareTest(finding, entry[0]));
-            if (entry is null)
-                entries.Add([finding]);
-            else
-                entry.Add(finding with { GroupedUnder = entry[0].Id });
-
-            List<Finding>? Find(Func<Finding, Finding, bool> fits) => alike.Find(entry => entry.Exists(other => fits(finding, other)));
-        }
-
-        return entries.OrderBy(RankToFix);
-    }
-
     /// <summary>Prefers a tested trigger, and then lockstep, whose timeline has every step that matters.</summary>
     private static (bool, bool, bool, bool, int) RankAsExample(CampaignCase each, Occurrence seen) => (
         seen.Trigger is not { IsTested: true }, seen.Rate is null, each.Method is not (Method.Rules or Method.Fuzz), seen.IsSecondary,
         seen.Story.Count);
-
-    /// <summary>A broken rule names its cause best. It comes before the rules that follow from it.</summary>
-    private static (int, int, Harm) RankAsTitle(Finding finding) =>
-        (RuleOf(finding) is not null ? 0 : finding.Example.IsExplained ? 1 : 2, OriginsOf(RuleOf(finding)).Count(), finding.Harm);
-
-    /// <summary>A failure without any fault ends all other tests. Then come the worst, and of those the easiest to trigger.</summary>
-    private static (bool, bool, bool, Harm, int) RankToFix(List<Finding> entry) => (
-        entry[0].Expected is not null, !entry[0].Example.IsExplained,
-        entry[0].Trigger is not { IsTested: true, Classes: TriggerClass.None },
-        entry.Min(finding => finding.Harm), entry[0].Trigger?.Classes.Count() ?? 0);
-
-    /// <summary>Whether one test had both, a rule follows from the other, or experiments have given both the same trigger.</summary>
-    private static bool HaveOneCause(Finding finding, Finding other)
-    {
-        // A real-time test has dozens of faults, so its failures may well come from different bugs.
-        if (finding.Case.Method != Method.Run && ShareTest(finding, other))
-            return true;
-        if (RuleOf(other) is { } rule && (RuleOf(finding) == rule || OriginsOf(RuleOf(finding)).Contains(rule)))
-            return true;
-        return finding.Trigger is { IsTested: true } trigger && trigger.Classes == other.Trigger?.Classes
-            && (other.Trigger.IsTested || RuleOf(other)?.Prevents.Contains(finding.Harm) is true);
-    }
-
-    private static bool ShareTest(Finding finding, Finding other) => other.Occurrences.Any(e => e.Seen.Directory == finding.Directory);
-
-    private static bool HaveOneSymptom(Finding finding, Finding other) => SymptomOf(finding) == SymptomOf(other) && Fits(finding, other);
-
-    /// <summary>Whether an explained bug could also have this other symptom. A bug in reads or responses damages no data.</summary>
-    private static bool MayBeSymptomOf(Finding finding, Finding other) => other.Example.IsExplained && Fits(finding, other)
-        && SymptomOf(other) is not (StaleRead or FailedWriteApplied) && SymptomOf(finding) != FailedWriteApplied;
-
-    /// <summary>Whether an unexplained failure does the same harm as another finding, in a test that contained its trigger.</summary>
-    /// <remarks>A crash fits only one with the same signal or exit code and no message, because messages tell crashes apart.</remarks>
-    private static bool Fits(Finding finding, Finding other) =>
-        finding is { Example.IsExplained: false, Trigger: { } own } && finding.Harm == other.Harm
-        && (finding.Harm != Harm.NodeEnds || SymptomOf(finding) == SymptomOf(other))
-        && (!other.Example.IsExplained || own.Classes.WithImplied().HasFlag(other.Trigger?.Classes ?? TriggerClass.None));
-
-    /// <summary>Gives a symptom one name, although each method has its own ids for it.</summary>
-    private static string SymptomOf(Finding finding) => (Triggers.ParseId(finding.Id)?.Symptom ?? finding.Id) switch
-    {
-        "inversion" or "follower-read" or "early-read" or "first-read" or "deposed-read" or "read-quorum" => StaleRead,
-        "aborted-read" => FailedWriteApplied,
-        var symptom => symptom,
-    };
-
-    private static Rule? RuleOf(Finding finding) => Rule.Find(finding.Example.BrokenRule);
-
-    private static IEnumerable<Rule> OriginsOf(Rule? rule) =>
-        (rule?.FollowsFrom ?? []).Select(Rule.Find).SelectMany(origin => OriginsOf(origin).Prepend(origin!));
 }

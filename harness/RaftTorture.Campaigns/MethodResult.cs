@@ -43,7 +43,7 @@ public sealed record MethodResult
     /// <summary>The settings of the target file that the world has ignored, such as those of a container.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The size of the cluster of a paced run.</summary>
+    /// <summary>The cluster size of a real-time test.</summary>
     public int? Nodes { get; init; }
 }
 

@@ -44,7 +44,7 @@ internal sealed class ValidationLedger
             : entries;
     }
 
-    /// <summary>The entries of a result that has no ledger of its own.</summary>
+    /// <summary>Derives entries for a result without a ledger: <c>target check</c>, <c>points</c>, a skipped case, an old journal.</summary>
     private static IEnumerable<LedgerEntry> EntriesFromFields(CampaignCase each, CaseResult result, MethodResult details)
     {
         var isSweep = each.Method is Method.Rules or Method.Fuzz;
@@ -74,7 +74,7 @@ internal sealed class ValidationLedger
             yield return new(Ledger.WholeMethod, new TrialOutcome.Passed(CountsForSubject: each.Known is null));
     }
 
-    /// <summary>An invalid result that has named no failure gets an occurrence too.</summary>
+    /// <summary>Returns the failures of a result. An invalid result always has one, so that the report cannot omit it.</summary>
     private static IReadOnlyList<Occurrence> OccurrencesOf(CampaignCase each, CaseResult result) =>
         result is { Validity: Validity.Invalid, Details: null or { Occurrences: [] } }
             ? [new($"seed {each.Seed}", new("failure", result.Sentence, "", ""), [result.Sentence], result.Directory ?? "", "")]

@@ -15,7 +15,7 @@ public sealed record ValidationSummary : CampaignSummary
         Coverage = new(plan, ended.Where(each => each.Case.Known is null).ToLookup(e => e.Case.Method!.Value, e => e.Result), Ledger);
         Verdict = new(plan, shard, Ledger, Coverage, Ids);
         var findings = FindingGroups.ById(Ledger, journal.Stories).Select(each => each with { Expected = Verdict.WhyExpected(each.Id) });
-        Entries = [.. FindingGroups.IntoEntries(findings)];
+        Entries = [.. ReportEntries.Group(findings)];
         Findings = [.. Entries.SelectMany(entry => entry)];
     }
 

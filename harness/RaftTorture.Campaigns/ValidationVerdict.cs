@@ -12,7 +12,7 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
     /// <summary>The methods that can leave the verdict unknown. Crash points cannot, because they only fill spare time.</summary>
     private static readonly Method[] GapMethods = [Method.Check, .. ValidationLedger.MainMethods];
 
-    /// <summary>All that a target file can list under <c>gaps</c>.</summary>
+    /// <summary>The methods, rules, activities and checks that a target file can list under <c>gaps</c>.</summary>
     public static IEnumerable<string> GapNames =>
     [
         .. GapMethods.Select(NameOf), .. Rule.All.Select(rule => rule.Name), .. Activity.Names,
@@ -36,6 +36,7 @@ internal sealed class ValidationVerdict(CampaignPlan plan, Shard shard, Validati
         !HasUnexpected && coverage.ResultsOf(Method.Run).Count > 0 && !ledger[Method.Run].HasDecidedSubject && !IsExpectedGap(Method.Run);
 
     /// <summary>The rules, activities and methods that are undecided because their tests fail, with the ids of those failures.</summary>
+    /// <remarks>If failures have blocked every test of a method, the method is listed in place of its rules or activities.</remarks>
     public IEnumerable<(Method Method, string Name, string[] Findings)> Blocked =>
         from method in ValidationLedger.MainMethods
         let tests = ledger[method]
