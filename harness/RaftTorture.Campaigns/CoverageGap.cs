@@ -38,7 +38,8 @@ public sealed record CoverageGap(string Title, string Gain, IReadOnlyList<string
             .. from each in blocked
                group each.Name by string.Join(", ", each.Findings) into same
                let names = string.Join(", ", same)
-               select Major($"Fix {same.Key}", names, [.. same], $"{names} cannot be tested until you fix {same.Key}"),
+               let claim = names == Method.Run.Word() ? "Real-time tests cannot pass" : $"{names} cannot be tested"
+               select Major($"Fix {same.Key}", names, [.. same], $"{claim} until you fix {same.Key}"),
             .. coverage.InconclusiveTests.Where(each => each.IsOpen).Take(MaxInconclusive)
                 .Select(each => Major("A test was inconclusive", each.Why, [], $"A test was inconclusive: {each.Why}")),
             .. missing.Where(each => each.AlsoEnables is not null || byPrerequisite.Contains(each))

@@ -37,6 +37,6 @@ internal static class ExpectedSection
         return validation.Ids.NewIdOf(id) is { } today ? $"{id} is now called {today}: list the new id, which is more specific"
             : validation.Ids.SeenAs(id) is not null || (validation.IsRetest && !isFixed) ? null
             : isFixed ? $"{id} no longer reproduces: remove it from the expected findings"
-            : $"{id} did not reproduce, but it has not been replayed often enough to count as fixed";
+            : $"{id} was not seen, but it has not been replayed often enough to count as fixed";
     }
 }

@@ -13,7 +13,7 @@ internal static class ReportEntries
     public static IEnumerable<List<Finding>> Group(IEnumerable<Finding> findings)
     {
         var entries = new List<List<Finding>>();
-        foreach (var finding in findings.OrderBy(RankAsTitle).ThenBy(finding => finding.Case.Number))
+        foreach (var finding in findings.OrderBy(RankAsTitle).ThenBy(each => (each.Case.Method == Method.Run, each.Case.Number)))
         {
             var alike = entries.FindAll(entry => entry[0].Expected is null == finding.Expected is null);
             var entry = Find(HaveOneCause) ?? Find(HaveOneSymptom) ?? Find(MayBeSymptomOf)
@@ -71,6 +71,7 @@ internal static class ReportEntries
     {
         "inversion" or "follower-read" or "early-read" or "first-read" or "deposed-read" or "read-quorum" => StaleRead,
         "aborted-read" => FailedWriteApplied,
+        "lost-write" or "replicas" => TrialFailure.WrongData,
         var symptom => symptom,
     };
 

@@ -44,7 +44,7 @@ internal sealed class ValidationLedger
             : entries;
     }
 
-    /// <summary>Derives entries for a result without a ledger: <c>target check</c>, <c>points</c>, a skipped case, an old journal.</summary>
+    /// <summary>Derives entries for a result without a ledger, such as that of <c>target check</c> or of an earlier version.</summary>
     private static IEnumerable<LedgerEntry> EntriesFromFields(CampaignCase each, CaseResult result, MethodResult details)
     {
         var isSweep = each.Method is Method.Rules or Method.Fuzz;

@@ -80,6 +80,11 @@ public class FindingGroupTests : ValidationFixture
     }
 
     [Test]
+    public async Task A_lost_write_joins_wrong_data_whose_trigger_is_not_tested_yet() => Assert.That(
+        await EntriesAsync(Unexplained("wrong-data-after-power-cut", PowerCut), Unexplained("lost-write", PowerCut)),
+        Is.EqualTo(["wrong-data-after-power-cut lost-write"]));
+
+    [Test]
     public async Task A_run_without_the_trigger_is_not_taken_for_a_symptom_of_it() =>
         Assert.That(await EntriesAsync(Explained("wrong-data", PowerCut), Unexplained("lost-write", Restart)), Has.Length.EqualTo(2));
 
