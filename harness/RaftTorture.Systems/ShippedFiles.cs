@@ -18,21 +18,21 @@ internal static class ShippedFiles
 
     /// <summary>The names of the files in a folder, without their extension, in order.</summary>
     public static ImmutableArray<string> NamesIn(string folder) => Directory.Exists(PathOf(folder))
-        ? [.. Directory.EnumerateFileSystemEntries(PathOf(folder)).Select(path => Path.GetFileNameWithoutExtension(path)).Order()]
+        ? [.. Directory.EnumerateFileSystemEntries(PathOf(folder)).Select(path => Path.GetFileNameWithoutExtension(path)).Distinct().Order()]
         : [];
 
     /// <summary>The user's file if it exists, otherwise the shipped plan or campaign of that name, if there is one.</summary>
     public static string Resolve(string folder, string fileOrName) =>
         !File.Exists(fileOrName) && NamesIn(folder).Contains(fileOrName) ? PathOf(folder, $"{fileOrName}.yaml") : fileOrName;
 
-    /// <summary>The target file of a shipped system. It has a folder of its own if other files belong to it.</summary>
+    /// <summary>The target file of a shipped system. The files that belong to it share its folder or its name.</summary>
     public static string TargetOf(string system) =>
         Directory.Exists(PathOf(Targets, system)) ? PathOf(Targets, system, $"{system}.yaml") : PathOf(Targets, $"{system}.yaml");
 
     /// <summary>The files that belong to a shipped target file, such as its client program.</summary>
-    public static IEnumerable<string> FilesOf(string system) => Directory.Exists(PathOf(Targets, system))
-        ? Directory.EnumerateFiles(PathOf(Targets, system)).Where(file => file != TargetOf(system)).Order(StringComparer.Ordinal)
-        : [];
+    public static IEnumerable<string> FilesOf(string system) =>
+        Directory.EnumerateFiles(Path.GetDirectoryName(TargetOf(system))!, Directory.Exists(PathOf(Targets, system)) ? "*" : $"{system}.*")
+            .Where(file => file != TargetOf(system)).Order(StringComparer.Ordinal);
 
     /// <summary>
     /// The target file that a name stands for; null if it is not that of a shipped system. A store that must be compiled cannot be built

@@ -4,7 +4,7 @@ seed: 1
 world: netns
 system: dotnext
 nodes: [n1, n2, n3]
-node-arguments: [--start, join]
+node-arguments: [--start, join, --snapshot-threshold, "1000"]
 workload: register
 nemesis: [kill]
 nemesis-interval-seconds: 3

@@ -4,7 +4,7 @@ name: dotnext-stale-read
 seed: 1
 world: netns
 system: dotnext
-node-arguments: [--reads, all]
+node-arguments: [--reads, all, --snapshot-threshold, "1000"]
 workload: reads
 key-count: 1
 operations-per-key: 100000

@@ -1,6 +1,6 @@
 # The key-value store of Consul, with every node as a server. Tried with 1.7.3.
 name: consul
-install: micromamba install -c conda-forge consul
+install: micromamba install -c conda-forge consul curl
 version-command: [consul, version]
 command: [consul, agent, -config-file, "{config}/consul.json"]
 peer: '"{ip}"'
@@ -16,11 +16,20 @@ config-files:
       "node_id": "00000000-0000-0000-0000-00000000000{number}",
       "retry_interval": "1s", "bind_addr": "{ip}", "client_addr": "{ip}",
       "ports": {"http": {port.client}, "server": {port.peer}, "serf_lan": {port.gossip}, "serf_wan": -1, "dns": -1},
-      "autopilot": {"cleanup_dead_servers": false},
+      "autopilot": {"cleanup_dead_servers": false}, "raft_trailing_logs": 10,
       "performance": {"raft_multiplier": 1}, "disable_update_check": true, "disable_anonymous_signature": true
     }
 
-leader: {path: /v1/agent/self, when: {json: /Stats/raft/state, is: Leader}, term: /Stats/raft/term, applied: /Stats/raft/applied_index}
+leader:
+  path: /v1/agent/self
+  when: {json: /Stats/raft/state, is: Leader}
+  term: /Stats/raft/term
+  applied: /Stats/raft/applied_index
+  snapshot: /Stats/raft/last_snapshot_index
+# This version has no leadership transfer and no digest. It has no command that adds a voter either: the leader derives the Raft
+# configuration from gossip, and adds a removed server again for as long as that one runs.
+operator:
+  snapshot: [curl, -sSf, --noproxy, "*", -o, /dev/null, "http://{ip}:{port.client}/v1/snapshot?stale"]
 clock: {path: /v1/agent/self}
 
 # With `consistent` the leader first asks a quorum. By `default` it trusts its lease, and `stale` lets any server answer.

@@ -12,6 +12,9 @@ config-files:
       path = {data.json}
       node_id = {node.json}
       performance_multiplier = {option:multiplier=1|5}
+      snapshot_threshold = 100
+      snapshot_interval = "1s"
+      trailing_logs = 10
       retry_join { leader_api_addr = "http://{first.ip}:{port.client}" }
     }
     listener "tcp" {
@@ -55,7 +58,13 @@ after-start:
     - "{saved.token}"
     - "{count}"
 
+# A standby reports neither its term, its snapshot nor the voters, so a snapshot command or a membership change could not be confirmed.
+# It serves no local reads and has no digest.
 leader: {path: /v1/sys/leader, when: {json: /is_self}, applied: /raft_applied_index}
+operator:
+  transfer: [curl, -sSf, --noproxy, "*", -X, PUT, -H, "X-Vault-Token: {saved.token}", "http://{ip}:{port.client}/v1/sys/step-down"]
+# The active node chooses its successor.
+status-checks: {named-successor: false}
 
 # A standby forwards a request to the active node, or redirects to it.
 read:

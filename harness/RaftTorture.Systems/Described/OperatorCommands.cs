@@ -70,7 +70,8 @@ internal static class OperatorCommands
             && target.Join.IsEmpty =>
             $"needs both '{Add}' and '{MemberChange.Remove}', or the '{Join}' by which a node asks itself: a member that left must return",
         _ when target.ClientTellsLeader => null, // Only its answers show what it reports.
-        var commands when commands.ContainsKey(Transfer) && target.Leader?.Term is null => "transfer needs the 'term' of 'leader': a later one shows the effect",
+        var commands when commands.ContainsKey(Transfer) && target.Leader is null =>
+            "transfer needs a status request under 'leader': a new leader shows the effect",
         var commands when commands.ContainsKey(Snapshot) && target.Leader is not { Snapshot: not null, Applied: not null } =>
             "snapshot needs 'snapshot' and 'applied' of 'leader': they show the effect",
         var commands when commands.ContainsKey(MemberChange.Remove) && target.Leader is not { Voters: not null, Applied: not null } =>

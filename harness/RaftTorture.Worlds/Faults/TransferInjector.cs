@@ -25,22 +25,24 @@ internal sealed class TransferInjector(IReadOnlyDictionary<string, INode> nodes,
 
         retry.ReportProgress(old.Id); // Without the term. Otherwise a leader that is re-elected after each attempt would count as progress for ever.
         if (old.Id == to)
-            return new FaultEffect(false, $"{to} leads term {old.Term} already");
+            return new FaultEffect(false, $"{to} leads{TermOf(old)} already");
         var admin = nodes[old.Id].Admin;
         var reply = await admin.TransferAsync(to ?? (admin.NeedsSuccessor ? seen.Successor : null), cancellation);
         retry.Record(old.Id, "transfer", reply);
         return reply is AdminReply.Ok ? await SeekSuccessorAsync(old, to, retry, cancellation) : null;
     }
 
+    private static string TermOf(NodeStatusDto node) => node.Term > 0 ? $" term {node.Term}" : "";
+
     /// <summary>Another election may happen in between. If a successor was named, it must be the new leader.</summary>
     private async Task<FaultEffect?> SeekSuccessorAsync(NodeStatusDto old, string? to, AdminRequestRetry retry, CancellationToken cancellation)
     {
         if (await _delay.AwaitAsync(SeekAsync, cancellation) is { } next)
-            return new FaultEffect(true, $"{old.Id} led term {old.Term}; {retry.ElapsedMs:0} ms later {next.Id} leads term {next.Term}");
+            return new FaultEffect(true, $"{old.Id} led{TermOf(old)}; {retry.ElapsedMs:0} ms later {next.Id} leads{TermOf(next)}");
         retry.Record(to is null ? "no other leader was observed" : $"{to} did not become leader");
         return null;
 
         async Task<NodeStatusDto?> SeekAsync() => (await ClusterStatus.TakeAsync(nodes.Values, cancellation)).Leader is { } leader
-            && leader.Term > old.Term && leader.Id == (to ?? leader.Id) && leader.Id != old.Id ? leader : null;
+            && (leader.Term > old.Term || old.Term == 0) && leader.Id == (to ?? leader.Id) && leader.Id != old.Id ? leader : null;
     }
 }

@@ -17,7 +17,7 @@ var electionTimeoutMs = int.Parse(options["election-timeout-ms"] ?? "500");
 // Otherwise followers send readers to the leader.
 var followersRead = options["reads"] == "all";
 
-await using var store = new Store(data.CreateSubdirectory("db"), int.Parse(options["snapshot-threshold"] ?? "1000"));
+await using var store = new Store(data.CreateSubdirectory("db"), int.Parse(options["snapshot-threshold"] ?? "100"));
 await store.RestoreAsync();
 await using var log = new WriteAheadLog(new WriteAheadLog.Options { Location = Path.Combine(data.FullName, "wal") }, store);
 await using var app = builder.Build();
@@ -42,6 +42,7 @@ app.MapGet("/status", () => new
     role = cluster.LeadershipToken.IsCancellationRequested ? "follower" : "leader",
     term = ((IPersistentState)log).Term,
     applied = log.LastAppliedIndex,
+    snapshot = ((ISnapshotManager)store).Snapshot?.Index ?? 0,
     members = cluster.Members.Select(member => $"{member.EndPoint}"),
 });
 
@@ -60,6 +61,8 @@ app.MapGet("/keys/{key}", async (string key, HttpContext http) =>
 
     return store.Read(key) is { } value ? Results.Text(value) : Results.NotFound();
 });
+
+app.MapGet("/local/{key}", (string key) => store.Read(key) is { } value ? Results.Text(value) : Results.NotFound());
 
 app.MapPut("/keys/{key}", async (string key, HttpContext http) =>
 {

@@ -5,7 +5,7 @@ command: [dotnet, "{here}/bin/{version:6.12.2}/DotNextStore.dll", --address, "{i
 directory: "{data}"
 ports: {client: 8080, peer: 3262}
 ready: {port: client, path: /status}
-leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied, voters: /members}
+leader: {path: /status, when: {json: /role, is: leader}, term: /term, applied: /applied, snapshot: /snapshot, voters: /members}
 
 read:
   request: GET /keys/{key}
@@ -13,6 +13,11 @@ read:
     - {status: 200, then: ok, value: body}
     - {status: 404, then: absent}
     - {status: 307, then: redirect}
+local-read:
+  request: GET /local/{key}
+  answers:
+    - {status: 200, then: ok, value: body}
+    - {status: 404, then: absent}
 write:
   request: PUT /keys/{key}
   body: "{value}"
@@ -31,6 +36,7 @@ cas:
     - {status: 307, then: redirect}
     - {status: 503, matches: no leader, then: fail}
 
+# The library has no leadership transfer, and takes a snapshot only while it applies an entry. So the store takes one every 100 entries.
 operator:
   add: [curl, -sSfL, -X, PUT, "http://{ip}:{port.client}/members/{member.peer}"]
   remove: [curl, -sSfL, -X, DELETE, "http://{ip}:{port.client}/members/{member.peer}"]

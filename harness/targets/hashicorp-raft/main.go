@@ -5,12 +5,14 @@ package main
 import (
 	"encoding/json"
 	"flag"
+	"hash/crc32"
 	"io"
 	"log"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -21,6 +23,8 @@ import (
 )
 
 const patience = 10 * time.Second
+
+var voterID = regexp.MustCompile(`Suffrage:Voter ID:(\S+)`)
 
 type command struct {
 	Key, Value string
@@ -36,13 +40,19 @@ type outcome struct {
 
 type store struct {
 	sync.RWMutex
-	values map[string]string
+	state
+}
+
+// state is the content of a snapshot. Index is that of the last command, because the library's applied index runs ahead of Apply.
+type state struct {
+	Index  uint64
+	Values map[string]string
 }
 
 func (s *store) read(key string) *string {
 	s.RLock()
 	defer s.RUnlock()
-	if value, ok := s.values[key]; ok {
+	if value, ok := s.Values[key]; ok {
 		return &value
 	}
 	return nil
@@ -55,10 +65,11 @@ func (s *store) Apply(entry *raft.Log) interface{} {
 	}
 	found := s.read(c.Key)
 	isSet := !c.IsCas || (found == nil) == (c.Expected == nil) && (found == nil || *found == *c.Expected)
+	s.Lock()
+	defer s.Unlock()
+	s.Index = entry.Index
 	if isSet {
-		s.Lock()
-		s.values[c.Key] = c.Value
-		s.Unlock()
+		s.Values[c.Key] = c.Value
 	}
 	return outcome{found, isSet}
 }
@@ -66,17 +77,24 @@ func (s *store) Apply(entry *raft.Log) interface{} {
 func (s *store) Snapshot() (raft.FSMSnapshot, error) {
 	s.RLock()
 	defer s.RUnlock()
-	content, err := json.Marshal(s.values)
+	content, err := json.Marshal(s.state)
 	return snapshot(content), err
 }
 
 func (s *store) Restore(from io.ReadCloser) error {
-	values := map[string]string{}
-	err := json.NewDecoder(from).Decode(&values)
+	var restored state
+	err := json.NewDecoder(from).Decode(&restored)
 	s.Lock()
 	defer s.Unlock()
-	s.values = values
+	s.state = restored
 	return err
+}
+
+func (s *store) digest(w http.ResponseWriter, _ *http.Request) {
+	s.RLock()
+	defer s.RUnlock()
+	content, _ := json.Marshal(s.Values)
+	json.NewEncoder(w).Encode(map[string]uint64{"applied": s.Index, "hash": uint64(crc32.ChecksumIEEE(content))})
 }
 
 type snapshot []byte
@@ -174,8 +192,22 @@ func (s *server) status(w http.ResponseWriter, r *http.Request) {
 		role = "leader"
 	}
 	stats := s.Stats()
+	var voters []string
+	for _, match := range voterID.FindAllStringSubmatch(stats["latest_configuration"], -1) {
+		voters = append(voters, match[1])
+	}
 	json.NewEncoder(w).Encode(map[string]string{
-		"role": role, "term": stats["term"], "applied": stats["applied_index"], "snapshot": stats["last_snapshot_index"]})
+		"role": role, "term": stats["term"], "applied": stats["applied_index"], "snapshot": stats["last_snapshot_index"],
+		"voters": strings.Join(voters, ",")})
+}
+
+func (s *server) add(w http.ResponseWriter, r *http.Request) {
+	member := r.FormValue("member")
+	await(w, s.AddVoter(raft.ServerID(member), raft.ServerAddress(member), 0, patience))
+}
+
+func (s *server) remove(w http.ResponseWriter, r *http.Request) {
+	await(w, s.RemoveServer(raft.ServerID(r.FormValue("member")), 0, patience))
 }
 
 func (s *server) transfer(w http.ResponseWriter, r *http.Request) {
@@ -201,7 +233,8 @@ func main() {
 	members := flag.String("members", "", "addresses of all nodes, with commas")
 	data := flag.String("data", "", "directory")
 	threshold := flag.Uint64("snapshot-threshold", 1000, "entries between snapshots")
-	trailing := flag.Int64("trailing-logs", -1, "entries that stay in the log after a snapshot; -1 for a tenth of the threshold")
+	trailing := flag.Int64("trailing-logs", 10, "entries that stay in the log after a snapshot; -1 for a tenth of the threshold")
+	joins := flag.Bool("join", false, "wait to be added to an existing cluster")
 	flag.Parse()
 
 	config := raft.DefaultConfig()
@@ -225,10 +258,12 @@ func main() {
 	for _, member := range strings.Split(*members, ",") {
 		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(member), Address: raft.ServerAddress(member)})
 	}
-	if err := raft.BootstrapCluster(config, disk, disk, snapshots, transport, cluster); err != nil && err != raft.ErrCantBootstrap {
-		log.Fatal(err)
+	if !*joins {
+		if err := raft.BootstrapCluster(config, disk, disk, snapshots, transport, cluster); err != raft.ErrCantBootstrap {
+			must(err)
+		}
 	}
-	values := &store{values: map[string]string{}}
+	values := &store{state: state{Values: map[string]string{}}}
 	node, err := raft.NewRaft(config, values, disk, disk, snapshots, transport)
 	must(err)
 
@@ -240,6 +275,9 @@ func main() {
 	}()
 	http.HandleFunc("/keys/", s.keys)
 	http.HandleFunc("/status", s.status)
+	http.HandleFunc("/digest", s.digest)
+	http.HandleFunc("/add", s.add)
+	http.HandleFunc("/remove", s.remove)
 	http.HandleFunc("/transfer", s.transfer)
 	http.HandleFunc("/snapshot", func(w http.ResponseWriter, _ *http.Request) { await(w, node.Snapshot()) })
 	host, _, err := net.SplitHostPort(*address)

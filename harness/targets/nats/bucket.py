@@ -130,7 +130,14 @@ def poll(connection: Connection, first: int) -> str:
     return "OK " + json.dumps(messages)
 
 
+def step_down(connection: Connection) -> str:
+    answer = connection.request(f"$JS.API.STREAM.LEADER.STEPDOWN.{STREAM}", b"")
+    return "FAIL " + json.dumps(answer["error"]) if "error" in answer else "OK"
+
+
 def perform(connection, words, reads):
+    if words[0] == "STEPDOWN":
+        return step_down(connection)
     if words[0] == "SEND":
         return send(connection, words[2])
     if words[0] == "POLL":

@@ -19,7 +19,17 @@ voters: 5
 ready: {port: client, within: 60}
 after-start:
   once: [/usr/bin/python3, "{here}/bucket.py", create, "{first.ip}", "{port.client}", "{count}", "{workload}", "{option:storage=file|memory}"]
-client: [/usr/bin/python3, "{here}/bucket.py", "{ip}", "{port.client}", "{option:reads=leader|confirmed}"]
+client: [/usr/bin/python3, -S, "{here}/bucket.py", "{ip}", "{port.client}", "{option:reads=leader|confirmed}"]
 workloads: [register, log]
 # Who leads the bucket's stream. The cluster's own leader may be another node.
-leader: {port: monitor, path: "/jsz?accounts=true&streams=true", when: {json: /account_details/0/stream_detail/0/cluster/leader, is: "{node}"}}
+# Version 2.9 reports neither terms nor Raft indexes. The stream's last sequence number stands in for the applied index.
+leader:
+  port: monitor
+  path: /jsz?accounts=true&streams=true
+  when: {json: /account_details/0/stream_detail/0/cluster/leader, is: "{node}"}
+  applied: /account_details/0/stream_detail/0/state/last_seq
+# There is no command for a Raft snapshot or for adding a replica, no digest, and no read that a chosen replica must answer.
+operator:
+  transfer: {client: STEPDOWN}
+# The leader chooses its successor.
+status-checks: {named-successor: false}

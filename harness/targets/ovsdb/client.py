@@ -2,9 +2,14 @@
 """Reads and writes a table of ovsdb-server: a line on standard input is an operation, a line on standard output its result."""
 import itertools
 import json
+import re
+import select
 import socket
 import sys
 import time
+import zlib
+
+CONTROL_PORT = 6641
 
 
 class Refused(Exception):
@@ -21,18 +26,22 @@ class Connection:
     def __init__(self, host, port):
         self.buffer, self.numbers = "", itertools.count()
         try:
-            self.socket = socket.create_connection((host, port), timeout=2)
+            self.socket = socket.create_connection((host.encode(), port), timeout=2)
         except OSError as failure:
             raise Refused(f"cannot connect: {failure}") from failure
 
-    def transact(self, *transactions, timeout):
+    def is_stale(self) -> bool:
+        """Returns whether the server has closed the connection, or has probed it and is about to."""
+        return bool(select.select([self.socket], [], [], 0)[0])
+
+    def transact(self, *transactions, timeout, method="transact"):
         """Sends transactions, each a list of a database and operations, and returns the results of each."""
         deadline = time.monotonic() + timeout
         numbers = [next(self.numbers) for _ in transactions]
         answers = {}
         try:
             self.socket.sendall("".join(
-                json.dumps({"method": "transact", "params": each, "id": number}) for number, each in zip(numbers, transactions)).encode())
+                json.dumps({"method": method, "params": each, "id": number}) for number, each in zip(numbers, transactions)).encode())
             while len(answers) < len(numbers):
                 message = self.receive(deadline)
                 if message.get("method") == "echo":
@@ -79,18 +88,48 @@ class Client:
     def __init__(self, port, home, *others):
         self.port, self.home, self.hosts = port, home, [home, *others]
         self.connections = {}
+        self.control_connection = None
 
     def transact(self, host, *transactions, timeout):
         try:
-            if host not in self.connections:
+            if host not in self.connections or self.connections[host].is_stale():
                 self.connections[host] = Connection(host, self.port)
             return self.connections[host].transact(*transactions, timeout=timeout)
         except (Refused, Lost):
             self.connections.pop(host, None)
             raise
 
-    def leads(self):
-        return leads(self.transact(self.home, LEADS, timeout=1)[0])
+    def control(self, command: str, *arguments: str, timeout: int = 60) -> str:
+        """Runs a command of ovs-appctl on this client's node."""
+        connection, self.control_connection = self.control_connection, None
+        if connection is None or connection.is_stale():
+            connection = Connection(self.home, CONTROL_PORT)
+        result, = connection.transact(arguments, timeout=timeout, method=command)
+        self.control_connection = connection
+        return result
+
+    def status(self) -> str:
+        text = self.control("cluster/status", "test", timeout=1)
+        fields = dict(re.findall(r"^(\w[^:\n]*): (.*)", text, re.MULTILINE))
+        first_index, next_index = json.loads(fields["Log"])
+        applied = next_index - 1 - int(fields["Entries not yet applied"])
+        voters = ",".join(re.findall(r" at tcp:([^:]+):", text.partition("Servers:")[2]))
+        return f"{fields['Role']} {fields['Term']} {applied} snapshot={first_index - 1} voters={voters}"
+
+    def digest(self) -> str:
+        """Hashes the table. It uses a monitor, because a select waits while any entry is uncommitted."""
+        applied = self.status().split()[2]
+        monitor = ["test", None, {"kv": {"columns": ["key", "value"]}}]
+        rows, = Connection(self.home, self.port).transact(monitor, timeout=1, method="monitor")
+        if self.status().split()[2] != applied:
+            raise Refused("the applied index changed during the request")
+        return f"OK {applied} {zlib.crc32(json.dumps(rows, sort_keys=True).encode()):08x}"
+
+    def answer(self, verb: str, *words: str) -> str:
+        if verb == "CONTROL":
+            self.control(*words)
+            return "OK"
+        return self.status() if verb == "L" else self.digest() if verb == "DIGEST" else self.perform(verb, *words)
 
     def read(self, key):
         """The value of a key, or None. The leader answers without asking the others, so it must lead before and after."""
@@ -136,7 +175,7 @@ def main():
     client = Client(*sys.argv[1:])
     for line in sys.stdin:
         try:
-            result = ("LEADER" if client.leads() else "FOLLOWER") if line.strip() == "L" else client.perform(*line.split())
+            result = client.answer(*line.split())
         except Refused as failure:
             result = f"FAIL {failure}"
         except Lost as failure:

@@ -1,12 +1,15 @@
 #!/bin/sh
-# Starts a member of the cluster: node.sh DATA-DIRECTORY IP IP-OF-FIRST-NODE [OVSDB-SERVER]
+# Starts a member of the cluster: node.sh DATA-DIRECTORY IP IP-OF-FIRST-NODE [OVSDB-SERVER [IP-OF-MEMBER...]]
 set -e
 here=$(dirname "$(readlink -f "$0")")
 database=$1/test.db
+control=$1.ctl
 if [ ! -e "$database" ]; then
     # Under another name until it is complete, because a node may be killed at any time.
     rm -f "$database.new"
-    if [ "$2" = "$3" ]; then
+    if [ $# -gt 4 ]; then
+        ovsdb-tool join-cluster "$database.new" test "tcp:$2:6644" $(shift 4; printf 'tcp:%s:6644 ' "$@")
+    elif [ "$2" = "$3" ]; then
         ovsdb-tool create-cluster "$database.new" "$here/kv.ovsschema" "tcp:$2:6644"
     else
         ovsdb-tool join-cluster "$database.new" test "tcp:$2:6644" "tcp:$3:6644"
@@ -14,4 +17,7 @@ if [ ! -e "$database" ]; then
     mv "$database.new" "$database"
     sync "$1"
 fi
-exec "${4:-ovsdb-server}" -vconsole:info -vsyslog:off -vfile:off --unixctl=none --remote="ptcp:6640:$2" "$database"
+# The relay gets a relative path, because the address of a Unix socket has at most 107 bytes.
+cd "${control%/*}/"
+exec /usr/bin/python3 -S "$here/control.py" "$2" 6641 "${control##*/}" \
+    "${4:-ovsdb-server}" -vconsole:info -vsyslog:off -vfile:off --unixctl="$control" --remote="ptcp:6640:$2" "$database"

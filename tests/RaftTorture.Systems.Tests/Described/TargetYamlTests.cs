@@ -100,7 +100,7 @@ public sealed class TargetYamlTests
     [TestCase("log: {path: /log, key: /key, values: /value}", "line 7: log has no 'values': did you mean value?")]
     [TestCase("trace: /tmp/trace.ndjson", "line 7: trace is a file in {data} that ends in .ndjson, such as {data}/trace.ndjson: not /tmp/trace.ndjson")]
     [TestCase("image: 'raft-{node}'", "line 7: {node} is not replaced in 'raft-{node}': this text is the same for all nodes")]
-    [TestCase("operator: {transfer: [ctl, '{member}']}", "line 7: operator transfer needs the 'term' of 'leader'")]
+    [TestCase("operator: {transfer: [ctl, '{member}']}", "line 7: operator transfer needs a status request under 'leader'")]
     [TestCase("operator: {add: [ctl, '{member}']}", "line 7: operator needs both 'add' and 'remove'")]
     [TestCase("operator: {removed: stays}", "line 7: removed must be one of ends, runs, not stays")]
     [TestCase("operator: {snapshot: [ctl, '{member}']}", "line 7: snapshot has an unknown {member}")]
