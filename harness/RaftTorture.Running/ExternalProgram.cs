@@ -45,7 +45,7 @@ public static class ExternalProgram
         }
         catch (Exception)
         {
-            process.Kill(entireProcessTree: true);
+            process.KillTree();
             throw;
         }
     }

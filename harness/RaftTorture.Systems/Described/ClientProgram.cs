@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics;
 using RaftTorture.Checking.Histories;
+using RaftTorture.Running;
 using RaftTorture.Running.Clusters;
 using RaftTorture.Scenarios.Workloads;
 
@@ -106,7 +107,7 @@ internal sealed class ClientProgram(ImmutableArray<string> command, ClientErrorO
     {
         if (Interlocked.Exchange(ref _program, null) is not { } program)
             return "";
-        program.Kill(entireProcessTree: true);
+        program.KillTree();
         var said = await Task.WhenAny(_said, Task.Delay(EndPatience)) == _said ? await _said : ""; // A process that it left behind may keep the stream open.
         program.Dispose();
         errors.Tell(said);
