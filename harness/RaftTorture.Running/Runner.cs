@@ -22,6 +22,10 @@ internal sealed class Runner : IDisposable
 
     private static readonly TimeSpan ReadAgainLimit = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long an interrupted run waits for the nodes that it restarts.</summary>
+    private static readonly TimeSpan RestartGrace = TimeSpan.FromSeconds(8);
+
+    private readonly CancellationTokenSource _giveUp = new();
     private readonly Plan _plan;
     private readonly ICluster _cluster;
     private readonly HistoryRecorder _recorder;
@@ -70,6 +74,7 @@ internal sealed class Runner : IDisposable
         _nemesis = new Nemesis(cluster, recorder, journal, _stopped, new ClusterViewBuilder(cluster, _leaders, _nodes, _writes, clock))
         {
             IsFinding = exit => watch is not null && !exit.IsFromOutside && MustStart(exit.Node),
+            GiveUp = _giveUp.Token,
         };
         _catchUpCheck = new CatchUpCheck(cluster, () => NodeTargets.Members(plan.Nodes, _nemesis.View));
 
@@ -91,6 +96,7 @@ internal sealed class Runner : IDisposable
         await using var watch = ViolationWatch.Of(plan, workload);
         await using var recorder = new HistoryRecorder(journal.Directory.History, journal.Clock, watch is null ? null : watch.Recorded);
         using var runner = new Runner(plan, cluster, recorder, journal, watch, new(() => schedule.Start(workload, TraitsOf(cluster))));
+        await using var grace = interrupt.Register(() => runner._giveUp.CancelAfter(RestartGrace));
         var liveness = await runner.PlayAsync(workload, interrupt);
         journal.Retract(runner._stopped.Contradictions);
         Verdict?[] witnessed = await cluster.WhyLostAsync() is { } lost ? runner.WithoutHost(lost) :
@@ -111,7 +117,11 @@ internal sealed class Runner : IDisposable
         };
     }
 
-    public void Dispose() => _finalReads.Dispose();
+    public void Dispose()
+    {
+        _finalReads.Dispose();
+        _giveUp.Dispose();
+    }
 
     private static ClusterTraits TraitsOf(ICluster cluster) => new(cluster.TellsStatus || cluster.InfersLeader, cluster.Voters)
     {

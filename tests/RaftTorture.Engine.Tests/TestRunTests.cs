@@ -200,6 +200,27 @@ public sealed class TestRunTests
         Assert.That(loaded.History, Is.EqualTo(run.History));
     }
 
+    [TestCase(1, Validity.Unknown)]
+    [TestCase(2, Validity.Invalid)]
+    [Slow]
+    public async Task An_interrupted_run_stops_restarting_a_node_and_blames_it_only_after_two_exits(int exits, Validity expected)
+    {
+        using var interrupt = new CancellationTokenSource();
+        var starts = 0;
+        var cluster = new MemoryCluster
+        {
+            ExitsAtStart = true,
+            Applying = (fault, stop) => Task.Delay(fault is Fault.Start && ++starts > exits ? Timeout.Infinite : 0, stop),
+        };
+        var plan = Store.Quick with { TimeLimitSeconds = 60, Scenario = ["kill n2", "wait 50s"] };
+        var test = _store.TestRunOf(plan, cluster) with { Observe = _ => new Watcher { OnFault = _ => interrupt.Cancel() } };
+
+        var run = (await test.RunAsync(interrupt.Token)).Record;
+
+        Assert.That((starts, run.Verdict.Validity), Is.EqualTo((exits + 1, expected)));
+        Assert.That(run.Receipts[^1].Evidence, Does.Contain("interrupted"));
+    }
+
     [Test, Slow]
     public async Task A_node_whose_clients_never_come_back_breaks_liveness()
     {

@@ -38,6 +38,9 @@ internal sealed class Nemesis(
 
     private readonly List<Attempt> _starting = [];
 
+    /// <summary>The heals at which nodes have exited more than once.</summary>
+    private readonly HashSet<Fault> _failedTwice = [];
+
     /// <summary>For each heal, the nodes that exited before they were ready when it was last applied.</summary>
     private readonly Dictionary<Fault, ImmutableArray<NodeExit>> _exitsAtStart = [];
 
@@ -51,7 +54,10 @@ internal sealed class Nemesis(
     /// <summary>Whether a node that keeps exiting at its start ends the faults. By default none does.</summary>
     public Func<NodeExit, bool> IsFinding { get; init; } = _ => false;
 
-    /// <summary>Whether such a node has exited in every round of a heal. Nothing is applied after that.</summary>
+    /// <summary>Ends the heals that wait for nodes, which could otherwise prolong an interrupted run by minutes.</summary>
+    public CancellationToken GiveUp { get; init; }
+
+    /// <summary>Whether a node for which <see cref="IsFinding"/> holds has exited in every round of a heal. That ends all faults.</summary>
     public bool HasFailedStart => _hasFailedStart;
 
     /// <summary>The receipts so far, for other threads.</summary>
@@ -63,8 +69,8 @@ internal sealed class Nemesis(
     /// <summary>
     /// After <see cref="HealAllAsync"/>: the nodes that exit whenever they are started with the data that a fault has left.
     /// </summary>
-    public IEnumerable<NodeExit> FailedStarts =>
-        _inForce.Select(fault => fault.Heal!).Except(_inDoubt).SelectMany(heal => _exitsAtStart.GetValueOrDefault(heal, []));
+    public IEnumerable<NodeExit> FailedStarts => _inForce.Select(fault => fault.Heal!).Except(_inDoubt)
+        .Where(heal => !IsGivenUp(heal) || _failedTwice.Contains(heal)).SelectMany(heal => _exitsAtStart.GetValueOrDefault(heal, []));
 
     /// <summary>Applies faults until the generator is done or <paramref name="stop"/> is cancelled. Faults in force stay in force.</summary>
     public async Task PlayAsync(IGenerator<Fault> generator, CancellationToken stop)
@@ -96,13 +102,13 @@ internal sealed class Nemesis(
         }
     }
 
-    /// <summary>Heals every fault in force, and cannot be cancelled. Repeats a heal that was not confirmed.</summary>
+    /// <summary>Heals every fault in force, and repeats a heal that was not confirmed. Only <see cref="GiveUp"/> shortens that.</summary>
     /// <remarks>Heals that need a leader come last, because they may need every node.</remarks>
     public async Task HealAllAsync()
     {
         for (var round = 0; round < HealRounds && !_inForce.IsEmpty && !HasFailedStart; round++)
         {
-            if (round > 0 && FailedStarts.Any())
+            if (round > 0 && FailedStarts.Any() && !GiveUp.IsCancellationRequested)
                 await Task.Delay(RestartDelay);
             foreach (var fault in _inForce.OrderBy(fault => fault.Kind))
             {
@@ -110,7 +116,7 @@ internal sealed class Nemesis(
                 if (heal.Kind > FaultKind.Power)
                     await AwaitStartsAsync();
                 var isHopeless = round >= SlowStartRounds && StartsNodes(heal) && _exitsAtStart.GetValueOrDefault(heal, []).IsEmpty;
-                if (!isHopeless)
+                if (!isHopeless && !IsGivenUp(heal))
                     await ApplyAsync(heal);
             }
 
@@ -165,7 +171,9 @@ internal sealed class Nemesis(
             _inForce = _inForce.RemoveAll(healed => fault.Equals(healed.Heal));
         else if (fault.Heal is { } heal && effect.ExitsAtStart.IsEmpty) // Otherwise it has stopped and started the node, as it should.
             _inDoubt.Add(heal);
-        if (fault.IsHeal)
+        if (!effect.ExitsAtStart.IsEmpty && !_exitsAtStart.GetValueOrDefault(fault, []).IsEmpty)
+            _failedTwice.Add(fault);
+        if (fault.IsHeal && !(IsGivenUp(fault) && effect is { Confirmed: false, ExitsAtStart.IsEmpty: true }))
             _exitsAtStart[fault] = effect.ExitsAtStart;
         var ended = recorder.Record(eventPosition => HistoryEventFactory.Fault(eventPosition, fault, evidence, effect.Confirmed ? null : "unconfirmed"));
         var receipt = RecordedFaults.CreateReceipt(fault, effect.Confirmed, evidence, startNs, ended.TimeNs) with
@@ -183,20 +191,29 @@ internal sealed class Nemesis(
     private async Task<FaultEffect> TryApplyAsync(Fault fault)
     {
         using var deadline = new CancellationTokenSource(TimeLimit);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, WaitsForNodes(fault) ? GiveUp : default);
         try
         {
             // On a thread of its own, because a call that touches a hung disk blocks without observing its cancellation token.
-            return await Task.Run(() => cluster.ApplyAsync(fault, deadline.Token), deadline.Token).WaitAsync(deadline.Token);
+            return await Task.Run(() => cluster.ApplyAsync(fault, stop.Token), stop.Token).WaitAsync(deadline.Token);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
             return new FaultEffect(false, $"not applied after {TimeLimit.TotalSeconds} s");
+        }
+        catch (OperationCanceledException) when (IsGivenUp(fault))
+        {
+            return new FaultEffect(false, "not completed, because the run was interrupted");
         }
         catch (Exception thrown)
         {
             return new FaultEffect(false, thrown.Message);
         }
     }
+
+    private bool IsGivenUp(Fault heal) => GiveUp.IsCancellationRequested && WaitsForNodes(heal);
+
+    private static bool WaitsForNodes(Fault fault) => StartsNodes(fault) || fault is Fault.Grow;
 
     private static bool StartsNodes(Fault fault) => fault is Fault.Start or Fault.RestorePower;
 
